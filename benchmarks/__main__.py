@@ -22,12 +22,12 @@ HERE = Path(__file__).resolve().parent
 Measurement = Mapping[str, Any]
 
 
-def names() -> list[str]:
+def benchmark_names() -> list[str]:
     """Return the names of all benchmarks. Modules that start with an underscore are helpers."""
     return sorted(path.stem for path in HERE.glob("*.py") if not path.stem.startswith("_"))
 
 
-def holds(found: Measurement) -> bool:
+def meets_target(found: Measurement) -> bool:
     """Return True if the measured value is within its `at_least` and `at_most` targets."""
     return (
         found.get("at_least", found["value"])
@@ -36,13 +36,13 @@ def holds(found: Measurement) -> bool:
     )
 
 
-def row(module: str, found: Measurement) -> str:
+def format_row(module: str, found: Measurement) -> str:
     bound = "".join(
         f"{sign} {found[key]:g}"
         for key, sign in (("at_least", ">="), ("at_most", "<="))
         if key in found
     )
-    mark = "" if holds(found) else "  TARGET MISSED"
+    mark = "" if meets_target(found) else "  TARGET MISSED"
     return (
         f"{module:<12} {found['name']:<44} {found['value']:>12,.4g} {found.get('unit', ''):<12}"
         f" {bound}{mark}"
@@ -56,22 +56,25 @@ def measure(chosen: Iterable[str]) -> dict[str, list[dict[str, Any]]]:
         results[name] = []
         for measurement in importlib.import_module(f"benchmarks.{name}").run():
             results[name].append(dict(measurement))
-            print(row(name, measurement), flush=True)
+            print(format_row(name, measurement), flush=True)
     return results
 
 
 def main(arguments: list[str]) -> int:
-    unknown = set(arguments) - set(names())
+    unknown = set(arguments) - set(benchmark_names())
     if unknown:
-        print(f"Unknown benchmark: {', '.join(sorted(unknown))}. Available: {', '.join(names())}.")
+        print(
+            f"Unknown benchmark: {', '.join(sorted(unknown))}. Available: "
+            f"{', '.join(benchmark_names())}."
+        )
         return 2
-    results = measure(arguments or names())
+    results = measure(arguments or benchmark_names())
     machine = {"python": platform.python_version(), "cores": os.cpu_count()}
     target = HERE.parent / "var" / "bench.json"
     target.parent.mkdir(mode=0o700, exist_ok=True)
     target.write_text(json.dumps({"machine": machine, "results": results}, indent=1), "utf-8")
     print(f"Saved to {target.relative_to(HERE.parent)}")
-    return 0 if all(holds(found) for group in results.values() for found in group) else 1
+    return 0 if all(meets_target(found) for group in results.values() for found in group) else 1
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ from pacman_engine.agent_api.reflex_agents import DefensiveReflexAgent, Offensiv
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.replay import resimulate
 from pacman_engine.rules import MODERN
-from pacman_engine.shared_rng import IdentityGame
+from pacman_engine.shared_rng import SharedRngGame
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import find_team
 
@@ -33,7 +33,7 @@ class Wanderer(CaptureAgent):
 }
 
 
-class Blindfold(Agent):
+class UnobservingAgent(Agent):
     """An agent that picks a random legal action and does not request an observation."""
 
     def getAction(self, state: GameState) -> str:
@@ -48,13 +48,13 @@ def _team(first: type[Any], second: type[Any]) -> Any:
 
 
 def _playing(team: Any) -> Call:
-    """Return a call that plays an `IdentityGame` of `team` against itself.
+    """Return a call that plays an `SharedRngGame` of `team` against itself.
 
     The call raises AssertionError if the game ends early.
     """
 
     def play() -> None:
-        game = IdentityGame(MODERN, small_board(), SEED, LENGTH)
+        game = SharedRngGame(MODERN, small_board(), SEED, LENGTH)
         game.play(lambda: team, lambda: team)
         _check(len(game.actions))
 
@@ -67,7 +67,7 @@ def _check(moves: int) -> None:
 
 
 def random_unobserved() -> Call:
-    return _playing(_team(Blindfold, Blindfold))
+    return _playing(_team(UnobservingAgent, UnobservingAgent))
 
 
 def random_observed() -> Call:
@@ -101,7 +101,7 @@ def baseline_refereed() -> Call:
 def resimulation() -> tuple[Callable[[], object], int]:
     """Return a call that re-simulates the replay of a random match, and the number of moves."""
     team = _team(RandomAgent, RandomAgent)
-    game = IdentityGame(MODERN, small_board(), SEED, LENGTH)
+    game = SharedRngGame(MODERN, small_board(), SEED, LENGTH)
     game.play(lambda: team, lambda: team)
     replay = game.replay(("red", "blue"))
     return lambda: resimulate(replay), len(game.actions)

@@ -9,11 +9,11 @@ from pacman_engine.layout import Layout
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import Image, current_image
 from pacman_engine.teams.interface import TeamFault, TeamSetup
-from pacman_engine.teams.runners.wasm import IsolatedTeam
+from pacman_engine.teams.runners.wasm import WasmTeam
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
-MOST = 4.0
+MAX_COST_RATIO = 4.0
 """The most CPU seconds that one reference second of fuel may cost the host system."""
 
 _BOARD = """\
@@ -169,7 +169,7 @@ def cost_of(loop: tuple[str, str], seconds: float, image: Image | None = None) -
 
 
 def _cost(loop: tuple[str, str], seconds: float, image: Image) -> Cost:
-    team = IsolatedTeam(image, _archive(*loop), _setup())
+    team = WasmTeam(image, _archive(*loop), _setup())
     try:
         team.load(15.0)
         began = thread_time()
@@ -178,7 +178,7 @@ def _cost(loop: tuple[str, str], seconds: float, image: Image) -> Cost:
         team.close()
 
 
-def _run_until_out_of_fuel(team: IsolatedTeam, seconds: float) -> float:
+def _run_until_out_of_fuel(team: WasmTeam, seconds: float) -> float:
     try:
         team.create(seconds)
     except TeamFault as fault:

@@ -8,17 +8,19 @@ from pathlib import Path
 from typing import Any
 
 from pacman_engine.job import job_spec, play_job
-from pacman_engine.teams.upload.archive import our_team
+from pacman_engine.teams.upload.archive import builtin_team
 from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, read_output
 
 
-def fill(slot: Path, names: Sequence[str], layouts: Sequence[str], secret: str) -> dict[str, Any]:
+def write_job(
+    slot: Path, names: Sequence[str], layouts: Sequence[str], secret: str
+) -> dict[str, Any]:
     """Write the task file and the archives of two built-in teams into `slot`. Return
     the job spec.
     """
     teams = []
     for file, name in zip(("red.zip", "blue.zip"), names, strict=True):
-        archive = our_team(name)
+        archive = builtin_team(name)
         (slot / file).write_bytes(archive.to_zip())
         teams.append({"name": name, "sha256": archive.sha256, "file": file})
     red, blue = teams
@@ -30,13 +32,13 @@ def fill(slot: Path, names: Sequence[str], layouts: Sequence[str], secret: str) 
     return spec
 
 
-def in_python(slot: Path, spec: dict[str, Any]) -> list[dict[str, Any]]:
+def play_in_python(slot: Path, spec: dict[str, Any]) -> list[dict[str, Any]]:
     """Play the job with the server's Python runtime and return its matches, with timings zeroed."""
     with chdir(slot):
         return _matches(play_job(spec))
 
 
-def in_host(host: Any) -> list[dict[str, Any]]:
+def play_in_host(host: Any) -> list[dict[str, Any]]:
     """Play the job on a `Host` from `tests/packaging/host/` and return its matches.
 
     The timings are set to zero, so that results can be compared.

@@ -24,11 +24,11 @@ from typing import Any
 
 from playwright.sync_api import Page, sync_playwright
 
-from benchmarks._slots import fill, in_host, in_python
+from benchmarks._slots import play_in_host, play_in_python, write_job
 from pacman_engine.runtime import current_image, images_folder
 from tests.live_site import Site
 from tests.packaging.host import browser_host
-from tests.subprocesses import descendants, program
+from tests.subprocesses import descendants, find_program
 
 PAIRS = (("baseline", "baseline"), ("tactician", "homebound"))
 REPEATS = 7
@@ -36,9 +36,9 @@ BYTES_PER_SECOND, DELAY = 25e6 / 8, 0.03
 
 
 def run() -> Iterator[dict[str, Any]]:
-    with tempfile.TemporaryDirectory() as slot, browser_host.opened("chromium") as tab:
+    with tempfile.TemporaryDirectory() as slot, browser_host.open_browser("chromium") as tab:
         for pair in PAIRS:
-            spec = fill(Path(slot), pair, ["nightgarden"], "bench")
+            spec = write_job(Path(slot), pair, ["nightgarden"], "bench")
             _, *warm = (_ratio(tab, Path(slot), spec) for _ in range(1 + REPEATS))
             yield {"name": f"CPU / Python host: {', '.join(pair)}", "value": median(warm)}
         yield {
@@ -50,7 +50,7 @@ def run() -> Iterator[dict[str, Any]]:
         site = Site(Path(folder), IMAGES_DIR=str(images_folder()))
         with site, _ThrottlingProxy(site.port) as proxy, sync_playwright() as playwright:
             Thread(target=proxy.serve_forever, daemon=True).start()
-            shell = program("chromium-headless-shell", "chromium-headless-shell")
+            shell = find_program("chromium-headless-shell", "chromium-headless-shell")
             with playwright.chromium.launch(executable_path=shell) as browser:
                 yield from _visits(browser.new_page(base_url=proxy.url), proxy)
             proxy.shutdown()
@@ -58,9 +58,9 @@ def run() -> Iterator[dict[str, Any]]:
 
 def _ratio(tab: browser_host.Tab, slot: Path, spec: dict[str, Any]) -> float:
     before = time.process_time()
-    expected = in_python(slot, spec)
+    expected = play_in_python(slot, spec)
     ours, before = time.process_time() - before, _browser_cpu_seconds()
-    assert in_host(browser_host.Host(tab, slot, current_image())) == expected
+    assert play_in_host(browser_host.Host(tab, slot, current_image())) == expected
     return (_browser_cpu_seconds() - before) / ours
 
 

@@ -45,7 +45,7 @@ class Case:
     prepare: Callable[[], Callable[[], object]]
     at_least: float | None
     times: int = 1
-    besides: Callable[[], Callable[[], object]] | None = None
+    shared_work: Callable[[], Callable[[], object]] | None = None
 
 
 def _case(name: str, reference: str, make: Callable[[], Any], at_least: float, **more: Any) -> Case:
@@ -137,13 +137,13 @@ def run() -> Iterable[dict[str, Any]]:
     """Measure all relative speeds, then the re-simulation rate and the import time."""
     reference = original()
     rows = [ratio(case, reference) for case in (*CALLS, *GAMES)]
-    return [*rows, *(beside(*row) for row in PLAIN), resimulation(), import_time()]
+    return [*rows, *(compare_with_plain(*row) for row in PLAIN), resimulation(), import_time()]
 
 
 def ratio(case: Case, reference: Original) -> dict[str, Any]:
     """Measure how many times faster than the original this engine runs one case."""
     ours = case.prepare()
-    shared_work = case.besides() if case.besides else None
+    shared_work = case.shared_work() if case.shared_work else None
     quotient = sum(reference.quotient[name] for name in case.original)
     ratios = []
     for _ in range(REPEATS):
@@ -155,7 +155,9 @@ def ratio(case: Case, reference: Original) -> dict[str, Any]:
     return found if case.at_least is None else {**found, "at_least": case.at_least}
 
 
-def beside(name: str, make: Callable[[], _plain.Pair], at_most: float) -> dict[str, Any]:
+def compare_with_plain(
+    name: str, make: Callable[[], _plain.Pair], at_most: float
+) -> dict[str, Any]:
     """Measure the CPU time of an API call as a multiple of its plain Python equivalent."""
     ours, plain = make()
     ratios = [cpu_seconds(ours, 5000) / cpu_seconds(plain, 5000) for _ in range(REPEATS)]

@@ -19,10 +19,10 @@ from tests.pacman_engine.playouts import recorded
 
 MOVES = 1200
 ROUNDS = 3
-MAX_SECONDS, KILOBYTES = 1.5, 600
+MAX_SECONDS, MAX_KILOBYTES = 1.5, 600
 
 
-def restless_match(layout_name: str, seed: int, length: int = MOVES) -> Replay:
+def random_walk_match(layout_name: str, seed: int, length: int = MOVES) -> Replay:
     """Return the replay of a match whose agents mostly go straight, turn at random and
     never stop.
     """
@@ -40,7 +40,7 @@ def restless_match(layout_name: str, seed: int, length: int = MOVES) -> Replay:
 
 def _cold_seconds(replay: Replay) -> float:
     """Return the seconds needed to render one GIF with empty sprite and wall caches."""
-    sprites.draw_look.cache_clear()
+    sprites.draw_cell.cache_clear()
     walls.draw_wall.cache_clear()
     started = perf_counter()
     render_gif(replay)
@@ -49,7 +49,7 @@ def _cold_seconds(replay: Replay) -> float:
 
 def run() -> list[dict[str, Any]]:
     """Measure the longest render time and the largest GIF of three 1200-move matches on 32x16."""
-    matches = [restless_match("nightgarden", seed) for seed in range(ROUNDS)]
+    matches = [random_walk_match("nightgarden", seed) for seed in range(ROUNDS)]
     gifs = [(_cold_seconds(replay), len(render_gif(replay))) for replay in matches]
     seconds, size = (max(column) for column in zip(*gifs, strict=True))
     return [
@@ -63,7 +63,7 @@ def run() -> list[dict[str, Any]]:
             "name": "size of a GIF of 1200 moves, 32x16",
             "value": size / 1000,
             "unit": "kB",
-            "at_most": KILOBYTES,
+            "at_most": MAX_KILOBYTES,
         },
     ]
 

@@ -54,5 +54,5 @@ def run() -> Iterable[dict[str, Any]]:
 
 def _plain_image() -> Image:
     """Build the current runtime image without the fast paths."""
-    with patch.object(build, "quickened", bytes):
+    with patch.object(build, "add_fast_paths", bytes):
         return build.ensure(recipe(), ImageStore(images_folder() / "plain"))

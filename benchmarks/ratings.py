@@ -22,10 +22,10 @@ TERMS = int(os.environ.get("RATING_TERMS", "100"))
 NIGHTS = int(os.environ.get("TERM_NIGHTS", "62"))
 COMPARISONS = 2000
 EVEN = (1, 1, 1)
-Figures = Iterator[dict[str, Any]]
+Measurements = Iterator[dict[str, Any]]
 
 
-def run() -> Figures:
+def run() -> Measurements:
     for what in ("rating", "practice"):
         with fresh_site() as python:
             yield from json.loads(python("-m", "benchmarks.load.ratings", what))
@@ -42,14 +42,16 @@ def run() -> Figures:
             yield {**coverage, "at_least": 93, **({} if what == "places" else {"at_most": 97})}
 
 
-def _comparisons() -> Figures:
+def _comparisons() -> Measurements:
     rng = random.Random(1)
     for name, chances in (
         ("a third drawn", EVEN),
         ("none drawn", (1, 0, 1)),
         ("most won", (18, 1, 1)),
     ):
-        outcomes = [simulation.comparison(rng, chances, chances) for _ in range(COMPARISONS)]
+        outcomes = [
+            simulation.simulate_comparison(rng, chances, chances) for _ in range(COMPARISONS)
+        ]
         wrong = 100 * fmean(verdict in ("better", "worse") for verdict, _ in outcomes)
         yield {
             "name": f"equal, {name}: reported as different",
@@ -59,7 +61,7 @@ def _comparisons() -> Figures:
         }
         yield {"name": "… matches", "value": fmean(matches for _, matches in outcomes)}
     for score, chances in ((60, (8, 5, 2)), (70, (17, 2, 1))):
-        outcomes = [simulation.comparison(rng, EVEN, chances) for _ in range(COMPARISONS)]
+        outcomes = [simulation.simulate_comparison(rng, EVEN, chances) for _ in range(COMPARISONS)]
         found, matches = 100 * fmean(v == "better" for v, _ in outcomes), [n for _, n in outcomes]
         yield {
             "name": f"scores {score}%: reported as better",

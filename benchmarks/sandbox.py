@@ -18,7 +18,7 @@ from typing import Any
 
 from benchmarks._original import original
 from pacman_engine.agent_api import place
-from pacman_engine.agent_api.neighbours import ways_of
+from pacman_engine.agent_api.neighbours import neighbour_table
 from pacman_engine.distances import distances_of
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.observation import Observation, observe
@@ -32,7 +32,7 @@ from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
-MAX_MOVE_OVERHEAD_US, START, OPEN, MEMORY = 100, 30, 50, 120
+MAX_MOVE_OVERHEAD_US, MAX_MATCH_START_MS, MAX_GUEST_START_MS, MAX_MEMORY_MB = 100, 30, 50, 120
 MAX_RATIO_TO_ORIGINAL, MAX_RATIO_TO_UNSANDBOXED = 1.0, 4.0
 ROUNDS, MOVES, LENGTH = 5, 1_000, 1_200
 TEAMS = (
@@ -77,7 +77,7 @@ def run() -> Iterable[Measurement]:
 
 def _small_costs() -> list[Measurement]:
     board = load_layout(BOARD)
-    return [_overhead(board), _guest_start(), _start(board)]
+    return [_overhead(board), _guest_start(), _match_start(board)]
 
 
 def _setup(board: Layout) -> TeamSetup:
@@ -124,10 +124,12 @@ def _guest_start() -> Measurement:
         wasm.Guest(image, seed=b"seed", write=lambda stream, data: None).close()
 
     found = statistics.median(_timed(open_and_close) for _ in range(20))
-    return _measurement("start of a guest, image loaded", 1e3 * found, "ms", at_most=OPEN)
+    return _measurement(
+        "start of a guest, image loaded", 1e3 * found, "ms", at_most=MAX_GUEST_START_MS
+    )
 
 
-def _start(board: Layout) -> Measurement:
+def _match_start(board: Layout) -> Measurement:
     """Measure the time to open both teams of a match, load their files and create their agents."""
     open_team = opener("wasm", find_team("baseline"))
 
@@ -138,7 +140,9 @@ def _start(board: Layout) -> Measurement:
             team.close()
 
     found = statistics.median(_timed(start) for _ in range(10))
-    return _measurement("start of a match, two teams", 1e3 * found, "ms", at_most=START)
+    return _measurement(
+        "start of a match, two teams", 1e3 * found, "ms", at_most=MAX_MATCH_START_MS
+    )
 
 
 def _timed(call: Callable[[], object]) -> float:
@@ -173,7 +177,7 @@ def _memory() -> Measurement:
         [sys.executable, "-c", _RESIDENT], capture_output=True, text=True, check=True
     )
     grown = int(done.stdout) / 1e6
-    return _measurement("memory of a match, without the image", grown, "MB", at_most=MEMORY)
+    return _measurement("memory of a match, without the image", grown, "MB", at_most=MAX_MEMORY_MB)
 
 
 # -- full matches
@@ -192,7 +196,7 @@ def match(backend: str, team: str, image: Image | None = None, **options: Any) -
 
 
 def _clear_layout_caches() -> None:
-    for cached in (distances_of, place._tables, ways_of):
+    for cached in (distances_of, place._tables, neighbour_table):
         cached.cache_clear()
 
 

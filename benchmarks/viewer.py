@@ -17,10 +17,10 @@ from typing import Any
 
 from playwright.sync_api import Page, sync_playwright
 
-from benchmarks.gif import restless_match
-from pacman_engine.cli.view import server_of
-from pacman_engine.playback import as_json, film_of
-from pacman_engine.playback.html_export import page as page_of
+from benchmarks.gif import random_walk_match
+from pacman_engine.cli.view import create_server
+from pacman_engine.playback import as_json, build_playback
+from pacman_engine.playback.html_export import viewer_page as page_of
 
 MAX_LOAD_MS, MAX_JUMP_MS, MIN_FPS, MAX_KILOBYTES = 300, 50, 55, 25
 """The targets. The frame rate is measured on a display with 60 frames per second."""
@@ -56,7 +56,7 @@ _PLAYING = """async () => {
 
 
 def run() -> Iterator[dict[str, Any]]:
-    playback = film_of(restless_match("nightgarden", 1))
+    playback = build_playback(random_walk_match("nightgarden", 1))
     size = len(gzip.compress(as_json(playback))) / 1000
     yield {"name": "film, gzipped", "value": size, "unit": "kB", "at_most": MAX_KILOBYTES}
     with _open_page(page_of(playback)) as page:
@@ -91,7 +91,7 @@ def _reload_time(page: Page) -> float:
 def _open_page(text: str) -> Iterator[Page]:
     """Serve the HTML `text` on localhost and yield a browser page that shows it."""
     flags = ["--disable-gpu", *(["--no-sandbox"] if os.geteuid() == 0 else [])]
-    with server_of(text) as server, sync_playwright() as playwright:
+    with create_server(text) as server, sync_playwright() as playwright:
         Thread(target=server.serve_forever, daemon=True).start()
         path = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         browser = playwright.chromium.launch(executable_path=path, args=flags)

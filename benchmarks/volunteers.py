@@ -25,7 +25,7 @@ from typing import Any
 
 from benchmarks.load.database import Database, database
 from benchmarks.load.generator import WINDOWS
-from benchmarks.load.played import Played, play
+from benchmarks.load.played import SampleJob, play
 from benchmarks.load.site import Generator, MeasuredSite
 
 HOSTS = int(os.environ.get("LOAD_HOSTS", "1000"))
@@ -41,14 +41,14 @@ VALIDATED = 60  # workunits in the validation test
 MIN_RESULT_RATE = 100  # results per second, both sent and reported
 MAX_P99 = 500  # milliseconds
 MAX_CPU_GROWTH = 1.25  # of a request's CPU time, from the short queue to the long one
-MEMORY = 10  # megabytes of growth from the peak test to the end
+MAX_MEMORY_GROWTH = 10  # megabytes of growth from the peak test to the end
 
 Measurement = dict[str, Any]
 
 
 def run() -> Iterator[Measurement]:
     job = play()
-    yield _found("output of three matches of 1200 moves", len(job.output) / 1e3, "kB")
+    yield _measurement("output of three matches of 1200 moves", len(job.output) / 1e3, "kB")
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         store = stack.enter_context(database())
@@ -87,23 +87,23 @@ class _Load:
         long = self._closed(side_by_side=1, visits=SERIAL_REQUESTS)
         for queued, stats in ((SHORT_QUEUE, short), (WORKUNITS, long)):
             median = stats["latency"]["scheduler"]["median"]
-            yield _found(f"scheduler RPC, {queued} workunits queued", median, "ms")
+            yield _measurement(f"scheduler RPC, {queued} workunits queued", median, "ms")
         growth = (long["web"] + long["database"]) / (short["web"] + short["database"])
-        yield _found(
+        yield _measurement(
             "scheduler CPU time, long queue / short queue", growth, "x", at_most=MAX_CPU_GROWTH
         )
 
     def _peak(self) -> Iterator[Measurement]:
         stats = self._closed(side_by_side=PEAK_CONCURRENCY, seconds=WINDOWS * SECONDS)
-        self._rate, self._held = stats["requests"]["scheduler"], self._site.resident()
+        self._rate, self._peak_memory = stats["requests"]["scheduler"], self._site.resident()
         for what in ("sent", "reported"):
             windows = stats[what]
             rate = statistics.median(windows)
-            yield _found(f"peak: results {what}", rate, "/s", at_least=MIN_RESULT_RATE)
+            yield _measurement(f"peak: results {what}", rate, "/s", at_least=MIN_RESULT_RATE)
             spread = 100 * (max(windows) - min(windows)) / rate
-            yield _found(f"peak: results {what}, spread of {WINDOWS} windows", spread, "%")
+            yield _measurement(f"peak: results {what}, spread of {WINDOWS} windows", spread, "%")
         for kind, rate in stats["requests"].items():
-            yield _found(f"peak: {kind} requests", rate, "/s")
+            yield _measurement(f"peak: {kind} requests", rate, "/s")
         yield from _cores("peak", stats)
 
     def _below_peak(self) -> Iterator[Measurement]:
@@ -113,11 +113,13 @@ class _Load:
         )
         at = f"{SHARE_OF_PEAK:.0%} of the peak"
         for kind, latency in stats["latency"].items():
-            yield _found(f"{at}: {kind}, median", latency["median"], "ms")
-            yield _found(f"{at}: {kind}, p99", latency["p99"], "ms", at_most=MAX_P99)
+            yield _measurement(f"{at}: {kind}, median", latency["median"], "ms")
+            yield _measurement(f"{at}: {kind}, p99", latency["p99"], "ms", at_most=MAX_P99)
         yield from _cores(at, stats)
-        grown = self._site.resident() - self._held
-        yield _found("web server: memory since the peak", grown, "MB", at_most=MEMORY)
+        grown = self._site.resident() - self._peak_memory
+        yield _measurement(
+            "web server: memory since the peak", grown, "MB", at_most=MAX_MEMORY_GROWTH
+        )
 
     def _closed(self, **options: float) -> dict[str, Any]:
         return self._measured(lambda: self._clients.closed(**options))
@@ -139,19 +141,19 @@ class _Load:
 def _cores(when: str, stats: dict[str, Any]) -> Iterator[Measurement]:
     """Yield the average number of cores used by the web server, the database and the clients."""
     for what, used in (("web server", "web"), ("database", "database"), ("clients", "cpu")):
-        yield _found(f"{when}: {what}", stats[used] / stats["seconds"], "cores")
+        yield _measurement(f"{when}: {what}", stats[used] / stats["seconds"], "cores")
 
 
-def _validation(site: MeasuredSite, job: Played, folder: Path) -> Iterator[Measurement]:
+def _validation(site: MeasuredSite, job: SampleJob, folder: Path) -> Iterator[Measurement]:
     """Measure how fast the reported results are validated while the site is otherwise idle."""
     spec = folder / "spec.json"
     spec.write_text(json.dumps(job.spec), "utf-8")
     printed = site.run("-m", "benchmarks.load.validating", str(spec), str(VALIDATED))
     stats = json.loads(printed)
-    yield _found("validation: results", stats["results"] / stats["seconds"], "/s")
+    yield _measurement("validation: results", stats["results"] / stats["seconds"], "/s")
     per_core = stats["results"] / stats["cpu"]
-    yield _found("validation: results per core", per_core, "/s and core")
+    yield _measurement("validation: results per core", per_core, "/s and core")
 
 
-def _found(name: str, value: float, unit: str, **bounds: float) -> Measurement:
+def _measurement(name: str, value: float, unit: str, **bounds: float) -> Measurement:
     return {"name": name, "value": value, "unit": unit, **bounds}

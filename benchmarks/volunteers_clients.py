@@ -84,7 +84,7 @@ def _first_results(worker: Path, code: Path) -> Iterator[Measurement]:
     The code that the first computer compiles is copied to `code`.
     """
     with _Site(worker, rounds=1) as bench:
-        bench.site.start_cup(LENGTH, "volunteers")
+        bench.site.start_tournament(LENGTH, "volunteers")
         for key, computer in zip(bench.keys, ("new computer", "with code"), strict=True):
             client = bench.client(computer.replace(" ", "-"))
             began = time.monotonic()
@@ -169,9 +169,9 @@ class _Site:
         pids = [client.pid for client in clients]
         before, before_site = _cpu(*pids), _cpu(self.site.pid)
         began = time.monotonic()
-        self.site.start_cup(LENGTH, "trusted", self._rounds)
+        self.site.start_tournament(LENGTH, "trusted", self._rounds)
         clients[0].wait_for(self.site.is_finished, "the tournament is finished", TIMEOUT)
-        rate = self._a_minute(time.monotonic() - began)
+        rate = self._matches_per_minute(time.monotonic() - began)
         computers, site = _cpu(*pids) - before, _cpu(self.site.pid) - before_site
         return rate, computers / self._matches, site / self._matches
 
@@ -181,15 +181,15 @@ class _Site:
         Return the matches per minute and the CPU seconds per match.
         """
         began, before = time.monotonic(), _cpu_of_children()
-        self.site.played_here()
-        rate = self._a_minute(time.monotonic() - began)
+        self.site.local_evidence()
+        rate = self._matches_per_minute(time.monotonic() - began)
         return rate, (_cpu_of_children() - before) / self._matches
 
     @property
     def _matches(self) -> int:
         return self._rounds * JOBS * MATCHES
 
-    def _a_minute(self, seconds: float) -> float:
+    def _matches_per_minute(self, seconds: float) -> float:
         return 60 * self._matches / seconds
 
 

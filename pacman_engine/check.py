@@ -21,9 +21,9 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
-from pacman_engine.check_boards import OPEN_FIELD, boards, may_be_the_boards
+from pacman_engine.check_boards import OPEN_FIELD, layouts_to_try, may_depend_on_layout
 from pacman_engine.check_report import FORMAT, STEPS, Report, Reporter
-from pacman_engine.check_times import slow_moves, times, warnings
+from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import FaultKind, Side
 from pacman_engine.layout import Layout
 from pacman_engine.match_log import LogDoc
@@ -32,15 +32,22 @@ from pacman_engine.replay import Replay
 from pacman_engine.rules import Rules
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener, require_backend
-from pacman_engine.teams.check_teams import Account, Bystander, Watching
+from pacman_engine.teams.check_teams import IdleTeam, RecordingOpener, TimeUsage
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
-from pacman_engine.teams.diagnosis.missing_modules import idle_imports, lacks_in_sandbox
+from pacman_engine.teams.diagnosis.missing_modules import (
+    missing_in_sandbox_note,
+    unused_imports_note,
+)
 from pacman_engine.teams.diagnosis.native_only import native_modules
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.runners.written_files import telling_of_files
+from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
-from pacman_engine.trial_text import fails_everywhere, loses_on, own_move
+from pacman_engine.trial_text import (
+    all_layouts_failed_warning,
+    own_move_number,
+    some_layouts_failed_warning,
+)
 from pacman_engine.versions import version_of
 
 if TYPE_CHECKING:
@@ -48,9 +55,9 @@ if TYPE_CHECKING:
 
 __all__ = ["FORMAT", "STEPS", "check_agent", "check_in_turn"]
 
-FIRST_VERDICT = 4.4
+FIRST_VERDICT_SECONDS = 4.4
 FIRST_MOVES = 8
-ENOUGH_MOVES = 3.5
+FIRST_MOVES_SECONDS = 3.5
 MATCH_MOVES = 100
 MATCH_SECONDS = 20.0
 CHECK_SECONDS = 120.0
@@ -60,15 +67,15 @@ UNDECIDED_SECONDS = 1800.0
 
 A slow team exceeds its own time limits before this.
 """
-SIGN_OF_LIFE = 30.0
+HEARTBEAT_SECONDS = 30.0
 """Maximum seconds between two calls of `on_step`, even if the report has not changed."""
-BOARDS_SECONDS = 20.0
+MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
 LENGTH = 1200
-NOT_IN_TIME = "the check ran out of time"
+TIMED_OUT_DETAIL = "the check ran out of time"
 Document = dict[str, Any]
 OnStep = Callable[[Report], None]
-Seats = tuple[Contestant, Contestant]
+Contestants = tuple[Contestant, Contestant]
 
 
 def check_agent(
@@ -98,8 +105,10 @@ def check_agent(
     changes: SimpleQueue[Report | None] = SimpleQueue()
     reporter = Reporter(backend, changes.put, archive.main)
     teams = (archive, find_team(BASELINE))
-    check = _Check(teams, backend, image, native, limits or TimeLimits(), boards(layouts), reporter)
-    return _Watch(check, reporter, changes).until_decided(on_step or (lambda report: None))
+    check = _Check(
+        teams, backend, image, native, limits or TimeLimits(), layouts_to_try(layouts), reporter
+    )
+    return _Supervisor(check, reporter, changes).wait_for_verdict(on_step or (lambda report: None))
 
 
 def check_in_turn(
@@ -115,11 +124,13 @@ def check_in_turn(
     This is `check_agent` for environments that have no threads. The verdict is never "undecided".
     """
     reporter = Reporter("wasm", on_step, archive.main)
-    _Check((archive, baseline), "wasm", image, False, TimeLimits(), boards(layouts), reporter).run()
+    _Check(
+        (archive, baseline), "wasm", image, False, TimeLimits(), layouts_to_try(layouts), reporter
+    ).run()
     return reporter.close()
 
 
-class _Watch:
+class _Supervisor:
     """Runs a check in a background thread and enforces its wall-clock deadlines.
 
     The thread is needed because a call into the sandbox cannot be interrupted before it runs out of
@@ -134,7 +145,7 @@ class _Watch:
         self._changes = changes
         self._error: BaseException | None = None
 
-    def until_decided(self, on_step: OnStep) -> Report:
+    def wait_for_verdict(self, on_step: OnStep) -> Report:
         threading.Thread(target=self._run, name="check", daemon=True).start()
         began = monotonic()
         try:
@@ -163,7 +174,9 @@ class _Watch:
             end = began + UNDECIDED_SECONDS if ready_at is None else ready_at + CHECK_SECONDS
             if now >= end:
                 return self._cut_short()
-            until = min(end, began + FIRST_VERDICT if verdict is None else now + SIGN_OF_LIFE)
+            until = min(
+                end, began + FIRST_VERDICT_SECONDS if verdict is None else now + HEARTBEAT_SECONDS
+            )
             try:
                 report = self._changes.get(timeout=max(0.0, until - now))
             except Empty:
@@ -183,8 +196,8 @@ class _Watch:
                 f"{UNDECIDED_SECONDS:.0f} s because this computer is too busy or too slow. Run "
                 "the check again."
             )
-        self._check.warn_of_times()
-        self._reporter.skip_the_rest(NOT_IN_TIME)
+        self._check.warn_about_times()
+        self._reporter.skip_remaining_steps(TIMED_OUT_DETAIL)
         self._reporter.warn("The check ran out of time, so some steps were skipped.")
         self._check.ready()
 
@@ -210,43 +223,43 @@ class _Check:
         self.layouts = layouts
         self.report = reporter
         self.stopped = threading.Event()
-        self._lost_on: list[tuple[str, Document]] = []
+        self._failed_layouts: list[tuple[str, Document]] = []
 
     def run(self) -> None:
-        account = self._on_some_board()
+        account = self._try_layouts()
         lacks = native_modules(account.fault, self.archive) if self.backend == "wasm" else []
         if lacks:
             self.report.write(native_only=True, lacks=lacks)
-            self.report.warn(lacks_in_sandbox(lacks))
+            self.report.warn(missing_in_sandbox_note(lacks))
             if self.native:
                 self.backend, self.image = "native", None
-                self._on_some_board()
-        self.warn_of_times()
-        self.report.skip_the_rest()
+                self._try_layouts()
+        self.warn_about_times()
+        self.report.skip_remaining_steps()
         if self.report["fault"] is None:
             self.ready()
         else:
             self.report.write(verdict="rejected")
 
     def ready(self) -> None:
-        if self._lost_on:
-            names, fault = [name for name, _ in self._lost_on], self._lost_on[0][1]
+        if self._failed_layouts:
+            names, fault = [name for name, _ in self._failed_layouts], self._failed_layouts[0][1]
             if self.report["board"] == OPEN_FIELD:
-                self.report.warn(fails_everywhere(names))
+                self.report.warn(all_layouts_failed_warning(names))
                 self.report.write(layout_fault=fault)
             else:
-                self.report.warn(loses_on(names, fault))
+                self.report.warn(some_layouts_failed_warning(names, fault))
         self.report.write(verdict="ready", plays_in=[self.backend])
 
-    def _on_some_board(self) -> Account:
+    def _try_layouts(self) -> TimeUsage:
         """Run the check on one layout after another until the team passes.
 
         If the team fails on every layout, the report shows the failure on the first layout. Returns
         the team's time usage in the last step that was played on the reported layout.
         """
-        failures: list[tuple[Report, Account]] = []
+        failures: list[tuple[Report, TimeUsage]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
-        self._lost_on = []
+        self._failed_layouts = []
         for layout in self.layouts:
             self.report.restart(self.backend, layout.name, warnings)
             account = self._all_steps(layout)
@@ -255,52 +268,52 @@ class _Check:
                 return account
             failures.append((self.report.document(), account))
             spent += sum(account.calls.values())
-            if spent > BOARDS_SECONDS or not may_be_the_boards(account.fault):
+            if spent > MAX_FAILING_SECONDS or not may_depend_on_layout(account.fault):
                 break
-            fault = {**fault, "own_move": own_move(fault, account.calls)}
-            self._lost_on.append((layout.name, fault))
+            fault = {**fault, "own_move": own_move_number(fault, account.calls)}
+            self._failed_layouts.append((layout.name, fault))
         self.report.restore(failures[0][0])
         return failures[0][1]
 
-    def _all_steps(self, layout: Layout) -> Account:
+    def _all_steps(self, layout: Layout) -> TimeUsage:
         """Run all steps on one layout, stopping at the first fault.
 
         Return the team's time usage in the last step.
         """
-        candidate = self._seat("your agent", self.archive)
+        candidate = self._contestant("your agent", self.archive)
         account = self._first_moves(candidate, layout)
-        baseline = self._seat("baseline", self.baseline)
+        baseline = self._contestant("baseline", self.baseline)
         for name, opponent in (("self", candidate), ("baseline", baseline)):
             if self.report["fault"] is None and not self.stopped.is_set():
                 account = self._match(name, candidate, opponent, layout)
         return account
 
-    def _seat(self, name: str, archive: TeamArchive) -> Contestant:
+    def _contestant(self, name: str, archive: TeamArchive) -> Contestant:
         opened = opener(self.backend, archive, self.image)
-        return Contestant(name, telling_of_files(opened, archive, self.report.warn), {})
+        return Contestant(name, warn_about_written_files(opened, archive, self.report.warn), {})
 
     # The first verdict: load the team, call createTeam, and play a few moves against idle
     # opponents.
 
-    def _first_moves(self, candidate: Contestant, layout: Layout) -> Account:
+    def _first_moves(self, candidate: Contestant, layout: Layout) -> TimeUsage:
         began = monotonic()
         steps = _Steps(self.report)
-        watched = Watching(candidate.open, steps.reached)
+        watched = RecordingOpener(candidate.open, steps.reached)
         steps.begin()
 
         def enough(moves: int) -> bool:
             both_moved = moves >= AGENTS
-            late = both_moved and monotonic() - began > ENOUGH_MOVES
+            late = both_moved and monotonic() - began > FIRST_MOVES_SECONDS
             return moves >= 2 * FIRST_MOVES or late or self.stopped.is_set()
 
-        contestants = (replace(candidate, open=watched), Contestant("nobody", Bystander, {}))
+        contestants = (replace(candidate, open=watched), Contestant("nobody", IdleTeam, {}))
         record = self._play(contestants, layout, enough)
         steps.account = watched.account
-        self._note_times(watched.account)
-        idle = idle_imports(watched.account.spared)
+        self._record_times(watched.account)
+        idle = unused_imports_note(watched.account.spared)
         if idle:
             self.report.warn(idle)
-        if self._innocent(record, steps.current, steps.seconds()):
+        if self._record_outcome(record, steps.current, steps.seconds()):
             steps.passed(f"{len(watched.account.moves)} legal moves")
             self.report.write(verdict="ready")
         return watched.account
@@ -309,24 +322,26 @@ class _Check:
 
     def _match(
         self, name: str, candidate: Contestant, opponent: Contestant, layout: Layout
-    ) -> Account:
+    ) -> TimeUsage:
         self.report.step(name, "running")
-        watched, other = Watching(candidate.open), Watching(opponent.open)
+        watched, other = RecordingOpener(candidate.open), RecordingOpener(opponent.open)
         contestants = (replace(candidate, open=watched), replace(opponent, open=other))
-        record = self._play(contestants, layout, _Cut(self.stopped))
+        record = self._play(contestants, layout, _MatchCutoff(self.stopped))
         account = watched.account
-        self._note_times(account)
+        self._record_times(account)
         if name == "baseline":
             self.report.write(replay=record.replay)
             if account.doubt is not None:
-                record = self._whole_match((candidate, opponent), layout) or record
+                record = self._full_match((candidate, opponent), layout) or record
         used = sum(account.calls.values())
-        if self._innocent(record, name, used):
+        if self._record_outcome(record, name, used):
             score = record.replay["score"]
-            self.report.step(name, "passed", used, detail=_played(record.replay), score=score)
+            self.report.step(
+                name, "passed", used, detail=_describe_match(record.replay), score=score
+            )
         return account
 
-    def _whole_match(self, contestants: Seats, layout: Layout) -> MatchRecord | None:
+    def _full_match(self, contestants: Contestants, layout: Layout) -> MatchRecord | None:
         """Play a full-length match, and return its record only if the team fails in `final`.
 
         This confirms a failure in `final` that was seen after a shortened match. Other faults that
@@ -336,12 +351,14 @@ class _Check:
         fault = record.logs[Side.RED]["fault"]
         return record if fault is not None and fault["kind"] == FaultKind.FINAL else None
 
-    def _play(self, contestants: Seats, layout: Layout, cut: Callable[[int], bool]) -> MatchRecord:
+    def _play(
+        self, contestants: Contestants, layout: Layout, cut: Callable[[int], bool]
+    ) -> MatchRecord:
         seed = self.archive.sha256
         spec = MatchSpec(layout, Rules.named("modern"), seed, 0, LENGTH, version_of(self.image))
         return play_match(spec, *contestants, limits=self.limits, cut=cut)
 
-    def _innocent(self, record: MatchRecord, step: str, seconds: float) -> bool:
+    def _record_outcome(self, record: MatchRecord, step: str, seconds: float) -> bool:
         """Copy the team's output and any fault from a match into the report.
 
         Return True if there was no fault.
@@ -350,8 +367,8 @@ class _Check:
         if step == "self":
             logs.append(record.logs[Side.BLUE])
         faulty_log = next((log for log in logs if log["fault"]), None)
-        self.report.keep_output(faulty_log or logs[0])
-        self._note_slow_moves(step, logs)
+        self.report.store_output(faulty_log or logs[0])
+        self._record_slow_moves(step, logs)
         if faulty_log is None:
             return True
         fault = readable_fault(faulty_log["fault"])
@@ -359,18 +376,18 @@ class _Check:
         self.report.write(fault=fault)
         return False
 
-    def _note_slow_moves(self, step: str, logs: list[LogDoc]) -> None:
+    def _record_slow_moves(self, step: str, logs: list[LogDoc]) -> None:
         moves = sorted(slow["move"] for log in logs for slow in log["warnings"])
         if moves:
-            self.report.warn(slow_moves(moves, step, self.limits))
+            self.report.warn(slow_moves_warning(moves, step, self.limits))
 
-    def _note_times(self, account: Account) -> None:
-        found = times(account, self.limits, LENGTH)
+    def _record_times(self, account: TimeUsage) -> None:
+        found = summarise_times(account, self.limits, LENGTH)
         if found is not None:
             self.report.write(time=found)
 
-    def warn_of_times(self) -> None:
-        for warning in warnings(self.report["time"], self.limits):
+    def warn_about_times(self) -> None:
+        for warning in time_limit_warnings(self.report["time"], self.limits):
             self.report.warn(warning)
 
 
@@ -382,12 +399,12 @@ class _Steps:
     def __init__(self, report: Reporter) -> None:
         self._report = report
         self.current = STEPS[0]
-        self.account = Account()
+        self.account = TimeUsage()
 
     def begin(self) -> None:
         self._report.step(self.current, "running")
 
-    def reached(self, call: str, account: Account) -> None:
+    def reached(self, call: str, account: TimeUsage) -> None:
         """Pass the current step and start the next, once the team has completed `call`."""
         self.account = account
         self.passed()
@@ -402,7 +419,7 @@ class _Steps:
         return sum(self.account.calls.get(call, 0.0) for call in self._CALLS[self.current])
 
 
-class _Cut:
+class _MatchCutoff:
     """Callback that cuts a match off after `MATCH_MOVES` moves or `MATCH_SECONDS` seconds.
 
     The time limit applies only after every agent has moved once.
@@ -419,7 +436,7 @@ class _Cut:
         return moves >= MATCH_MOVES or late or self._stopped.is_set()
 
 
-def _played(replay: Replay) -> str:
+def _describe_match(replay: Replay) -> str:
     if replay["end"] == "returned":
         return f"won by bringing the food home after {len(replay['moves'])} moves"
     return f"{len(replay['moves'])} moves"

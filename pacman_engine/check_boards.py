@@ -13,11 +13,15 @@ from pacman_engine.teams.interface import TeamFault
 
 OPEN_FIELD = "an open field"
 """Name of the last layout tried, which has no inner walls and is used in no tournament."""
-_MOST_GIVEN = 5
-_OTHERS = (DEFAULT_LAYOUT, "glowworm", "citadel")  # usual size, smallest, largest
-_WITHOUT_BOARD = frozenset({FaultKind.LOAD, FaultKind.CREATE_TEAM, FaultKind.EXIT, FaultKind.REPLY})
-_SAME_EVERYWHERE = frozenset({"ModuleNotFoundError", "ImportError", "NameError", "SyntaxError"})
-_FIELD = """\
+_MAX_GIVEN_LAYOUTS = 5
+_FALLBACK_LAYOUTS = (DEFAULT_LAYOUT, "glowworm", "citadel")  # usual size, smallest, largest
+_LAYOUT_INDEPENDENT_KINDS = frozenset(
+    {FaultKind.LOAD, FaultKind.CREATE_TEAM, FaultKind.EXIT, FaultKind.REPLY}
+)
+_LAYOUT_INDEPENDENT_ERRORS = frozenset(
+    {"ModuleNotFoundError", "ImportError", "NameError", "SyntaxError"}
+)
+_OPEN_FIELD_TEXT = """\
 %%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%%
 %                             2%
 %  .   .   .   .  o           4%
@@ -37,19 +41,22 @@ _FIELD = """\
 """
 
 
-def boards(given: Iterable[Layout] = ()) -> list[Layout]:
+def layouts_to_try(given: Iterable[Layout] = ()) -> list[Layout]:
     """Return the layouts for a check, in order: up to five of `given`, then built-in layouts.
 
     The last layout has the usual size and no inner walls, so any cells that an agent has hard-coded
     are open floor there.
     """
-    first = list(dict.fromkeys(given))[:_MOST_GIVEN]
-    others = [layout for name in _OTHERS if (layout := load_layout(name)) not in first]
-    return [*first, *others, Layout.parse(_FIELD, OPEN_FIELD)]
+    first = list(dict.fromkeys(given))[:_MAX_GIVEN_LAYOUTS]
+    others = [layout for name in _FALLBACK_LAYOUTS if (layout := load_layout(name)) not in first]
+    return [*first, *others, Layout.parse(_OPEN_FIELD_TEXT, OPEN_FIELD)]
 
 
-def may_be_the_boards(fault: TeamFault | None) -> bool:
+def may_depend_on_layout(fault: TeamFault | None) -> bool:
     """Return True if the fault is unknown (None) or might not occur on another layout."""
     if fault is None:
         return True
-    return fault.kind not in _WITHOUT_BOARD and fault.error not in _SAME_EVERYWHERE
+    return (
+        fault.kind not in _LAYOUT_INDEPENDENT_KINDS
+        and fault.error not in _LAYOUT_INDEPENDENT_ERRORS
+    )

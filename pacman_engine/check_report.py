@@ -44,30 +44,32 @@ class Reporter:
             "layout_fault": None,
             "verdict": None,
             "warnings": [],
-            **_unplayed(),
+            **_initial_results(),
         }
 
     def restart(self, backend: str, board: str, warnings: list[str]) -> None:
         """Reset all steps for an attempt with this backend and layout, keeping `warnings`."""
-        self.write(**{**_unplayed(), "backend": backend, "board": board, "warnings": warnings})
+        self.write(
+            **{**_initial_results(), "backend": backend, "board": board, "warnings": warnings}
+        )
 
     def restore(self, earlier: Report) -> None:
         """Restore the step results and warnings from an `earlier` copy of the report."""
-        self.write(**{field: earlier[field] for field in ("warnings", *_unplayed())})
+        self.write(**{field: earlier[field] for field in ("warnings", *_initial_results())})
 
     def write(self, **fields: Any) -> None:
         """Update fields of the report and notify the listener."""
         with self._lock:
             if self._open:
                 self._report.update(fields)
-        self._tell()
+        self._notify()
 
     def undecided(self) -> None:
         """Set the verdict to "undecided" if there is no verdict yet. Always notify the listener."""
         with self._lock:
             if self._open and self._report["verdict"] is None:
                 self._report["verdict"] = "undecided"
-        self._tell()
+        self._notify()
 
     def step(self, name: str, state: str, seconds: float | None = None, **more: Any) -> None:
         """Update one step and notify the listener. `more` may contain `detail` and `score`."""
@@ -77,22 +79,22 @@ class Reporter:
                 step.update(state=state, **more)
                 if seconds is not None:
                     step["seconds"] = round(seconds, 3)
-        self._tell()
+        self._notify()
 
-    def keep_output(self, log: LogDoc) -> None:
+    def store_output(self, log: LogDoc) -> None:
         """Store the team's stdout and stderr without notifying the listener."""
         with self._lock:
             if self._open:
                 self._report.update(stdout=log["stdout"], stderr=readable_stderr(log["stderr"]))
 
-    def warn(self, sentence: str) -> None:
+    def warn(self, message: str) -> None:
         """Add a warning unless it is a duplicate. The listener sees it with the next change."""
         with self._lock:
             warnings = self._report["warnings"]
-            if self._open and sentence not in warnings and len(warnings) < MAX_WARNINGS:
-                warnings.append(sentence)
+            if self._open and message not in warnings and len(warnings) < MAX_WARNINGS:
+                warnings.append(message)
 
-    def skip_the_rest(self, detail: str = "") -> None:
+    def skip_remaining_steps(self, detail: str = "") -> None:
         """Mark all waiting and running steps as skipped."""
         with self._lock:
             for step in self._report["steps"] if self._open else ():
@@ -113,7 +115,7 @@ class Reporter:
             self._open = False
             return deepcopy(self._report)
 
-    def _tell(self) -> None:
+    def _notify(self) -> None:
         with self._lock:  # without the lock, an older copy could arrive after a newer one
             if self._open:
                 self._changed(deepcopy(self._report))
@@ -122,7 +124,7 @@ class Reporter:
         return next(step for step in self._report["steps"] if step["name"] == name)
 
 
-def _unplayed() -> dict[str, Any]:
+def _initial_results() -> dict[str, Any]:
     """Return the initial values of the report fields that the steps of a check fill in."""
     return {
         "board": "",

@@ -7,22 +7,22 @@ from statistics import fmean, median
 from typing import Any
 
 from pacman_engine.state import AGENTS
-from pacman_engine.teams.check_teams import Account
+from pacman_engine.teams.check_teams import TimeUsage
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trial_text import ordinal
 
-NEAR = 0.5
+WARNING_FRACTION = 0.5
 """A team gets a warning when it uses more than this fraction of a time limit."""
-_WHERE = {
+_STEP_PHRASES = {
     "moves": "at the start",
     "self": "against itself",
     "baseline": "against the baseline",
     "practice": "in this match",
 }
-_NAMED = 8  # a warning lists at most this many slow moves
+_MAX_LISTED_MOVES = 8  # a warning lists at most this many slow moves
 
 
-def times(account: Account, limits: TimeLimits, length: int) -> dict[str, Any] | None:
+def summarise_times(account: TimeUsage, limits: TimeLimits, length: int) -> dict[str, Any] | None:
     """Return the timing section of a check report, or None if the team has not moved yet.
 
     `startup` has the seconds per agent, and `moves` lists `[agent, seconds]` in order of play.
@@ -44,12 +44,12 @@ def times(account: Account, limits: TimeLimits, length: int) -> dict[str, Any] |
     }
 
 
-def _means(account: Account) -> Iterator[float]:
+def _means(account: TimeUsage) -> Iterator[float]:
     for agent in {agent for agent, _ in account.moves}:
         yield fmean(taken for one, taken in account.moves if one == agent)
 
 
-def warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
+def time_limit_warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
     """Yield a warning for each time limit that the team comes close to.
 
     `found` is a result of `summarise_times`.
@@ -57,35 +57,37 @@ def warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
     if found is None:
         return
     slowest_start = max(found["startup"].values(), default=0.0)
-    if slowest_start > NEAR * limits.startup:
+    if slowest_start > WARNING_FRACTION * limits.startup:
         yield (
             f"An agent took {slowest_start:.1f} s to start, and the limit is {limits.startup:g} "
             "s. Do less work at start-up, because a team that exceeds the limit forfeits the "
             "match."
         )
-    if found["largest"] > NEAR * limits.warning:
+    if found["largest"] > WARNING_FRACTION * limits.warning:
         yield (
             f"The slowest move took {found['largest']:.2f} s. A move that takes longer than "
             f"{limits.warning:g} s gets a warning, and one that takes longer than {limits.move:g} "
             "s forfeits the match."
         )
-    if found["projected"] > NEAR * limits.total:
+    if found["projected"] > WARNING_FRACTION * limits.total:
         yield (
             f"At this pace, one agent's moves would take {found['projected']:.0f} s over a full "
             f"match. The limit is {limits.total:g} s."
         )
 
 
-def slow_moves(moves: list[int], step: str, limits: TimeLimits) -> str:
+def slow_moves_warning(moves: list[int], step: str, limits: TimeLimits) -> str:
     """Return a message that lists the moves of a check step that got a time warning.
 
     `moves` must not be empty.
     """
-    first = ", ".join(str(move) for move in moves[:_NAMED]) + (", …" if moves[_NAMED:] else "")
+    first = ", ".join(str(move) for move in moves[:_MAX_LISTED_MOVES]) + (
+        ", …" if moves[_MAX_LISTED_MOVES:] else ""
+    )
     count = "1 move" if len(moves) == 1 else f"{len(moves)} moves"
     numbers = f"move {first}" if len(moves) == 1 else f"moves {first}"
     return (
-        f"{count} {_WHERE[step]} took longer than {limits.warning:g} s ({numbers}). Each slow "
-        f"move gets a warning, and an agent forfeits the match on its {ordinal(limits.warnings)} "
-        "warning."
+        f"{count} {_STEP_PHRASES[step]} took longer than {limits.warning:g} s ({numbers}). Each "
+        "slow move gets a warning, and an agent forfeits the match on its "
+        f"{ordinal(limits.warnings)} warning."
     )

@@ -7,10 +7,10 @@ from pacman_engine.state import AGENTS
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.limits import TimeLimits
 
-LEAST_SECONDS = 0.001  # the code that calls an agent needs a positive time limit
+MIN_CALL_SECONDS = 0.001  # the code that calls an agent needs a positive time limit
 
 
-class Overtime(Exception):
+class TimeLimitExceeded(Exception):
     """Raised when an agent's move is so late that it forfeits. `fault` holds the reason."""
 
     def __init__(self, fault: TeamFault) -> None:
@@ -29,17 +29,17 @@ class Clock:
 
     def startup_left(self, agent: int) -> float:
         """Return the seconds of start-up time that the agent has left."""
-        return max(self.limits.startup - self._startup[agent], LEAST_SECONDS)
+        return max(self.limits.startup - self._startup[agent], MIN_CALL_SECONDS)
 
-    def started(self, agent: int, seconds: float) -> None:
+    def record_startup(self, agent: int, seconds: float) -> None:
         """Add `seconds` to the agent's start-up time."""
         self._startup[agent] += seconds
 
     def move_left(self, agent: int) -> float:
         """Return the seconds that the agent's next move may take before it is interrupted."""
-        return max(min(self.limits.move, self.limits.total - self._total[agent]), LEAST_SECONDS)
+        return max(min(self.limits.move, self.limits.total - self._total[agent]), MIN_CALL_SECONDS)
 
-    def interrupted(self, agent: int) -> TeamFault:
+    def record_timeout(self, agent: int) -> TeamFault:
         """Charge the agent for a move that timed out, and return the resulting fault."""
         left = self.move_left(agent)
         self._total[agent] += left
@@ -48,7 +48,7 @@ class Clock:
         message = f"The move was not done after {self.limits.move:g} s."
         return TeamFault(FaultKind.MOVE_TIME, message, seconds=left)
 
-    def moved(self, agent: int, seconds: float) -> bool:
+    def record_move(self, agent: int, seconds: float) -> bool:
         """Charge the agent for a completed move, and return True if the move earns a time warning.
 
         Raises `TimeLimitExceeded` if the move forfeits the match.
@@ -56,9 +56,9 @@ class Clock:
         self._total[agent] += seconds
         if seconds > self.limits.move:
             message = f"The move took {seconds:.2f} s; {self.limits.move:g} s are allowed."
-            raise Overtime(TeamFault(FaultKind.MOVE_TIME, message, seconds=seconds))
+            raise TimeLimitExceeded(TeamFault(FaultKind.MOVE_TIME, message, seconds=seconds))
         if self._total[agent] > self.limits.total:
-            raise Overtime(self._total_fault(agent, seconds))
+            raise TimeLimitExceeded(self._total_fault(agent, seconds))
         if seconds <= self.limits.warning:
             return False
         self._warnings[agent] += 1
@@ -67,7 +67,7 @@ class Clock:
                 f"This was move number {self._warnings[agent]} that took more than "
                 f"{self.limits.warning:g} s."
             )
-            raise Overtime(TeamFault(FaultKind.WARNINGS, message, seconds=seconds))
+            raise TimeLimitExceeded(TeamFault(FaultKind.WARNINGS, message, seconds=seconds))
         return True
 
     def _total_fault(self, agent: int, seconds: float) -> TeamFault:

@@ -15,17 +15,17 @@ from typing import Any, NamedTuple
 
 from pacman_engine.faults import Side
 from pacman_engine.replay import Replay, fingerprint
-from pacman_engine.sprt import MATTERS, SCORES, Verdict, estimate, verdict_of
+from pacman_engine.sprt import MIN_DIFFERENCE, SCORES, Verdict, estimate, verdict_of
 
-MOST_PAIRS = 400
-USUAL_MATCHES = 120
+MAX_PAIRS = 400
+TYPICAL_MATCHES = 120
 """Typical number of matches needed to detect the smallest meaningful difference, as measured by
 `benchmarks ratings`.
 """
 OPPONENTS = ("baseline", "tactician")
-_FEWEST_REPEATS = 12
-_LOPSIDED = 0.9
-_SHORTEST_AXIS = 20
+_MIN_REPEATS_TO_STOP = 12
+_LOPSIDED_FRACTION = 0.9
+_MIN_AXIS_PAIRS = 20
 
 
 class Setup(NamedTuple):
@@ -89,13 +89,17 @@ class Comparison:
     """
 
     def __init__(
-        self, plan: Plan, names: Sequence[str], pairs: Iterable[Pair] = (), most: int = MOST_PAIRS
+        self,
+        plan: Plan,
+        names: Sequence[str],
+        pairs: Iterable[Pair] = (),
+        max_pairs: int = MAX_PAIRS,
     ) -> None:
-        self.plan, self.most = plan, most
+        self.plan, self.max_pairs = plan, max_pairs
         self.old, self.new = names
         self.pairs: list[Pair] = []
         self.counts = [0] * len(SCORES)
-        self._trail = [estimate(self.counts)]
+        self._history = [estimate(self.counts)]
         self._seen: set[tuple[object, ...]] = set()
         self._repeats_in_a_row = 0
         for pair in pairs:
@@ -113,7 +117,7 @@ class Comparison:
         if same not in self._seen:
             self._seen.add(same)
             self.counts[2 + new.half_points - old.half_points] += 1
-        self._trail.append(estimate(self.counts))
+        self._history.append(estimate(self.counts))
 
     @property
     def verdict(self) -> Verdict | None:
@@ -121,21 +125,21 @@ class Comparison:
 
     @property
     def is_over(self) -> bool:
-        return bool(self.verdict) or self._is_exhausted or len(self.pairs) >= self.most
+        return bool(self.verdict) or self._is_exhausted or len(self.pairs) >= self.max_pairs
 
     @property
     def _is_exhausted(self) -> bool:
-        return self._repeats_in_a_row >= max(_FEWEST_REPEATS, self.plan.cycle)
+        return self._repeats_in_a_row >= max(_MIN_REPEATS_TO_STOP, self.plan.cycle)
 
     @property
     def share(self) -> float:
         """The estimated progress of the comparison, from 0 to 1."""
         played = 2 * len(self.pairs)
-        return 1.0 if self.is_over else played / max(USUAL_MATCHES, played + USUAL_MATCHES / 4)
+        return 1.0 if self.is_over else played / max(TYPICAL_MATCHES, played + TYPICAL_MATCHES / 4)
 
     def document(self) -> dict[str, Any]:
         """Return the state of the comparison as JSON, with display texts and plot data."""
-        mean, margin = self._trail[-1]
+        mean, margin = self._history[-1]
         return {
             "verdict": self.verdict,
             "is_over": self.is_over,
@@ -146,7 +150,7 @@ class Comparison:
             "new": self.new,
             "headline": self._headline(),
             "estimate": f"{100 * mean:.0f}% ± {100 * margin:.0f}%",
-            "lines": [*self._records(), *self._doubts()] if self.pairs else [],
+            "lines": [*self._records(), *self._caveats()] if self.pairs else [],
             "plot": self._plot(),
         }
 
@@ -177,17 +181,17 @@ class Comparison:
             lost = f"{ends[0]} lost" + (f" ({errors} by forfeit)" if errors else "")
             yield f"{name}: {ends[2]} won, {ends[1]} drawn, {lost}."
 
-    def _doubts(self) -> Iterator[str]:
+    def _caveats(self) -> Iterator[str]:
         if repeats := len(self.pairs) - sum(self.counts):
             yield f"{2 * repeats} matches were exact repeats of earlier ones and are not counted."
         if self.verdict is Verdict.EQUAL:
             ends = Counter(result.half_points for pair in self.pairs for result in pair)
             for end, did, wanted in ((2, "won", "stronger"), (0, "lost", "weaker")):
-                if ends[end] >= _LOPSIDED * ends.total():
+                if ends[end] >= _LOPSIDED_FRACTION * ends.total():
                     yield f"Both versions {did} nearly every match. Try {wanted} opponents."
             if all(old == new for old, new in self.pairs):
                 yield "Both versions made exactly the same moves in every match."
-            low, high = (round(50 + 100 * way) for way in (-MATTERS, MATTERS))
+            low, high = (round(50 + 100 * way) for way in (-MIN_DIFFERENCE, MIN_DIFFERENCE))
             yield (
                 f"If the score is between {low}% and {high}%, the two versions are considered "
                 "equally strong."
@@ -197,10 +201,10 @@ class Comparison:
         """Return SVG points for the confidence band and the mean score, in a 100 x 100 box with
         100% at the top.
         """
-        axis = max(len(self.pairs), 1 if self.is_over else _SHORTEST_AXIS)
+        axis = max(len(self.pairs), 1 if self.is_over else _MIN_AXIS_PAIRS)
 
         def points(way: int) -> list[str]:
-            shares = (min(1, max(0, mean + way * margin)) for mean, margin in self._trail)
+            shares = (min(1, max(0, mean + way * margin)) for mean, margin in self._history)
             return [f"{100 * n / axis:.1f},{100 - 100 * at:.1f}" for n, at in enumerate(shares)]
 
         band = [*points(1), *reversed(points(-1))]

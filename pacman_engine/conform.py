@@ -31,7 +31,7 @@ from pacman_engine.state import AGENTS, State
 
 CLASSIC_VARIANTS = frozenset({"classic", "unimelb"})
 MAX_BYTES = 64_000_000
-MAX_SHOWN = 120
+MAX_REPR_LENGTH = 120
 Document = dict[str, Any]
 
 
@@ -59,7 +59,7 @@ class Report:
 
 def _short(value: object) -> str:
     text = repr(value)
-    return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}…"
+    return text if len(text) <= MAX_REPR_LENGTH else f"{text[:MAX_REPR_LENGTH]}…"
 
 
 def conform(path: Path) -> Report:
@@ -238,12 +238,12 @@ def _check_observations(documents: Sequence[Document], report: Report) -> None:
     for number, document in enumerate(documents):
         state = State.initial(_layout(document), MODERN, 1200)
         where = f"line {number + 1}"
-        check = _check_draws if document["kind"] == "rng" else _check_sight
+        check = _check_random_numbers if document["kind"] == "rng" else _check_sight
         check(report, where, state, document)
         report.moves += 1
 
 
-def _check_draws(report: Report, where: str, state: State, document: Document) -> None:
+def _check_random_numbers(report: Report, where: str, state: State, document: Document) -> None:
     source = random.Random(document["seed"])  # noqa: S311 - the recording's generator
     report.compare(where, "starter", source.randint(0, 1), document["starter_after_seed"])
     source.seed(document["seed"])

@@ -32,7 +32,7 @@ class Drawing:
     distributions: list[dict[Cell, float]] | None = None
 
 
-def merged(text: str) -> str:
+def normalise_drawing(text: str) -> str:
     """Return an equivalent drawing text in which each cell appears only once.
 
     Invalid commands are dropped.
@@ -55,7 +55,7 @@ def merged(text: str) -> str:
 def read_drawing(text: str) -> Drawing:
     """Parse the drawing commands in `text`, ignoring invalid ones."""
     drawing = Drawing()
-    for piece in merged(text).split(";"):
+    for piece in normalise_drawing(text).split(";"):
         if piece == "clear":
             drawing.cleared = True
         elif found := _CELLS.fullmatch(piece):

@@ -7,7 +7,7 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-DIGESTED = (
+DIGEST_FIELDS = (
     "rules",
     "rules_version",
     "layout",
@@ -28,7 +28,7 @@ def canonical_json(document: Any) -> bytes:
 
 def digest(replay: Mapping[str, Any]) -> str:
     """Return the SHA-256 hex digest of the replay fields that define the match."""
-    return hashlib.sha256(canonical_json({key: replay[key] for key in DIGESTED})).hexdigest()
+    return hashlib.sha256(canonical_json({key: replay[key] for key in DIGEST_FIELDS})).hexdigest()
 
 
 def evidence_digest(

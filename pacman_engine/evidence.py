@@ -12,23 +12,29 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pacman_engine.digests import canonical_json, evidence_digest
-from pacman_engine.fuel import FUEL, METERED_BACKEND, FuelDoc, beyond_limits, inconsistencies
-from pacman_engine.schema import Each, Hex, Maybe, Text, problems
+from pacman_engine.fuel import (
+    FUEL_SCHEMA,
+    METERED_BACKEND,
+    FuelDoc,
+    fuel_inconsistencies,
+    fuel_limit_violations,
+)
+from pacman_engine.schema import Hex, ListOf, Nullable, Text, schema_errors
 from pacman_engine.teams.limits import TimeLimits
 
 Evidence = dict[str, Any]
-MAX_OPTIONS = 10_000
-_SHAPE = {
+MAX_OPTIONS_LENGTH = 10_000
+_SCHEMA = {
     "runtime": {
         "backend": Text(20),
         "engine_version": Text(20),
         "image": Text(64),
         "wasmtime": Text(20),
     },
-    "archives": Each(Hex(64), 2, 2),
-    "options": Each(dict, 2, 2),
+    "archives": ListOf(Hex(64), 2, 2),
+    "options": ListOf(dict, 2, 2),
     "limits": dict,
-    "fuel": Maybe(FUEL),
+    "fuel": Nullable(FUEL_SCHEMA),
     "evidence_digest": Hex(64),
 }
 
@@ -60,15 +66,15 @@ def build_evidence(
     }
 
 
-def malformed(evidence: object) -> Iterator[str]:
+def evidence_schema_errors(evidence: object) -> Iterator[str]:
     """Yield a message for each way in which untrusted `evidence` violates the evidence schema."""
-    found = list(problems(evidence, _SHAPE, "The evidence"))
+    found = list(schema_errors(evidence, _SCHEMA, "The evidence"))
     yield from found
     if found or not isinstance(evidence, dict):
         return
-    if list(problems(evidence["runtime"]["image"], Hex(64))) and evidence["runtime"]["image"]:
+    if list(schema_errors(evidence["runtime"]["image"], Hex(64))) and evidence["runtime"]["image"]:
         yield "The evidence contains an invalid runtime image hash."
-    if not all(are_options(options) for options in evidence["options"]):
+    if not all(are_valid_options(options) for options in evidence["options"]):
         yield "The evidence contains invalid team options."
     if set(evidence["limits"]) != set(TimeLimits().document()):
         yield "The evidence has missing or unknown time limits."
@@ -79,7 +85,7 @@ def malformed(evidence: object) -> Iterator[str]:
         yield f"The evidence contains invalid time limits: {error}"
 
 
-def are_options(options: Mapping[Any, Any]) -> bool:
+def are_valid_options(options: Mapping[Any, Any]) -> bool:
     """Return True if `options` are valid arguments for a team's `createTeam`.
 
     Keys must be identifiers, values must be strings or the number 1, and the JSON must be within
@@ -89,10 +95,10 @@ def are_options(options: Mapping[Any, Any]) -> bool:
     plain = all(
         type(value) is str or (type(value), value) == (int, 1) for value in options.values()
     )
-    return named and plain and len(canonical_json(options)) <= MAX_OPTIONS
+    return named and plain and len(canonical_json(options)) <= MAX_OPTIONS_LENGTH
 
 
-def untrue(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
+def evidence_mismatches(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
     """Yield a message for each way in which well-formed evidence contradicts the replay."""
     runtime, fuel = evidence["runtime"], evidence["fuel"]
     backend, starter = runtime["backend"], replay["starter"]
@@ -103,11 +109,11 @@ def untrue(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
             "The runtime details in the evidence do not match the backend that the evidence names."
         )
     errors = list(
-        inconsistencies(fuel, backend=backend, moves=len(replay["moves"]), starter=starter)
+        fuel_inconsistencies(fuel, backend=backend, moves=len(replay["moves"]), starter=starter)
     )
     if not errors and fuel is not None:
         limits = TimeLimits.parse(evidence["limits"])
-        errors = list(beyond_limits(fuel, starter=starter, limits=limits))
+        errors = list(fuel_limit_violations(fuel, starter=starter, limits=limits))
     yield from (f"The evidence is inconsistent: {problem}" for problem in errors)
     moves = fuel["moves"] if fuel is not None else []
     expected = evidence_digest(replay, runtime=runtime, archives=evidence["archives"], fuel=moves)

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from pacman_engine.clock import LEAST_SECONDS, Clock, Overtime
+from pacman_engine.clock import MIN_CALL_SECONDS, Clock, TimeLimitExceeded
 from pacman_engine.faults import Side
-from pacman_engine.schema import Count, Each
+from pacman_engine.schema import Count, ListOf
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
@@ -22,17 +22,17 @@ MAX_MOVES = 20_000
 _STARTUP_CALLS = 3
 
 FuelDoc = dict[str, Any]
-_USE = {"total": Count(MAX_FUEL), "largest": Count(MAX_FUEL), "largest_move": int}
-FUEL = {
-    "startup": Each(Count(MAX_FUEL), AGENTS, AGENTS),
-    "moves": Each(Count(MAX_FUEL), MAX_MOVES),
-    "red": _USE,
-    "blue": _USE,
+_TEAM_USAGE_SCHEMA = {"total": Count(MAX_FUEL), "largest": Count(MAX_FUEL), "largest_move": int}
+FUEL_SCHEMA = {
+    "startup": ListOf(Count(MAX_FUEL), AGENTS, AGENTS),
+    "moves": ListOf(Count(MAX_FUEL), MAX_MOVES),
+    "red": _TEAM_USAGE_SCHEMA,
+    "blue": _TEAM_USAGE_SCHEMA,
 }
 """The schema of a fuel record."""
 
 
-def seconds_of(fuel: int) -> float:
+def fuel_to_seconds(fuel: int) -> float:
     """Convert an amount of fuel to reference seconds."""
     return fuel / FUEL_PER_SECOND
 
@@ -45,7 +45,8 @@ def fuel_document(startup: Sequence[int], moves: Sequence[int], starter: int) ->
     earliest move wins a tie.
     """
     used = {
-        str(side): _use_of(side, startup, list(_moves_of(side, moves, starter))) for side in Side
+        str(side): _team_usage(side, startup, list(_moves_of(side, moves, starter)))
+        for side in Side
     }
     return {"startup": list(startup), "moves": list(moves), **used}
 
@@ -57,7 +58,9 @@ def _moves_of(side: Side, moves: Sequence[int], starter: int) -> Iterator[tuple[
             yield number, fuel
 
 
-def _use_of(side: Side, startup: Sequence[int], moves: Sequence[tuple[int, int]]) -> dict[str, int]:
+def _team_usage(
+    side: Side, startup: Sequence[int], moves: Sequence[tuple[int, int]]
+) -> dict[str, int]:
     own_startup = sum(fuel for agent, fuel in enumerate(startup) if Side.of(agent) is side)
     number, largest = max(moves, key=lambda move: move[1], default=(-1, 0))
     return {
@@ -67,7 +70,7 @@ def _use_of(side: Side, startup: Sequence[int], moves: Sequence[tuple[int, int]]
     }
 
 
-class FuelAccount:
+class FuelRecorder:
     """Builds a match's fuel record from each team's `fuel` before and after every call."""
 
     def __init__(self) -> None:
@@ -75,15 +78,15 @@ class FuelAccount:
         self._moves: list[int] = []
         self._counted = True
 
-    def started(self, agent: int, before: int | None, after: int | None) -> None:
+    def record_startup(self, agent: int, before: int | None, after: int | None) -> None:
         """Add the fuel used by one start-up call to the agent's start-up total."""
         self._startup[agent] += self._used(before, after)
 
-    def moved(self, before: int | None, after: int | None) -> None:
+    def record_move(self, before: int | None, after: int | None) -> None:
         """Record the fuel used by the latest move."""
         self._moves.append(self._used(before, after))
 
-    def opened(self, fuel: int | None) -> None:
+    def register_team(self, fuel: int | None) -> None:
         """Register a newly started team. If its `fuel` is None, the match gets no fuel record."""
         self._counted &= fuel is not None
 
@@ -98,7 +101,7 @@ class FuelAccount:
         return fuel_document(self._startup, self._moves, starter) if self._counted else None
 
 
-def inconsistencies(
+def fuel_inconsistencies(
     fuel: FuelDoc | None, *, backend: str, moves: int, starter: int
 ) -> Iterator[str]:
     """Yield a message for each way in which a fuel record contradicts its match.
@@ -117,16 +120,18 @@ def inconsistencies(
             yield "the fuel totals per team do not equal the sum of their start-ups and moves."
 
 
-def beyond_limits(fuel: Mapping[str, Any], *, starter: int, limits: TimeLimits) -> Iterator[str]:
+def fuel_limit_violations(
+    fuel: Mapping[str, Any], *, starter: int, limits: TimeLimits
+) -> Iterator[str]:
     """Yield messages for start-ups and moves in a fuel record that exceed the time limits."""
-    max_startup = limits.startup + _STARTUP_CALLS * LEAST_SECONDS
+    max_startup = limits.startup + _STARTUP_CALLS * MIN_CALL_SECONDS
     for agent, used in enumerate(fuel["startup"]):
-        if seconds_of(used) > max_startup:
+        if fuel_to_seconds(used) > max_startup:
             yield f"agent {agent} used more fuel for its start-up than the limits allow."
     clock = Clock(limits)
     for number, used in enumerate(fuel["moves"]):
         try:
-            clock.moved((starter + number) % AGENTS, seconds_of(used))
-        except Overtime:
+            clock.record_move((starter + number) % AGENTS, fuel_to_seconds(used))
+        except TimeLimitExceeded:
             yield f"move {number} used more fuel than the limits allow."
             return

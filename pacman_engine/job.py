@@ -13,19 +13,19 @@ from pathlib import Path
 from typing import Any
 
 from pacman_engine import ENGINE_VERSION
-from pacman_engine.evidence import are_options
+from pacman_engine.evidence import are_valid_options
 from pacman_engine.faults import Side
-from pacman_engine.job_checkpoint import Checkpoint, restored, saved
+from pacman_engine.job_checkpoint import Checkpoint, build_checkpoint, restore_matches
 from pacman_engine.job_documents import (
-    MATCHES,
+    MATCHES_PER_JOB,
     RESULT_FORMAT,
-    SPEC,
     SPEC_FORMAT,
+    SPEC_SCHEMA,
     Document,
     result_format,
 )
 from pacman_engine.job_outcome import job_outcome, representative
-from pacman_engine.job_random import Lots
+from pacman_engine.job_random import JobRandom
 from pacman_engine.layout import Layout
 from pacman_engine.match_log import stored_log
 from pacman_engine.pinned_runtime import RuntimeMissing, image_for, runtime_of, version_for
@@ -33,11 +33,11 @@ from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, Opener, pl
 from pacman_engine.replay import MAX_LENGTH
 from pacman_engine.result_check import check_result, evidence_of
 from pacman_engine.rules import RULES_VERSION, Rules
-from pacman_engine.schema import problems
+from pacman_engine.schema import schema_errors
 from pacman_engine.teams.backends import BACKENDS, opener, require_backend
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.canonical_zip import TeamArchive, read_archive
-from pacman_engine.versions import is_played
+from pacman_engine.versions import is_supported
 
 __all__ = [
     "JobError",
@@ -81,7 +81,7 @@ def job_spec(
         raise ValueError(f"The match length must be between 1 and {MAX_LENGTH} moves.")
     if backend not in BACKENDS:
         raise ValueError(f"Unknown backend {backend!r}.")
-    rng = Lots(secret, tournament, job)
+    rng = JobRandom(secret, tournament, job)
     runtime = runtime_of(backend, image)
     parsed = limits if isinstance(limits, TimeLimits) else TimeLimits.parse(limits or {})
     return {
@@ -108,9 +108,9 @@ def _team(team: Mapping[str, Any]) -> Document:
     }
 
 
-def _matches(rng: Lots, layouts: Sequence[Layout | str]) -> list[Document]:
+def _matches(rng: JobRandom, layouts: Sequence[Layout | str]) -> list[Document]:
     first, other = rng.boards(layouts)
-    sides_and_boards = [(0, first), (1, first), (rng.number(2, "sides", MATCHES), other)]
+    sides_and_boards = [(0, first), (1, first), (rng.number(2, "sides", MATCHES_PER_JOB), other)]
     return [
         {
             "number": number,
@@ -144,11 +144,11 @@ def play_job(
     """
     _check_spec(spec)
     openers = _openers(spec)
-    matches = [] if checkpoint is None else restored(checkpoint.load(), spec)
+    matches = [] if checkpoint is None else restore_matches(checkpoint.load(), spec)
     for index, match in list(enumerate(spec["matches"]))[len(matches) :]:
-        matches.append(_play(spec, match, openers, _part_of(progress, index)))
+        matches.append(_play(spec, match, openers, _match_progress(progress, index)))
         if checkpoint is not None:
-            checkpoint.save(saved(matches, spec))
+            checkpoint.save(build_checkpoint(matches, spec))
     outcome = job_outcome(matches)
     return {
         "format": result_format(spec),
@@ -164,12 +164,12 @@ def play_job(
 
 
 def _check_spec(spec: Mapping[str, Any]) -> None:
-    problem = next(problems(spec, SPEC, "The spec"), None)
+    problem = next(schema_errors(spec, SPEC_SCHEMA, "The spec"), None)
     if problem is not None:
         raise JobError(problem)
     for field, ours, fits in (
         ("format", SPEC_FORMAT, spec["format"] == SPEC_FORMAT),
-        ("engine_version", ENGINE_VERSION, is_played(spec["engine_version"], spec["backend"])),
+        ("engine_version", ENGINE_VERSION, is_supported(spec["engine_version"], spec["backend"])),
         ("rules_version", RULES_VERSION, spec["rules_version"] == RULES_VERSION),
     ):
         if not fits:
@@ -184,10 +184,10 @@ def _check_spec(spec: Mapping[str, Any]) -> None:
         raise JobError(f"The job cannot be played: {error}") from error
     if not 1 <= spec["length"] <= MAX_LENGTH:
         raise JobError(f"The job's match length must be between 1 and {MAX_LENGTH} moves.")
-    _check_seats(spec)
+    _check_matches_and_options(spec)
 
 
-def _check_seats(spec: Mapping[str, Any]) -> None:
+def _check_matches_and_options(spec: Mapping[str, Any]) -> None:
     for number, match in enumerate(spec["matches"], start=1):
         if not (match["number"] == number and {match["red"], match["starter"]} <= {0, 1}):
             raise JobError(
@@ -195,12 +195,12 @@ def _check_seats(spec: Mapping[str, Any]) -> None:
             )
         if not (match["seed"] and match["seed"].isprintable()):
             raise JobError(f"The seed of match {number} must be printable text.")
-    if not all(_are_options(team["options"]) for team in spec["teams"]):
+    if not all(_are_string_options(team["options"]) for team in spec["teams"]):
         raise JobError("A team's options must map names to strings.")
 
 
-def _are_options(options: Mapping[Any, Any]) -> bool:
-    return are_options(options) and all(isinstance(value, str) for value in options.values())
+def _are_string_options(options: Mapping[Any, Any]) -> bool:
+    return are_valid_options(options) and all(isinstance(value, str) for value in options.values())
 
 
 def _openers(spec: Mapping[str, Any]) -> list[Opener]:
@@ -228,12 +228,12 @@ def _archive(team: Mapping[str, Any]) -> TeamArchive:
     return read_archive(Path(name))
 
 
-def _part_of(
+def _match_progress(
     progress: Callable[[float], None] | None, index: int
 ) -> Callable[[float], None] | None:
     if progress is None:
         return None
-    return lambda share: progress((index + share) / MATCHES)
+    return lambda share: progress((index + share) / MATCHES_PER_JOB)
 
 
 def _play(

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Protocol
 
 from pacman_engine.digests import canonical_json
-from pacman_engine.job_documents import MATCHES, Document
+from pacman_engine.job_documents import MATCHES_PER_JOB, Document
 from pacman_engine.result_check import check_match
 
 FORMAT = "pacman-checkpoint/1"
@@ -24,12 +24,12 @@ class Checkpoint(Protocol):
         """Replace the saved value."""
 
 
-def saved(matches: Sequence[Document], spec: Mapping[str, Any]) -> Document:
+def build_checkpoint(matches: Sequence[Document], spec: Mapping[str, Any]) -> Document:
     """Return a checkpoint with a job's finished matches. It is valid only for the same spec."""
-    return {"format": FORMAT, "spec": _name_of(spec), "matches": list(matches)}
+    return {"format": FORMAT, "spec": _spec_digest(spec), "matches": list(matches)}
 
 
-def restored(value: Any, spec: Mapping[str, Any]) -> list[Document]:
+def restore_matches(value: Any, spec: Mapping[str, Any]) -> list[Document]:
     """Return the finished matches stored in the checkpoint `value`.
 
     Returns an empty list unless the checkpoint belongs to exactly this spec and all its matches
@@ -38,13 +38,13 @@ def restored(value: Any, spec: Mapping[str, Any]) -> list[Document]:
     if not isinstance(value, dict) or value.keys() != _FIELDS:
         return []
     matches = value["matches"]
-    if value["format"] != FORMAT or value["spec"] != _name_of(spec):
+    if value["format"] != FORMAT or value["spec"] != _spec_digest(spec):
         return []
-    if not isinstance(matches, list) or len(matches) > MATCHES:
+    if not isinstance(matches, list) or len(matches) > MATCHES_PER_JOB:
         return []
     pairs = zip(spec["matches"], matches, strict=False)
     return [] if any(check_match(spec, own, match) for own, match in pairs) else matches
 
 
-def _name_of(spec: Mapping[str, Any]) -> str:
+def _spec_digest(spec: Mapping[str, Any]) -> str:
     return hashlib.sha256(canonical_json(dict(spec))).hexdigest()

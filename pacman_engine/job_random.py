@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pacman_engine.layout import MAX_MAZE_SEED, RANDOM_PREFIX, Layout, load_layout
 
 
-class Lots:
+class JobRandom:
     """Deterministic source of the random choices for one job."""
 
     def __init__(self, secret: str | bytes, tournament: str, job: str) -> None:

@@ -200,11 +200,11 @@ def _starts(rows: list[str]) -> Starts:
 
 
 _CHARACTERS = frozenset("% .o1234")
-_DRAW = (
+_DEFAULT_ADVICE = (
     "Use % for walls, . for food, o for capsules, 1 to 4 for the start positions and spaces for "
     "empty cells."
 )
-_MEANT = {
+_CHARACTER_ADVICE = {
     "\t": "Use one space for each empty cell.",
     "#": "Use % for walls.",
     "0": "Use the letter o for capsules.",
@@ -220,7 +220,7 @@ def _check_characters(rows: list[str]) -> None:
                 what = "a tab" if char == "\t" else f"the character {char!r}"
                 raise LayoutError(
                     f"Line {number}, column {column} of the layout contains {what}. "
-                    f"{_MEANT.get(char, _DRAW)}"
+                    f"{_CHARACTER_ADVICE.get(char, _DEFAULT_ADVICE)}"
                 )
 
 
@@ -272,7 +272,7 @@ def _check_starts(rows: list[str]) -> None:
 
 def layout_names() -> list[str]:
     """Return the sorted names of the built-in layouts."""
-    folder = _shipped()
+    folder = _builtin_folder()
     return sorted(f.name[: -len(".lay")] for f in folder.iterdir() if f.name.endswith(".lay"))
 
 
@@ -290,11 +290,11 @@ def load_layout(name: str) -> Layout:
             f"There is no layout named {name!r}. Choose one of {', '.join(layout_names())}, or "
             f"{RANDOM_PREFIX} followed by a number for a generated maze."
         )
-    file = _shipped() / f"{name}.lay"
+    file = _builtin_folder() / f"{name}.lay"
     return Layout.parse(file.read_text(encoding="ascii"), name)
 
 
-def _shipped() -> Traversable:
+def _builtin_folder() -> Traversable:
     """Return the folder that contains the built-in layouts.
 
     `importlib.resources` is imported lazily, because every process that runs agents imports this

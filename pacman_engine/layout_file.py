@@ -13,7 +13,7 @@ from pathlib import Path
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 
 MAX_BYTES = 10 * MAX_SIDE**2
-_OLD = "cp1252"
+_FALLBACK_ENCODING = "cp1252"
 """Encoding for files that are not valid Unicode.
 
 Layouts are ASCII, except for typographic spaces and dots inserted by an editor.
@@ -21,7 +21,7 @@ Layouts are ASCII, except for typographic spaces and dots inserted by an editor.
 _UTF16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 
 
-def layout_file(path: Path, name: str = "") -> Layout:
+def read_layout_file(path: Path, name: str = "") -> Layout:
     """Read a layout from a file.
 
     Raises `LayoutError` if it is invalid, or `OSError` if it cannot be read.
@@ -45,7 +45,7 @@ def layout_text(data: bytes | str) -> str:
             f"This is too large to be a layout. A layout can have at most {MAX_SIDE} lines of "
             f"{MAX_SIDE} characters."
         )
-    text = data if isinstance(data, str) else _decoded(data)
+    text = data if isinstance(data, str) else _decode(data)
     # NFKC turns a no-break space into a space and an ellipsis into three dots.
     text = unicodedata.normalize("NFKC", text.removeprefix("\ufeff"))
     if "\0" in text or text.startswith("PK\3\4"):
@@ -53,14 +53,14 @@ def layout_text(data: bytes | str) -> str:
     return text
 
 
-def _decoded(data: bytes) -> str:
+def _decode(data: bytes) -> str:
     try:
-        return data.decode("utf-16" if data.startswith(_UTF16) else _without_mark(data))
+        return data.decode("utf-16" if data.startswith(_UTF16) else _guess_encoding(data))
     except UnicodeDecodeError:
-        return data.decode(_OLD, errors="replace")
+        return data.decode(_FALLBACK_ENCODING, errors="replace")
 
 
-def _without_mark(data: bytes) -> str:
+def _guess_encoding(data: bytes) -> str:
     """Guess the encoding of a file without a byte-order mark.
 
     In a UTF-16 layout, every second byte is zero.

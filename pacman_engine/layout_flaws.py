@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pacman_engine.layout import Cell, Layout
 
 _HALVES = ("left", "right")
-_WORDS = {
+_CELL_NAMES = {
     "%": "a wall",
     ".": "food",
     "o": "a capsule",
@@ -27,53 +27,55 @@ class Flaws:
     `unplayable` flaws make winning impossible, while `unfair` flaws may favour one side.
     """
 
-    useless: list[str]
+    unplayable: list[str]
     unfair: list[str]
 
     def __iter__(self) -> Iterator[str]:
-        return iter([*self.useless, *self.unfair])
+        return iter([*self.unplayable, *self.unfair])
 
 
-def flaws(layout: Layout) -> Flaws:
+def find_flaws(layout: Layout) -> Flaws:
     """Return the flaws of a layout. The built-in layouts have none."""
-    useless = [*_without_dots(layout), *_shut_in(layout)]
-    return Flaws(useless, [*_out_of_reach(layout), *_odd(layout), *_unequal(layout)])
+    useless = [*_halves_without_food(layout), *_enclosed_starts(layout)]
+    return Flaws(useless, [*_unreachable_food(layout), *_odd_width(layout), *_asymmetry(layout)])
 
 
-def _without_dots(layout: Layout) -> Iterator[str]:
-    for half, dots in zip(_HALVES, _dots(layout), strict=True):
+def _halves_without_food(layout: Layout) -> Iterator[str]:
+    for half, dots in zip(_HALVES, _food_by_half(layout), strict=True):
         if not dots:
             yield (
                 f"There is no food in the {half} half. Put the same amount of food in both halves."
             )
 
 
-def _shut_in(layout: Layout) -> Iterator[str]:
+def _enclosed_starts(layout: Layout) -> Iterator[str]:
     """Yield a message for each team with a start that has no path to the opponent's food."""
-    for side, dots in enumerate(reversed(_dots(layout))):
+    for side, dots in enumerate(reversed(_food_by_half(layout))):
         starts = range(side, len(layout.starts), 2)
-        shut = [i for i in starts if not dots & _within_reach(layout, layout.starts[i])]
+        shut = [i for i in starts if not dots & _reachable_cells(layout, layout.starts[i])]
         if dots and shut:
-            cells = " and ".join(f"{i + 1} ({_place(layout, layout.starts[i])})" for i in shut)
+            cells = " and ".join(
+                f"{i + 1} ({_describe_cell(layout, layout.starts[i])})" for i in shut
+            )
             yield (
                 f"There is no path from start position {cells} to any food in the "
                 f"{_HALVES[1 - side]} half. Remove walls to open a path."
             )
 
 
-def _out_of_reach(layout: Layout) -> Iterator[str]:
-    reached = [_within_reach(layout, start) for start in layout.starts]
-    left, right = _dots(layout)
+def _unreachable_food(layout: Layout) -> Iterator[str]:
+    reached = [_reachable_cells(layout, start) for start in layout.starts]
+    left, right = _food_by_half(layout)
     lost = layout.cells(left & ~(reached[1] | reached[3]) | right & ~(reached[0] | reached[2]))
     if lost and len(lost) < layout.total_food:
         many = f"{len(lost)} pieces of food" if len(lost) > 1 else "One piece of food"
         yield (
-            f"{many} cannot be reached by the attacking team (see {_place(layout, lost[0])}). "
-            "Open a path or remove the food."
+            f"{many} cannot be reached by the attacking team (see "
+            f"{_describe_cell(layout, lost[0])}). Open a path or remove the food."
         )
 
 
-def _odd(layout: Layout) -> Iterator[str]:
+def _odd_width(layout: Layout) -> Iterator[str]:
     if layout.width % 2:
         yield (
             f"The layout has {layout.width} columns, so one half is wider than the other. Use an "
@@ -81,7 +83,7 @@ def _odd(layout: Layout) -> Iterator[str]:
         )
 
 
-def _unequal(layout: Layout) -> Iterator[str]:
+def _asymmetry(layout: Layout) -> Iterator[str]:
     """Yield a message about the first asymmetry, unless the halves are mirror images or 180-degree
     rotations.
     """
@@ -99,8 +101,8 @@ def _unequal(layout: Layout) -> Iterator[str]:
     more = f" In total, {len(found) // 2} pairs of cells differ." if len(found) > 3 else ""
     yield (
         f"The two halves are not symmetric: line {line + 1}, column {column + 1} is "
-        f"{_WORDS[here]}, but its counterpart at line {other_line + 1}, column {other_column + 1} "
-        f"is {_WORDS[there]}.{more}"
+        f"{_CELL_NAMES[here]}, but its counterpart at line {other_line + 1}, column "
+        f"{other_column + 1} is {_CELL_NAMES[there]}.{more}"
     )
 
 
@@ -113,11 +115,11 @@ def _differences(rows: list[str], others: list[str]) -> list[tuple[int, int]]:
     ]
 
 
-def _dots(layout: Layout) -> tuple[int, int]:
+def _food_by_half(layout: Layout) -> tuple[int, int]:
     return layout.food & layout.red_cells, layout.food & layout.blue_cells
 
 
-def _within_reach(layout: Layout, start: Cell) -> int:
+def _reachable_cells(layout: Layout, start: Cell) -> int:
     """Return the bitboard of the cells reachable from `start`.
 
     The outer wall keeps bit shifts from wrapping to the next column.
@@ -130,6 +132,6 @@ def _within_reach(layout: Layout, start: Cell) -> int:
     return seen
 
 
-def _place(layout: Layout, cell: Cell) -> str:
+def _describe_cell(layout: Layout, cell: Cell) -> str:
     x, y = cell
     return f"line {layout.height - y}, column {x + 1}"

@@ -8,11 +8,11 @@ from pacman_engine.teams.diagnosis.fault_messages import readable_fault, readabl
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.interface import Output, TeamFault
 from pacman_engine.teams.runners.output import OUTPUT_BYTES
-from pymw_bridge.interpreter.output_buffer import Captured
+from pymw_bridge.interpreter.output_buffer import OutputBuffer
 
 LogDoc = dict[str, Any]
 MAX_WARNINGS = 20
-_AS_A_WHOLE = ("stdout", "stderr", "truncated")
+_WHOLE_STREAM_KEYS = ("stdout", "stderr", "truncated")
 
 
 def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
@@ -21,17 +21,17 @@ def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
     The output is kept per call if `by_call` is true, and otherwise as whole streams, as in the
     older result format.
     """
-    left_out = _AS_A_WHOLE if by_call else ("calls",)
+    left_out = _WHOLE_STREAM_KEYS if by_call else ("calls",)
     return {name: value for name, value in log.items() if name not in left_out}
 
 
-def opened_log(log: LogDoc) -> LogDoc:
+def log_for_display(log: LogDoc) -> LogDoc:
     """Return a stored log for display, with its whole output and readable sandbox messages."""
     log = {**log, "fault": readable_fault(log.get("fault"))}
     if "calls" not in log:
         return {**log, "stderr": readable_stderr(log["stderr"]), "calls": []}
     log["calls"] = [{**call, "stderr": readable_stderr(call["stderr"])} for call in log["calls"]]
-    streams = {name: Captured(OUTPUT_BYTES) for name in ("stdout", "stderr")}
+    streams = {name: OutputBuffer(OUTPUT_BYTES) for name in ("stdout", "stderr")}
     for call in log["calls"]:
         for name, stream in streams.items():
             stream.feed(call[name].encode())
@@ -51,7 +51,7 @@ class TeamLog:
         self._warnings: list[dict[str, Any]] = []
         self._output = Output()
 
-    def moved(self, move: int, seconds: float) -> None:
+    def record_move(self, move: int, seconds: float) -> None:
         """Record the seconds that the team took for a move. Moves are numbered from 0."""
         self._total += seconds
         if seconds > self._slowest:

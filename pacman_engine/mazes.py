@@ -40,12 +40,12 @@ def generate_maze(seed: int, width: int = 32, height: int = 16) -> str:
     Raises `ValueError` unless the width is even and from 12 to 64, and the height is from 6 to 64.
     """
     _check_size(width, height)
-    rng = _Lots(f"{seed}/{width}x{height}")
+    rng = _MazeRandom(f"{seed}/{width}x{height}")
     half = _carve(rng, width // 2, height)
-    _braid(rng, half)
+    _open_dead_ends(rng, half)
     _open_front(rng, half)
-    _furnish(rng, half)
-    return "\n".join(row + twin for row, twin in zip(_texts(half), _turned(half), strict=True))
+    _place_items(rng, half)
+    return "\n".join(row + twin for row, twin in zip(_rows(half), _rotated_rows(half), strict=True))
 
 
 def _check_size(width: int, height: int) -> None:
@@ -56,7 +56,7 @@ def _check_size(width: int, height: int) -> None:
         )
 
 
-class _Lots:
+class _MazeRandom:
     """Random number generator whose output depends only on its key."""
 
     def __init__(self, key: str) -> None:
@@ -69,10 +69,10 @@ class _Lots:
         block = blake2b(b"%s/%d" % (self._key, self._drawn), digest_size=8).digest()
         return int.from_bytes(block, "big") % limit
 
-    def one(self, options: list[T]) -> T:
+    def choice(self, options: list[T]) -> T:
         return options[self.below(len(options))]
 
-    def some(self, options: list[T], count: int) -> list[T]:
+    def sample(self, options: list[T], count: int) -> list[T]:
         """Return up to `count` of the options, picked at random without replacement."""
         rest = list(options)
         return [rest.pop(self.below(len(rest))) for _ in range(min(count, len(rest)))]
@@ -81,7 +81,7 @@ class _Lots:
 # --- walls -------------------------------------------------------------------------------------
 
 
-def _carve(rng: _Lots, columns: int, rows: int) -> Grid:
+def _carve(rng: _MazeRandom, columns: int, rows: int) -> Grid:
     """Return the left half of a maze with only its walls.
 
     The last column, the *front*, borders the right half.
@@ -96,7 +96,7 @@ def _carve(rng: _Lots, columns: int, rows: int) -> Grid:
     return half
 
 
-def _build_front(rng: _Lots, half: Grid) -> None:
+def _build_front(rng: _MazeRandom, half: Grid) -> None:
     """Build a wall along the centre line, leaving two or four gaps that line up with the gaps of
     the rotated half.
     """
@@ -104,26 +104,26 @@ def _build_front(rng: _Lots, half: Grid) -> None:
     upper = list(range(1, rows // 2))
     for row in range(1, rows - 1):
         half[row][-1] = WALL
-    for row in rng.some(upper, 1 + rng.below(2)):
+    for row in rng.sample(upper, 1 + rng.below(2)):
         half[row][-1] = half[rows - 1 - row][-1] = FLOOR
 
 
-def _divide(rng: _Lots, half: Grid, room: tuple[int, int, int, int], vertical: bool) -> None:
+def _divide(rng: _MazeRandom, half: Grid, room: tuple[int, int, int, int], vertical: bool) -> None:
     """Divide a rectangle recursively with walls until only corridors and small rooms remain.
 
     `room` is (top, left, bottom, right), all inclusive.
     """
     for turned in (vertical, not vertical):
-        options = _places(half, room, turned)
-        if options and _is_wide(room, rng):
-            position = rng.one(options)
+        options = _wall_positions(half, room, turned)
+        if options and _should_divide(room, rng):
+            position = rng.choice(options)
             _build_wall(rng, half, room, turned, position)
             for part in _parts(room, turned, position):
-                _divide(rng, half, part, _longer_side(rng, part))
+                _divide(rng, half, part, _is_wider_than_tall(rng, part))
             return
 
 
-def _is_wide(room: tuple[int, int, int, int], rng: _Lots) -> bool:
+def _should_divide(room: tuple[int, int, int, int], rng: _MazeRandom) -> bool:
     """Return True if the room should be divided.
 
     Some small rooms stay open, because a maze of only corridors is dull.
@@ -133,35 +133,37 @@ def _is_wide(room: tuple[int, int, int, int], rng: _Lots) -> bool:
     return size > 12 or rng.below(4) > 0
 
 
-def _longer_side(rng: _Lots, room: tuple[int, int, int, int]) -> bool:
+def _is_wider_than_tall(rng: _MazeRandom, room: tuple[int, int, int, int]) -> bool:
     top, left, bottom, right = room
     wide, high = right - left, bottom - top
     return wide > high if wide != high else rng.below(2) == 0
 
 
-def _places(half: Grid, room: tuple[int, int, int, int], vertical: bool) -> list[int]:
+def _wall_positions(half: Grid, room: tuple[int, int, int, int], vertical: bool) -> list[int]:
     """Return the columns or rows where a new wall leaves two corridors and blocks no gap."""
     top, left, bottom, right = room
     if vertical:
-        return [x for x in range(left + 1, right) if _ends(half, top - 1, x, bottom + 1, x)]
-    return [y for y in range(top + 1, bottom) if _ends(half, y, left - 1, y, right + 1)]
+        return [
+            x for x in range(left + 1, right) if _touches_walls(half, top - 1, x, bottom + 1, x)
+        ]
+    return [y for y in range(top + 1, bottom) if _touches_walls(half, y, left - 1, y, right + 1)]
 
 
-def _ends(half: Grid, top: int, left: int, bottom: int, right: int) -> bool:
+def _touches_walls(half: Grid, top: int, left: int, bottom: int, right: int) -> bool:
     """Return True if both ends of a new wall would touch an existing wall or the centre line."""
     middle = len(half[0])
     return half[top][left] == WALL and (right == middle or half[bottom][right] == WALL)
 
 
 def _build_wall(
-    rng: _Lots, half: Grid, room: tuple[int, int, int, int], vertical: bool, position: int
+    rng: _MazeRandom, half: Grid, room: tuple[int, int, int, int], vertical: bool, position: int
 ) -> None:
     top, left, bottom, right = room
     if vertical:
         spots = [(row, position) for row in range(top, bottom + 1)]
     else:
         spots = [(position, column) for column in range(left, right + 1)]
-    gaps = rng.some(spots, 1 + (len(spots) > 5) + (len(spots) > 11))
+    gaps = rng.sample(spots, 1 + (len(spots) > 5) + (len(spots) > 11))
     for row, column in spots:
         half[row][column] = FLOOR if (row, column) in gaps else WALL
 
@@ -175,13 +177,15 @@ def _parts(
     return [(top, left, position - 1, right), (position + 1, left, bottom, right)]
 
 
-def _braid(rng: _Lots, half: Grid) -> None:
+def _open_dead_ends(rng: _MazeRandom, half: Grid) -> None:
     """Open about two thirds of the dead ends, so that a chased agent is seldom trapped."""
     for spot in _floor(half):
-        if len(_steps(half, spot)) == 1 and rng.below(3) > 0:
-            walls = [w for w in _beside(spot) if _is_inner_wall(half, w) and _opens(half, w, spot)]
+        if len(_floor_neighbours(half, spot)) == 1 and rng.below(3) > 0:
+            walls = [
+                w for w in _adjacent(spot) if _is_inner_wall(half, w) and _opens(half, w, spot)
+            ]
             if walls:
-                row, column = rng.one(walls)
+                row, column = rng.choice(walls)
                 half[row][column] = FLOOR
 
 
@@ -191,10 +195,10 @@ def _is_inner_wall(half: Grid, spot: Spot) -> bool:
 
 
 def _opens(half: Grid, wall: Spot, spot: Spot) -> bool:
-    return any(other != spot for other in _steps(half, wall))
+    return any(other != spot for other in _floor_neighbours(half, wall))
 
 
-def _open_front(rng: _Lots, half: Grid) -> None:
+def _open_front(rng: _MazeRandom, half: Grid) -> None:
     """Ensure that at least two passages connect the halves.
 
     A row is a passage only if its rotated counterpart is open too.
@@ -211,7 +215,7 @@ def _open_front(rng: _Lots, half: Grid) -> None:
 # --- start cells, capsules and food ------------------------------------------------------------
 
 
-def _furnish(rng: _Lots, half: Grid) -> None:
+def _place_items(rng: _MazeRandom, half: Grid) -> None:
     """Place the start cells, capsules and food.
 
     Starts are farthest from the centre line, and food fills dead ends first.
@@ -219,12 +223,12 @@ def _furnish(rng: _Lots, half: Grid) -> None:
     first, second = _start_spots(half)
     wanted = _dots_per_side(half)
     free = _away_from(half, (first, second), wanted)
-    for row, column in rng.some(free, 1 + rng.below(2)):
+    for row, column in rng.sample(free, 1 + rng.below(2)):
         half[row][column] = CAPSULE
     free = [s for s in free if half[s[0]][s[1]] == FLOOR]
-    ends = [s for s in free if len(_steps(half, s)) == 1][:wanted]
+    ends = [s for s in free if len(_floor_neighbours(half, s)) == 1][:wanted]
     others = [s for s in free if s not in ends]
-    for row, column in ends + rng.some(others, wanted - len(ends)):
+    for row, column in ends + rng.sample(others, wanted - len(ends)):
         half[row][column] = DOT
     half[first[0]][first[1]], half[second[0]][second[1]] = "1", "3"
 
@@ -238,7 +242,7 @@ def _away_from(half: Grid, starts: tuple[Spot, Spot], wanted: int) -> list[Spot]
     """Return the floor cells at least `SAFE_DISTANCE` from the starts, or all free floor cells if
     there are too few.
     """
-    to_start = _walk(half, list(starts))
+    to_start = _distances_from(half, list(starts))
     free = [spot for spot in _floor(half) if spot not in starts]
     far = [spot for spot in free if to_start[spot] >= SAFE_DISTANCE]
     return far if len(far) >= wanted + 2 else free
@@ -246,18 +250,18 @@ def _away_from(half: Grid, starts: tuple[Spot, Spot], wanted: int) -> list[Spot]
 
 def _start_spots(half: Grid) -> tuple[Spot, Spot]:
     front = [spot for spot in _floor(half) if spot[1] == len(half[0]) - 1]
-    far = _walk(half, front)
+    far = _distances_from(half, front)
     ranked = sorted(far, key=lambda spot: (-far[spot], spot))
     return ranked[0], ranked[1]
 
 
-def _walk(half: Grid, sources: list[Spot]) -> dict[Spot, int]:
+def _distances_from(half: Grid, sources: list[Spot]) -> dict[Spot, int]:
     """Return the distance of each reachable floor cell from the nearest of `sources`."""
     steps = dict.fromkeys(sources, 0)
     queue = deque(sources)
     while queue:
         spot = queue.popleft()
-        for other in _steps(half, spot):
+        for other in _floor_neighbours(half, spot):
             if other not in steps:
                 steps[other] = steps[spot] + 1
                 queue.append(other)
@@ -268,20 +272,20 @@ def _floor(half: Grid) -> list[Spot]:
     return [(y, x) for y, row in enumerate(half) for x, here in enumerate(row) if here != WALL]
 
 
-def _beside(spot: Spot) -> list[Spot]:
+def _adjacent(spot: Spot) -> list[Spot]:
     row, column = spot
     return [(row - 1, column), (row + 1, column), (row, column - 1), (row, column + 1)]
 
 
-def _steps(half: Grid, spot: Spot) -> list[Spot]:
+def _floor_neighbours(half: Grid, spot: Spot) -> list[Spot]:
     """Return the floor cells next to `spot` within the half."""
-    return [(y, x) for y, x in _beside(spot) if x < len(half[0]) and half[y][x] != WALL]
+    return [(y, x) for y, x in _adjacent(spot) if x < len(half[0]) and half[y][x] != WALL]
 
 
-def _texts(half: Grid) -> list[str]:
+def _rows(half: Grid) -> list[str]:
     return ["".join(row) for row in half]
 
 
-def _turned(half: Grid) -> list[str]:
+def _rotated_rows(half: Grid) -> list[str]:
     twins = str.maketrans("13", "24")
-    return [text[::-1].translate(twins) for text in reversed(_texts(half))]
+    return [text[::-1].translate(twins) for text in reversed(_rows(half))]

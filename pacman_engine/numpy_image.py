@@ -16,8 +16,8 @@ from platformdirs import user_cache_path
 from pacman_engine.runtime import current_image, images_folder, recipe, store
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.build import Progress, ensure
-from pymw_bridge.interpreter.build_status import Announced, Phase
-from pymw_bridge.interpreter.build_status import Standing as Standing
+from pymw_bridge.interpreter.build_status import BuildStatus as Standing
+from pymw_bridge.interpreter.build_status import Phase, SharedBuild
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.package_cache import PackageCache
 from pymw_bridge.interpreter.packages import numpy
@@ -35,7 +35,7 @@ __all__ = [
     "want",
 ]
 
-LATER_THAN_MATCHES = 5
+BUILD_NICENESS = 5
 """Added to the niceness of the build process.
 
 The value is moderate because uploads wait for the build, even on a busy server.
@@ -67,7 +67,7 @@ def numpy_recipe() -> Recipe:
 
 def standing() -> Standing:
     """Return the build status of the numpy image, including the reason for a failure."""
-    return _work().standing() if find() is None else Standing(Phase.READY)
+    return _shared_build().status() if find() is None else Standing(Phase.READY)
 
 
 def want() -> Standing:
@@ -78,13 +78,13 @@ def want() -> Standing:
     request periodically.
     """
     if find() is None:
-        _work().want()
+        _shared_build().request()
     return standing()
 
 
 def forget() -> None:
     """Clear the build request and any recorded failure, so that the next request retries."""
-    _work().forget()
+    _shared_build().reset()
 
 
 def build(progress: Progress | None = None) -> Image:
@@ -101,8 +101,8 @@ def build(progress: Progress | None = None) -> Image:
     if found is not None and wasm.is_compiled(found):
         return found
     if hasattr(os, "nice"):
-        os.nice(LATER_THAN_MATCHES)
-    with _work().working(progress) as report:
+        os.nice(BUILD_NICENESS)
+    with _shared_build().building(progress) as report:
         image = find()
         if image is None:
             packages = _packages(report)
@@ -122,5 +122,5 @@ def _packages(report: Progress) -> Path:
     return made
 
 
-def _work() -> Announced:
-    return Announced(images_folder(), "numpy", numpy_recipe().key)
+def _shared_build() -> SharedBuild:
+    return SharedBuild(images_folder(), "numpy", numpy_recipe().key)

@@ -15,10 +15,10 @@ def follow_parent() -> None:
     """
     # Ctrl-C reaches the whole process group, but the parent decides when its workers stop.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    Thread(target=_end_with_parent, name="lifeline", daemon=True).start()
+    Thread(target=_exit_with_parent, name="lifeline", daemon=True).start()
 
 
-def _end_with_parent() -> None:
+def _exit_with_parent() -> None:
     """Wait for the parent process to die, then exit.
 
     A killed parent cannot stop its pool workers, which would otherwise wait for the next task

@@ -19,9 +19,9 @@ from time import monotonic
 from typing import Any, TypeVar
 
 from pacman_engine import ENGINE_VERSION
-from pacman_engine.clock import Clock, Overtime
+from pacman_engine.clock import Clock, TimeLimitExceeded
 from pacman_engine.faults import Fault, FaultKind, Side, score_after_faults
-from pacman_engine.fuel import FuelAccount, FuelDoc
+from pacman_engine.fuel import FuelDoc, FuelRecorder
 from pacman_engine.layout import Layout
 from pacman_engine.match_log import LogDoc, TeamLog
 from pacman_engine.observation import match_noise, observe
@@ -31,7 +31,7 @@ from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.interface import HostFault, Team, TeamFault, TeamSetup
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.errors import WallClock
-from pymw_bridge.interpreter.guest_thread import in_guest_thread, outside
+from pymw_bridge.interpreter.guest_thread import in_calling_thread, in_guest_thread
 
 Opener = Callable[[TeamSetup], Team]
 """A function that starts a team.
@@ -41,7 +41,7 @@ thread.
 """
 A = TypeVar("A")
 R = TypeVar("R")
-MAX_SHOWN_ACTION = 80
+MAX_ACTION_TEXT_LENGTH = 80
 _PROGRESS_EVERY = 20
 
 
@@ -120,12 +120,14 @@ def play_match(
     Raises `HostFault` or `BackendUnavailable` if this machine cannot play the match.
     """
     match = _Match(spec, {Side.RED: red, Side.BLUE: blue}, limits or TimeLimits())
-    match.watch, match.follow = _outside(watch), _outside(follow)
-    _perform(match, lambda: match.play_and_close(_outside(cut), _outside(progress)))
+    match.watch, match.follow = _in_caller_thread(watch), _in_caller_thread(follow)
+    _run_in_required_thread(
+        match, lambda: match.play_and_close(_in_caller_thread(cut), _in_caller_thread(progress))
+    )
     return match.record()
 
 
-def _perform(match: _Match, play: Callable[[], None]) -> None:
+def _run_in_required_thread(match: _Match, play: Callable[[], None]) -> None:
     """Call `play` in the sandbox's guest thread if a team needs one, otherwise directly."""
     needs_thread = any(
         getattr(c.open, "needs_guest_thread", False) for c in match.contestants.values()
@@ -136,12 +138,12 @@ def _perform(match: _Match, play: Callable[[], None]) -> None:
         raise HostFault(str(error)) from error
 
 
-def _outside(function: Callable[[A], R] | None) -> Callable[[A], R] | None:
+def _in_caller_thread(function: Callable[[A], R] | None) -> Callable[[A], R] | None:
     """Wrap a callback so that it runs in the thread of `play_match`, not in the guest thread."""
     if function is None:
         return None
     callback = function
-    return lambda argument: outside(lambda: callback(argument))
+    return lambda argument: in_calling_thread(lambda: callback(argument))
 
 
 class _Forfeit(Exception):
@@ -155,7 +157,7 @@ class _Match:
         self.spec = spec
         self.contestants = contestants
         self.clock = Clock(limits)
-        self.fuel = FuelAccount()
+        self.fuel = FuelRecorder()
         self.state = State.initial(spec.layout, spec.rules, spec.length)
         self.actions: list[str] = []
         self.faults: list[Fault] = []
@@ -194,12 +196,12 @@ class _Match:
         """
         for side in Side:
             self.teams[side] = self.contestants[side].open(self._setup(side))
-            self.fuel.opened(self.teams[side].fuel)
+            self.fuel.register_team(self.teams[side].fuel)
         for side in Side:
             try:
                 self._load(side)
             except TeamFault as fault:
-                self._note(fault, _first_agent(side))
+                self._record_fault(fault, _first_agent(side))
         if self.faults:
             raise _Forfeit
 
@@ -208,8 +210,8 @@ class _Match:
         agent = _first_agent(side)
         for call in (team.load, team.create):
             before = team.fuel
-            self.clock.started(agent, call(self.clock.startup_left(agent)))
-            self.fuel.started(agent, before, team.fuel)
+            self.clock.record_startup(agent, call(self.clock.startup_left(agent)))
+            self.fuel.record_startup(agent, before, team.fuel)
 
     def _setup(self, side: Side) -> TeamSetup:
         return TeamSetup(
@@ -226,8 +228,8 @@ class _Match:
         team = self.teams[Side.of(agent)]
         try:
             before, left = team.fuel, self.clock.startup_left(agent)
-            self.clock.started(agent, team.start(agent, self.state, left))
-            self.fuel.started(agent, before, team.fuel)
+            self.clock.record_startup(agent, team.start(agent, self.state, left))
+            self.fuel.record_startup(agent, before, team.fuel)
         except TeamFault as fault:
             self._forfeit(fault, agent)
 
@@ -250,22 +252,22 @@ class _Match:
         try:
             action = self._timed_action(agent)
             if action not in legal_actions(self.state, agent):
-                shown = action[:MAX_SHOWN_ACTION]
+                shown = action[:MAX_ACTION_TEXT_LENGTH]
                 raise TeamFault(FaultKind.ILLEGAL, f"Illegal action {shown}")
         except TeamFault as fault:
             self._forfeit(fault, agent)
         self.state = successor(self.state, agent, action)
         self.actions.append(action)
-        self.fuel.moved(before, team.fuel)
+        self.fuel.record_move(before, team.fuel)
         self._show()
 
     def _show(self) -> None:
         if self.watch is not None:
             self.watch(self.state)
         if self.follow is not None:
-            self.follow(self._so_far)
+            self.follow(self._partial_record)
 
-    def _so_far(self) -> MatchRecord:
+    def _partial_record(self) -> MatchRecord:
         for side, team in self.teams.items():
             self.team_logs[side].printed(team.output())
         return self.record()
@@ -283,15 +285,15 @@ class _Match:
                 agent, observe(self.state, agent, noise), self.clock.move_left(agent)
             )
         except TeamFault as fault:
-            log.moved(number, fault.seconds)
+            log.record_move(number, fault.seconds)
             if fault.kind is FaultKind.MOVE_TIME:
-                raise self.clock.interrupted(agent) from fault
+                raise self.clock.record_timeout(agent) from fault
             raise
-        log.moved(number, seconds)
+        log.record_move(number, seconds)
         try:
-            if self.clock.moved(agent, seconds):
+            if self.clock.record_move(agent, seconds):
                 log.warn(agent, number, seconds)
-        except Overtime as over:
+        except TimeLimitExceeded as over:
             log.warn(agent, number, seconds)
             raise over.fault from over
         return action
@@ -303,10 +305,10 @@ class _Match:
             self._forfeit(fault, agent)
 
     def _forfeit(self, fault: TeamFault, agent: int) -> None:
-        self._note(fault, agent)
+        self._record_fault(fault, agent)
         raise _Forfeit
 
-    def _note(self, fault: TeamFault, agent: int) -> None:
+    def _record_fault(self, fault: TeamFault, agent: int) -> None:
         side = Side.of(agent)
         self.faults.append(Fault(side, agent, len(self.actions), fault.kind))
         self.team_logs[side].fault(fault, agent, len(self.actions))

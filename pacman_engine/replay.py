@@ -17,7 +17,7 @@ from typing import Any
 
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.digests import digest
-from pacman_engine.evidence import malformed, untrue
+from pacman_engine.evidence import evidence_mismatches, evidence_schema_errors
 from pacman_engine.faults import (
     AT_ANY_TIME,
     BEFORE_THE_GAME,
@@ -28,13 +28,13 @@ from pacman_engine.faults import (
 )
 from pacman_engine.layout import Layout, LayoutError
 from pacman_engine.rules import RULES_VERSION, IllegalAction, Rules, UnknownRules, successor
-from pacman_engine.schema import is_whole
+from pacman_engine.schema import is_valid_unicode
 from pacman_engine.state import AGENTS, State
 
 FORMAT = "pacman-replay/1"
 MAX_LENGTH = 20_000
 MAX_BYTES = 1_500_000
-MAX_NAME = 200
+MAX_NAME_LENGTH = 200
 Replay = dict[str, Any]
 
 LETTERS = {"North": "N", "South": "S", "East": "E", "West": "W", "Stop": "-"}
@@ -171,13 +171,13 @@ def parse_replay(data: bytes | str | Mapping[str, Any]) -> Replay:
     for field, kind in _FIELDS.items():
         if type(document[field]) is not kind:
             raise ReplayError(f"The replay's field {field!r} must be of type {kind.__name__}.")
-        if kind is str and not is_whole(document[field]):
+        if kind is str and not is_valid_unicode(document[field]):
             raise ReplayError(f"The replay's field {field!r} is not valid Unicode text.")
     _check_limits(document)
     for fault in document["faults"]:
         _parse_fault(fault)
     if _EVIDENCE in document:
-        for problem in malformed(document[_EVIDENCE]):
+        for problem in evidence_schema_errors(document[_EVIDENCE]):
             raise ReplayError(problem)
     return document
 
@@ -223,8 +223,10 @@ def _check_limits(replay: Replay) -> None:
         raise ReplayError(
             "The replay gives an unknown reason for the end of the match, or lists too many faults."
         )
-    if any(len(replay[field]) > MAX_NAME for field in ("red", "blue", "layout_name", "seed")):
-        raise ReplayError(f"A name in the replay is longer than {MAX_NAME} characters.")
+    if any(
+        len(replay[field]) > MAX_NAME_LENGTH for field in ("red", "blue", "layout_name", "seed")
+    ):
+        raise ReplayError(f"A name in the replay is longer than {MAX_NAME_LENGTH} characters.")
     if abs(replay["score"]) > MAX_LENGTH:
         raise ReplayError("The replay's score is out of range.")
 
@@ -250,7 +252,7 @@ def faults_of(replay: Mapping[str, Any]) -> list[Fault]:
     return [_parse_fault(fault) for fault in replay["faults"]]
 
 
-def foreign_rules(replay: Mapping[str, Any]) -> str | None:
+def unsupported_rules_error(replay: Mapping[str, Any]) -> str | None:
     """Return an error message if the replay uses another rules version and so cannot be verified,
     otherwise None.
     """
@@ -284,7 +286,7 @@ def play_through(replay: Mapping[str, Any]) -> Iterator[State]:
     unchanged instead.
     """
     state = initial_state(replay)
-    ours = foreign_rules(replay) is None
+    ours = unsupported_rules_error(replay) is None
     yield state
     for number, letter in enumerate(replay["moves"]):
         if state.over and ours:
@@ -306,7 +308,7 @@ def resimulate(replay: Mapping[str, Any]) -> MatchOutcome:
     Raises `ReplayError` if a move is illegal, the recorded ending is impossible, or the replay uses
     another rules version.
     """
-    if message := foreign_rules(replay):
+    if message := unsupported_rules_error(replay):
         raise ReplayError(message)
     state = initial_state(replay)
     for state in play_through(replay):  # noqa: B007 - only the last state is needed
@@ -365,10 +367,10 @@ def verify(replay: Mapping[str, Any]) -> list[str]:
         outcome = resimulate(document)
     except ReplayError as error:
         return [str(error)]
-    return misfits(document, outcome)
+    return replay_mismatches(document, outcome)
 
 
-def misfits(document: Mapping[str, Any], outcome: MatchOutcome) -> list[str]:
+def replay_mismatches(document: Mapping[str, Any], outcome: MatchOutcome) -> list[str]:
     """Return a message for each way in which a parsed replay's score, digest or evidence is wrong.
 
     `outcome` is the result of `resimulate` for the replay.
@@ -383,5 +385,5 @@ def misfits(document: Mapping[str, Any], outcome: MatchOutcome) -> list[str]:
             f"The computed digest is {digest(document)}, but the replay records a different one."
         )
     if _EVIDENCE in document:
-        problems += untrue(document[_EVIDENCE], document)
+        problems += evidence_mismatches(document[_EVIDENCE], document)
     return problems

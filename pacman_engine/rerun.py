@@ -21,13 +21,13 @@ from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.versions import is_played
+from pacman_engine.versions import is_supported
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 
-def foreign_version(replay: Replay) -> str | None:
+def unsupported_version_error(replay: Replay) -> str | None:
     """Return an error message if this engine does not support the replay's rules or engine version,
     otherwise None.
     """
@@ -35,14 +35,14 @@ def foreign_version(replay: Replay) -> str | None:
     if rules != RULES_VERSION:
         return f"The match needs rules version {rules!r}, but this engine has {RULES_VERSION!r}."
     version = runtime["engine_version"]
-    if not is_played(version, runtime["backend"]):
+    if not is_supported(version, runtime["backend"]):
         return (
             f"The match needs engine version {version!r}, but this is version {ENGINE_VERSION!r}."
         )
     return None
 
 
-def play_again(
+def rerun_match(
     replay: Replay,
     teams: Sequence[TeamArchive],
     image: Image | None,
@@ -62,7 +62,7 @@ def play_again(
         for side, team, options in zip(("red", "blue"), teams, evidence["options"], strict=True)
     )
     record = play_match(_spec(replay), red, blue, limits=limits, progress=progress)
-    return _as_told(record, evidence)
+    return _attach_evidence(record, evidence)
 
 
 def _spec(replay: Replay) -> MatchSpec:
@@ -76,7 +76,7 @@ def _spec(replay: Replay) -> MatchSpec:
     )
 
 
-def _as_told(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay:
+def _attach_evidence(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay:
     runtime = recorded["runtime"]
     evidence = build_evidence(
         record.replay,
@@ -103,12 +103,12 @@ def with_evidence(
         "options": [{}, {}],
         "limits": limits.document(),
     }
-    return _as_told(record, how)
+    return _attach_evidence(record, how)
 
 
-def first_difference(told: Replay, played: Replay) -> str | None:
+def first_difference(recorded: Replay, played: Replay) -> str | None:
     """Describe the first difference between a replay and its re-run, or return None."""
-    return next(_differences(told, played), None)
+    return next(_differences(recorded, played), None)
 
 
 def _differences(recorded: Replay, played: Replay) -> Iterator[str]:

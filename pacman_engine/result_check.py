@@ -15,11 +15,17 @@ from typing import Any
 
 from pacman_engine.digests import canonical_json
 from pacman_engine.evidence import Evidence, build_evidence
-from pacman_engine.fuel import FuelDoc, beyond_limits, inconsistencies
-from pacman_engine.job_documents import MATCH, RESULT, result_format
+from pacman_engine.fuel import FuelDoc, fuel_inconsistencies, fuel_limit_violations
+from pacman_engine.job_documents import MATCH_SCHEMAS, RESULT_SCHEMAS, result_format
 from pacman_engine.job_outcome import job_outcome, representative
-from pacman_engine.replay import MatchOutcome, ReplayError, misfits, parse_replay, resimulate
-from pacman_engine.schema import problems
+from pacman_engine.replay import (
+    MatchOutcome,
+    ReplayError,
+    parse_replay,
+    replay_mismatches,
+    resimulate,
+)
+from pacman_engine.schema import schema_errors
 from pacman_engine.teams.limits import TimeLimits
 
 Doc = Mapping[str, Any]
@@ -35,12 +41,14 @@ def check_result(spec: Doc, result: Any) -> list[str]:
 
     This function never raises because of a malformed result.
     """
-    found = list(problems(result, RESULT[result_format(spec)], "The result"))
+    found = list(schema_errors(result, RESULT_SCHEMAS[result_format(spec)], "The result"))
     if found:
         return found
     for match_spec, match in zip(spec["matches"], result["matches"], strict=True):
-        found += [f"Match {match_spec['number']}: {p}" for p in _in_match(spec, match_spec, match)]
-    return found + list(_in_job(spec, result))
+        found += [
+            f"Match {match_spec['number']}: {p}" for p in _match_errors(spec, match_spec, match)
+        ]
+    return found + list(_job_errors(spec, result))
 
 
 def check_match(spec: Doc, match_spec: Doc, match: Any) -> list[str]:
@@ -48,8 +56,10 @@ def check_match(spec: Doc, match_spec: Doc, match: Any) -> list[str]:
 
     The list is empty if the match is valid.
     """
-    shape = MATCH[result_format(spec)]
-    return list(problems(match, shape, "The match")) or list(_in_match(spec, match_spec, match))
+    shape = MATCH_SCHEMAS[result_format(spec)]
+    return list(schema_errors(match, shape, "The match")) or list(
+        _match_errors(spec, match_spec, match)
+    )
 
 
 def evidence_of(spec: Doc, match: Doc, replay: Doc, fuel: FuelDoc | None) -> Evidence:
@@ -66,7 +76,7 @@ def evidence_of(spec: Doc, match: Doc, replay: Doc, fuel: FuelDoc | None) -> Evi
     )
 
 
-def _in_job(spec: Doc, result: Doc) -> Iterator[str]:
+def _job_errors(spec: Doc, result: Doc) -> Iterator[str]:
     wanted = result_format(spec)
     if result["format"] != wanted:
         yield f"The result's format must be {wanted}."
@@ -80,7 +90,7 @@ def _in_job(spec: Doc, result: Doc) -> Iterator[str]:
         yield "The match chosen to represent the job is inconsistent with the match results."
 
 
-def _in_match(spec: Doc, match_spec: Doc, match: Doc) -> Iterator[str]:
+def _match_errors(spec: Doc, match_spec: Doc, match: Doc) -> Iterator[str]:
     for field in ("number", "red"):
         if match[field] != match_spec[field]:
             yield f"the field {field} does not match the job."
@@ -89,22 +99,22 @@ def _in_match(spec: Doc, match_spec: Doc, match: Doc) -> Iterator[str]:
     except ReplayError as error:
         yield str(error)
         return
-    yield from _not_from_spec(spec, match_spec, replay)
+    yield from _spec_mismatches(spec, match_spec, replay)
     try:
         outcome = resimulate(replay)
     except ReplayError as error:
         yield str(error)
         return
-    bad = misfits(replay, outcome)
+    bad = replay_mismatches(replay, outcome)
     if bad:
         yield from bad
         return
-    yield from _fuel_that_cannot_be(spec, match, replay)
-    yield from _not_derived(spec, match_spec, match, replay, outcome)
-    yield from _logs_that_disagree(match)
+    yield from _fuel_errors(spec, match, replay)
+    yield from _derived_field_errors(spec, match_spec, match, replay, outcome)
+    yield from _log_errors(match)
 
 
-def _not_from_spec(spec: Doc, match_spec: Doc, replay: Doc) -> Iterator[str]:
+def _spec_mismatches(spec: Doc, match_spec: Doc, replay: Doc) -> Iterator[str]:
     red = match_spec["red"]
     expected = {
         **{field: spec[field] for field in _REPLAY_FROM_SPEC},
@@ -117,17 +127,17 @@ def _not_from_spec(spec: Doc, match_spec: Doc, replay: Doc) -> Iterator[str]:
             yield f"the replay's {field} does not match the job."
 
 
-def _fuel_that_cannot_be(spec: Doc, match: Doc, replay: Doc) -> Iterator[str]:
+def _fuel_errors(spec: Doc, match: Doc, replay: Doc) -> Iterator[str]:
     fuel, starter = match["fuel"], replay["starter"]
     moves = len(replay["moves"])
-    errors = list(inconsistencies(fuel, backend=spec["backend"], moves=moves, starter=starter))
+    errors = list(fuel_inconsistencies(fuel, backend=spec["backend"], moves=moves, starter=starter))
     if not errors and fuel is not None:
         limits = TimeLimits.parse(spec["limits"])
-        errors = list(beyond_limits(fuel, starter=starter, limits=limits))
+        errors = list(fuel_limit_violations(fuel, starter=starter, limits=limits))
     yield from errors
 
 
-def _not_derived(
+def _derived_field_errors(
     spec: Doc, match_spec: Doc, match: Doc, replay: Doc, outcome: MatchOutcome
 ) -> Iterator[str]:
     evidence = evidence_of(spec, match_spec, replay, match["fuel"])
@@ -147,13 +157,13 @@ def _not_derived(
             yield f"the field {field} does not match the re-simulated moves."
 
 
-def _logs_that_disagree(match: Doc) -> Iterator[str]:
+def _log_errors(match: Doc) -> Iterator[str]:
     faults = {fault["team"]: fault for fault in match["faults"]}
     for side, log in match["logs"].items():
         logged, recorded = log["fault"], faults.get(side)
-        if _what(logged) != _what(recorded):
+        if _fault_key(logged) != _fault_key(recorded):
             yield f"the {side} team's log does not agree with the match's faults."
 
 
-def _what(fault: Doc | None) -> list[Any]:
+def _fault_key(fault: Doc | None) -> list[Any]:
     return [fault[field] for field in ("kind", "agent", "move")] if fault else []

@@ -128,7 +128,7 @@ def successor(state: State, agent: int, action: str) -> State:
             _collide(new, agent)
             break
     if agents[agent][4] > 0:  # the scared timer, which is 0 if the agent has just died
-        _count_down(new, agent)
+        _tick_scared_timer(new, agent)
     new.agent_moved = agent
     new.score += new.score_change
     new.timeleft -= 1
@@ -173,7 +173,7 @@ def _eat(state: State, agent: int) -> None:
     if state.food & here:
         state.food ^= here
         state.food_eaten = cell
-        _credit(state, agent)
+        _credit_food(state, agent)
     if cell in state.capsules and _is_enemy_capsule(state, cell[0], agent):
         state.capsules = tuple(c for c in state.capsules if c != cell)
         state.capsule_eaten = cell
@@ -181,7 +181,7 @@ def _eat(state: State, agent: int) -> None:
             state.agents[enemy] = state.agents[enemy]._replace(scared=state.rules.scared_time)
 
 
-def _credit(state: State, agent: int) -> None:
+def _credit_food(state: State, agent: int) -> None:
     """Give the eaten food to the first agent of the mover's team that is on the mover's cell."""
     cell = state.agents[agent].cell
     for mate in (agent % 2, agent % 2 + 2):
@@ -213,7 +213,7 @@ def _fight(state: State, ghost: int, pacman: int) -> None:
     if state.agents[ghost].scared > 0:
         _respawn(state, ghost)
     else:
-        _disperse(state, pacman)
+        _drop_food(state, pacman)
         _respawn(state, pacman)
 
 
@@ -225,7 +225,7 @@ def _respawn(state: State, agent: int) -> None:
     )
 
 
-def _disperse(state: State, victim: int) -> None:
+def _drop_food(state: State, victim: int) -> None:
     """Drop an eaten agent's food around its cell, using an 8-connected breadth-first search.
 
     The search passes through walls and beyond the border, as in the original engine, because the
@@ -235,7 +235,7 @@ def _disperse(state: State, victim: int) -> None:
     old = state.agents[victim]
     if old.carrying == 0:
         return
-    free = _room_for_dots(state, old.x)
+    free = _free_food_cells(state, old.x)
     added: list[Cell] = []
     queue, seen = deque([old.cell]), set[Cell]()
     while len(added) < old.carrying and free:
@@ -255,7 +255,7 @@ def _disperse(state: State, victim: int) -> None:
     state.food_added = before + tuple(added)
 
 
-def _room_for_dots(state: State, x: int) -> int:
+def _free_food_cells(state: State, x: int) -> int:
     """Return the bitboard of the cells that can take dropped food, in the half with column x."""
     layout = state.layout
     columns = [
@@ -278,7 +278,7 @@ def _bit_on_board(state: State, cell: Cell) -> int:
     return state.layout.bit(x, y) if on_board else 0
 
 
-def _count_down(state: State, agent: int) -> None:
+def _tick_scared_timer(state: State, agent: int) -> None:
     """Decrement the agent's scared timer.
 
     When it reaches 0, the position is reported as integers again.

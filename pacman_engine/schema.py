@@ -36,16 +36,16 @@ class Count:
 
 
 @dataclass(frozen=True)
-class Each:
+class ListOf:
     """Schema for a list of `minimum` to `limit` items that all match `shape`."""
 
     shape: Shape
     limit: int
-    least: int = 0
+    minimum: int = 0
 
 
 @dataclass(frozen=True)
-class Maybe:
+class Nullable:
     """Schema for a value that is null or matches `shape`."""
 
     shape: Shape
@@ -56,20 +56,20 @@ class Seconds:
     """Schema for a finite, non-negative number."""
 
 
-def problems(document: object, shape: Shape, where: str = "the document") -> Iterator[str]:
+def schema_errors(document: object, shape: Shape, where: str = "the document") -> Iterator[str]:
     """Yield a message for each way in which `document` violates the schema `shape`."""
-    if isinstance(shape, Maybe):
+    if isinstance(shape, Nullable):
         if document is not None:
-            yield from problems(document, shape.shape, where)
+            yield from schema_errors(document, shape.shape, where)
     elif isinstance(shape, Mapping):
-        yield from _in_object(document, shape, where)
-    elif isinstance(shape, Each):
-        yield from _in_list(document, shape, where)
+        yield from _object_errors(document, shape, where)
+    elif isinstance(shape, ListOf):
+        yield from _list_errors(document, shape, where)
     elif not _fits(document, shape):
         yield f"{where} has an invalid value."
 
 
-def _in_object(document: object, shape: Mapping[str, Shape], where: str) -> Iterator[str]:
+def _object_errors(document: object, shape: Mapping[str, Shape], where: str) -> Iterator[str]:
     if not isinstance(document, dict):
         yield f"{where} is not an object."
         return
@@ -79,20 +79,24 @@ def _in_object(document: object, shape: Mapping[str, Shape], where: str) -> Iter
         yield f"{where} has missing or unknown fields: {names}."
         return
     for name, inner in shape.items():
-        yield from problems(document[name], inner, f"{where}.{name}")
+        yield from schema_errors(document[name], inner, f"{where}.{name}")
 
 
-def _in_list(document: object, shape: Each, where: str) -> Iterator[str]:
-    if not isinstance(document, list) or not shape.least <= len(document) <= shape.limit:
-        yield f"{where} is not a list of {shape.least} to {shape.limit} items."
+def _list_errors(document: object, shape: ListOf, where: str) -> Iterator[str]:
+    if not isinstance(document, list) or not shape.minimum <= len(document) <= shape.limit:
+        yield f"{where} is not a list of {shape.minimum} to {shape.limit} items."
         return
     for number, item in enumerate(document):
-        yield from problems(item, shape.shape, f"{where}[{number}]")
+        yield from schema_errors(item, shape.shape, f"{where}[{number}]")
 
 
 def _fits(document: object, shape: Shape) -> bool:
     if isinstance(shape, Text):
-        return isinstance(document, str) and len(document) <= shape.limit and is_whole(document)
+        return (
+            isinstance(document, str)
+            and len(document) <= shape.limit
+            and is_valid_unicode(document)
+        )
     if isinstance(shape, Hex):
         digits = document if isinstance(document, str) else ""
         return len(digits) == shape.length and _DIGITS.issuperset(digits)
@@ -106,7 +110,7 @@ def _fits(document: object, shape: Shape) -> bool:
     return type(document) is shape
 
 
-def is_whole(text: str) -> bool:
+def is_valid_unicode(text: str) -> bool:
     """Return True if `text` has no lone surrogates, which cannot be stored or displayed."""
     try:
         text.encode()

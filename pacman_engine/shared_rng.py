@@ -21,16 +21,16 @@ from pacman_engine.layout import Layout
 from pacman_engine.replay import End, Replay, build_replay
 from pacman_engine.rules import IllegalAction, Rules, successor
 from pacman_engine.state import AGENTS, State
-from pacman_engine.teams.runners.rpc_server import shown_action
+from pacman_engine.teams.runners.rpc_server import action_text
 
 Loader = Callable[[], Any]
-Home = Callable[[], AbstractContextManager[object]]
+TeamContext = Callable[[], AbstractContextManager[object]]
 """Returns the context manager that is entered around every call into a team's code."""
 
 Options = Sequence[Mapping[str, Any]]
 
 
-class IdentityGame:
+class SharedRngGame:
     """A game that uses the global random number generator in the same order as the original engine.
 
     The order is `random.seed(seed)`, loading red's file and then blue's, both `createTeam` calls,
@@ -53,36 +53,36 @@ class IdentityGame:
         red: Loader,
         blue: Loader,
         options: Options = ({}, {}),
-        homes: tuple[Home, Home] = (nullcontext, nullcontext),
+        contexts: tuple[TeamContext, TeamContext] = (nullcontext, nullcontext),
     ) -> float:
         """Load both teams, play the game, and return the next `random.random()` value after it.
 
         `red` and `blue` each execute a team's file and return its module. An agent's fault ends the
         game. Exceptions from loading or from `createTeam` propagate.
         """
-        self._homes = homes
+        self._contexts = contexts
         random.seed(self.seed)
         agents = self._load((red, blue), options)
         random.seed(f"{self.seed}/game")
         self.starter = random.randint(0, 1)  # noqa: S311
-        self._tell(agents, HookedAgent.start, FaultKind.START)
+        self._call_all(agents, HookedAgent.start, FaultKind.START)
         self._play_moves(agents)
-        self._tell(agents, HookedAgent.final, FaultKind.FINAL)
+        self._call_all(agents, HookedAgent.final, FaultKind.FINAL)
         return random.random()  # noqa: S311
 
     def _load(self, loaders: tuple[Loader, Loader], options: Options) -> list[HookedAgent]:
         modules = []
-        for context, load in zip(self._homes, loaders, strict=True):
+        for context, load in zip(self._contexts, loaders, strict=True):
             with context():
                 modules.append(load())
         teams = []
-        for side, context in enumerate(self._homes):
+        for side, context in enumerate(self._contexts):
             with context():
                 made = make_team(modules[side], side, side + 2, side == 0, options[side])
                 teams.append(made)
         return [teams[0][0], teams[1][0], teams[0][1], teams[1][1]]
 
-    def _tell(
+    def _call_all(
         self,
         agents: list[HookedAgent],
         hook: Callable[[HookedAgent, GameState], None],
@@ -91,7 +91,7 @@ class IdentityGame:
         """Call `hook` on each agent in index order, stopping at the first fault."""
         for index, agent in enumerate(agents):
             if not self.faults:
-                self._ask(index, kind, partial(hook, agent, full_state(self.state)))
+                self._call_agent(index, kind, partial(hook, agent, full_state(self.state)))
 
     def _play_moves(self, agents: list[HookedAgent]) -> None:
         while not self.state.over and not self.faults and len(self.actions) < self.length:
@@ -99,33 +99,33 @@ class IdentityGame:
             self._play_move(agents[index], index)
 
     def _play_move(self, agent: HookedAgent, index: int) -> None:
-        action = self._ask(
+        action = self._call_agent(
             index, FaultKind.CRASH, lambda: agent.act(full_state(self.state).deepCopy())
         )
         if self.faults:
             return
         try:
-            self.state = successor(self.state, index, shown_action(action))
+            self.state = successor(self.state, index, action_text(action))
         except IllegalAction:
-            self._blame(index, FaultKind.ILLEGAL)
+            self._record_fault(index, FaultKind.ILLEGAL)
         else:
-            self.actions.append(shown_action(action))
+            self.actions.append(action_text(action))
 
-    def _ask(self, index: int, kind: FaultKind, call: Callable[[], Any]) -> Any:
+    def _call_agent(self, index: int, kind: FaultKind, call: Callable[[], Any]) -> Any:
         """Run `call` in the context of the agent's team and return its result.
 
         If it raises, record a fault and return None.
         """
         try:
-            with self._homes[index % 2]():
+            with self._contexts[index % 2]():
                 return call()
         except MemoryError:
-            self._blame(index, kind if kind is FaultKind.FINAL else FaultKind.MEMORY)
+            self._record_fault(index, kind if kind is FaultKind.FINAL else FaultKind.MEMORY)
         except (Exception, SystemExit):
-            self._blame(index, kind)
+            self._record_fault(index, kind)
         return None
 
-    def _blame(self, agent: int, kind: FaultKind) -> None:
+    def _record_fault(self, agent: int, kind: FaultKind) -> None:
         self.faults.append(Fault(Side.of(agent), agent, len(self.actions), kind))
 
     def replay(self, names: tuple[str, str]) -> Replay:

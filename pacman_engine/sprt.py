@@ -14,13 +14,16 @@ from math import log, log1p, sqrt
 
 SCORES = (0.0, 0.25, 0.5, 0.75, 1.0)
 EQUAL = 0.5
-MATTERS = 0.1
+MIN_DIFFERENCE = 0.1
 """The smallest difference from `EQUAL` in the mean score that the test should detect."""
-FALSE_ALARM, MISS = 0.02, 0.05
+FALSE_POSITIVE_RATE, FALSE_NEGATIVE_RATE = 0.02, 0.05
 """The false positive and false negative rates, for each of the two directions."""
-_ACCEPT, _REFUSE = log((1 - MISS) / FALSE_ALARM), log(MISS / (1 - FALSE_ALARM))
-_SELDOM = 0.001  # replaces a count of 0
-_HALVINGS = 40
+_ACCEPT, _REJECT = (
+    log((1 - FALSE_NEGATIVE_RATE) / FALSE_POSITIVE_RATE),
+    log(FALSE_NEGATIVE_RATE / (1 - FALSE_POSITIVE_RATE)),
+)
+_PSEUDO_COUNT = 0.001  # replaces a count of 0
+_BISECTION_STEPS = 40
 
 
 class Verdict(StrEnum):
@@ -35,11 +38,12 @@ def verdict_of(counts: Sequence[int]) -> Verdict | None:
     Stop sampling at the first verdict.
     """
     better, worse = (
-        log_likelihood_ratio(counts, EQUAL, EQUAL + way) for way in (MATTERS, -MATTERS)
+        log_likelihood_ratio(counts, EQUAL, EQUAL + way)
+        for way in (MIN_DIFFERENCE, -MIN_DIFFERENCE)
     )
     if max(better, worse) >= _ACCEPT:
         return Verdict.BETTER if better > worse else Verdict.WORSE
-    return Verdict.EQUAL if max(better, worse) <= _REFUSE else None
+    return Verdict.EQUAL if max(better, worse) <= _REJECT else None
 
 
 def log_likelihood_ratio(counts: Sequence[int], null: float, alternative: float) -> float:
@@ -49,9 +53,11 @@ def log_likelihood_ratio(counts: Sequence[int], null: float, alternative: float)
 
 def _log_likelihood(counts: Sequence[int], mean: float) -> float:
     """Return the maximum log-likelihood (up to a constant) of distributions with this mean."""
-    cells = [(count or _SELDOM, score - mean) for count, score in zip(counts, SCORES, strict=True)]
+    cells = [
+        (count or _PSEUDO_COUNT, score - mean) for count, score in zip(counts, SCORES, strict=True)
+    ]
     low, high = -1 / (1 - mean), 1 / mean
-    for _ in range(_HALVINGS):
+    for _ in range(_BISECTION_STEPS):
         tilt = (low + high) / 2
         if sum(count * off / (1 + tilt * off) for count, off in cells) > 0:
             low = tilt

@@ -17,7 +17,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
-from pacman_engine.check_times import slow_moves, times, warnings
+from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import Side
 from pacman_engine.layout import Layout, LayoutError, load_layout
 from pacman_engine.match_log import LogDoc
@@ -26,28 +26,34 @@ from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import End, Replay
 from pacman_engine.rerun import with_evidence
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import Account, Watching
+from pacman_engine.teams.check_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
-from pacman_engine.trial_text import GIVEN_UP, STOPPED, own_move, standing, told
+from pacman_engine.trial_text import (
+    GIVEN_UP,
+    STOPPED,
+    describe_fault,
+    idle_warnings,
+    own_move_number,
+)
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 FORMAT = "pacman-trial/1"
-BOARDS = ("citadel", "glowworm")
+DEFAULT_LAYOUTS = ("citadel", "glowworm")
 """The largest and smallest built-in layouts, used when the caller specifies none."""
 OPPONENTS = ("baseline", "self")
 LENGTH = 1200
-MOST_SECONDS = 60.0
+MAX_TEAM_SECONDS = 60.0
 """Maximum total seconds for a team's moves in one trial match, as measured by the backend."""
-MOST_WALL_SECONDS = 120.0
+MAX_WALL_SECONDS = 120.0
 """Wall-clock seconds after which a trial match is abandoned because the machine is too busy."""
-_LOOK = 0.5  # seconds
+_POLL_INTERVAL = 0.5  # seconds
 Document = dict[str, Any]
-Watch = Callable[[float], None]
-Keep = Callable[[Replay, Mapping[Side, LogDoc]], Document]
+ProgressCallback = Callable[[float], None]
+StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
 
 
 def new_trial(layouts: Sequence[Layout] = ()) -> Document:
@@ -55,17 +61,17 @@ def new_trial(layouts: Sequence[Layout] = ()) -> Document:
 
     If `layouts` is given, the team plays only on its first two layouts.
     """
-    layout_fields = [_place(layout) for layout in layouts[: len(BOARDS)]] or [
-        {"board": b} for b in BOARDS
+    layout_fields = [_layout_fields(layout) for layout in layouts[: len(DEFAULT_LAYOUTS)]] or [
+        {"board": b} for b in DEFAULT_LAYOUTS
     ]
-    pairs = list(product(OPPONENTS, layout_fields * (len(BOARDS) // len(layout_fields))))
+    pairs = list(product(OPPONENTS, layout_fields * (len(DEFAULT_LAYOUTS) // len(layout_fields))))
     return {
         "format": FORMAT,
         "matches": [_planned(number, *pair) for number, pair in enumerate(pairs, start=1)],
     }
 
 
-def _place(layout: Layout) -> Document:
+def _layout_fields(layout: Layout) -> Document:
     """Return a dict with the layout's name and, unless it is a built-in layout, its text."""
     with suppress(LayoutError):
         if load_layout(layout.name) == layout:
@@ -89,12 +95,12 @@ def _planned(number: int, opponent: str, layout_fields: Document) -> Document:
     }
 
 
-def waiting(trial: Mapping[str, Any]) -> list[int]:
+def unplayed_indices(trial: Mapping[str, Any]) -> list[int]:
     """Return the indices of the trial's matches that have not been played yet."""
     return [n for n, match in enumerate(trial["matches"]) if match["state"] == "waiting"]
 
 
-def faults(trial: Mapping[str, Any]) -> list[Document]:
+def distinct_forfeits(trial: Mapping[str, Any]) -> list[Document]:
     """Return the trial's forfeited matches, keeping only the first for each distinct fault."""
     found: dict[str, Document] = {}
     for match in trial["matches"]:
@@ -111,8 +117,8 @@ def play(
     image: Image | None = None,
     limits: TimeLimits | None = None,
     nice: int = 0,
-    watch: Watch | None = None,
-    keep: Keep | None = None,
+    watch: ProgressCallback | None = None,
+    keep: StoreCallback | None = None,
 ) -> Document:
     """Play one trial match and return a copy of `match` with the results filled in.
 
@@ -124,7 +130,7 @@ def play(
     Raises `BackendUnavailable` or `HostFault` if this machine cannot play the match.
     """
     game = _Game(match, archive, backend, image, limits or TimeLimits())
-    record = game.played(nice, watch or (lambda share: None))
+    record = game.play(nice, watch or (lambda share: None))
     if record is None:
         return {**match, "state": "played", "end": GIVEN_UP}
     kept = keep(game.replay(record), game.own_logs(record)) if keep else {}
@@ -151,36 +157,38 @@ class _Game:
         self._spec = spec_of({**match, "layout": _layout(match).text, "length": LENGTH}, image)
         side = Side(match["side"])
         team = opener(backend, archive, image)
-        self._own = {side: Watching(team)}
+        self._own = {side: RecordingOpener(team)}
         opponent = archive if match["opponent"] == "self" else find_team(BASELINE)
         self._archives = [archive if one is side else opponent for one in Side]
         if match["opponent"] == "self":
-            self._own[side.other] = Watching(team)
-            self._seats = {one: Contestant(str(one), seat, {}) for one, seat in self._own.items()}
+            self._own[side.other] = RecordingOpener(team)
+            self._contestants = {
+                one: Contestant(str(one), seat, {}) for one, seat in self._own.items()
+            }
         else:
             baseline = Contestant(BASELINE, opener(backend, opponent, image), {})
-            self._seats = {
+            self._contestants = {
                 side: Contestant("your agent", self._own[side], {}),
                 side.other: baseline,
             }
         self._moves = 0
         self._over = threading.Event()
-        self._left = threading.Event()
+        self._abandoned = threading.Event()
         self._record: MatchRecord | None = None
         self._error: BaseException | None = None
 
-    def played(self, nice: int, watch: Watch) -> MatchRecord | None:
+    def play(self, nice: int, watch: ProgressCallback) -> MatchRecord | None:
         """Play the match and return its record, or None if it exceeds `MAX_WALL_SECONDS`."""
         thread = threading.Thread(target=self._run, args=(nice,), name="trial", daemon=True)
         thread.start()
-        until = monotonic() + MOST_WALL_SECONDS
+        until = monotonic() + MAX_WALL_SECONDS
         try:
-            while not self._over.wait(_LOOK):
+            while not self._over.wait(_POLL_INTERVAL):
                 watch(self._moves / LENGTH)
                 if monotonic() > until:
                     break
         finally:
-            self._left.set()
+            self._abandoned.set()
         if not self._over.is_set():
             if self._in_this_process:  # its folder and modules would disturb the next match
                 thread.join()
@@ -194,19 +202,21 @@ class _Game:
             if nice:
                 with suppress(AttributeError, OSError):  # not supported on every system
                     os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), nice)
-            red, blue = self._seats[Side.RED], self._seats[Side.BLUE]
-            self._record = play_match(self._spec, red, blue, limits=self._limits, cut=self._enough)
+            red, blue = self._contestants[Side.RED], self._contestants[Side.BLUE]
+            self._record = play_match(
+                self._spec, red, blue, limits=self._limits, cut=self._should_stop
+            )
         except BaseException as error:  # re-raised in the caller's thread
             self._error = error
         finally:
             self._over.set()
 
-    def _enough(self, moves: int) -> bool:
+    def _should_stop(self, moves: int) -> bool:
         self._moves = moves
         used = sum(team.account.calls.get("act", 0.0) for team in self._own.values())
-        return self._left.is_set() or used > MOST_SECONDS
+        return self._abandoned.is_set() or used > MAX_TEAM_SECONDS
 
-    def _thought(self) -> float:
+    def _seconds_used(self) -> float:
         return sum(sum(team.account.calls.values()) for team in self._own.values())
 
     def replay(self, record: MatchRecord) -> Replay:
@@ -239,22 +249,22 @@ class _Game:
             "end": STOPPED if stopped else replay["end"],
             "moves": len(replay["moves"]),
             "score": replay["score"] if side is Side.RED else -replay["score"],
-            "seconds": round(self._thought(), 3),
+            "seconds": round(self._seconds_used(), 3),
             "fault": fault,
-            "warnings": [told(fault)] if fault else [*self._weaknesses(replay, logs)],
+            "warnings": [describe_fault(fault)] if fault else [*self._warnings(replay, logs)],
         }
 
     def _fault(self, side: Side, fault: Document) -> Document:
-        """Return the fault plus `own_move`, the agent's move count (None outside a move)."""
-        return {**fault, "own_move": own_move(fault, self._own[side].account.calls)}
+        """Return the fault plus `own_move_number`, the agent's move count (None outside a move)."""
+        return {**fault, "own_move": own_move_number(fault, self._own[side].account.calls)}
 
-    def _weaknesses(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:
-        account = max((team.account for team in self._own.values()), key=_sum)
-        yield from warnings(times(account, self._limits, LENGTH), self._limits)
+    def _warnings(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:
+        account = max((team.account for team in self._own.values()), key=_total_seconds)
+        yield from time_limit_warnings(summarise_times(account, self._limits, LENGTH), self._limits)
         slow = sorted(move["move"] for log in logs.values() for move in log["warnings"])
         if slow:
-            yield slow_moves(slow, "self" if len(logs) > 1 else "baseline", self._limits)
-        yield from standing(replay, next(iter(logs)))
+            yield slow_moves_warning(slow, "self" if len(logs) > 1 else "baseline", self._limits)
+        yield from idle_warnings(replay, next(iter(logs)))
 
 
 def _layout(match: Mapping[str, Any]) -> Layout:
@@ -262,5 +272,5 @@ def _layout(match: Mapping[str, Any]) -> Layout:
     return Layout.stored(text, match["board"]) if text else load_layout(match["board"])
 
 
-def _sum(account: Account) -> float:
+def _total_seconds(account: TimeUsage) -> float:
     return sum(account.calls.values())

@@ -10,15 +10,15 @@ from pacman_engine.faults import FaultKind, Side
 from pacman_engine.replay import LETTERS, Replay
 from pacman_engine.state import AGENTS
 
-STILL = 150
+IDLE_WARNING_MOVES = 150
 """An agent gets a warning if it chooses Stop this many times in a row, which is half of its moves
 in a match.
 """
 STOPPED, GIVEN_UP = "stopped", "given up"
 """The ways in which a trial match can end, in addition to the values of `replay.End`."""
-_SHOWN = 200  # characters
+_MAX_MESSAGE_LENGTH = 200  # characters
 _STOPS = re.compile(re.escape(LETTERS["Stop"]) + "+")
-_DOES = {
+_FAULT_DESCRIPTIONS = {
     FaultKind.LOAD: "Your code could not be loaded",
     FaultKind.CREATE_TEAM: "Your code failed in createTeam",
     FaultKind.START: "An agent failed in registerInitialState",
@@ -34,15 +34,15 @@ _DOES = {
 }
 
 
-def title(match: Mapping[str, Any]) -> str:
+def match_title(match: Mapping[str, Any]) -> str:
     """Return a title for a trial match, such as "Against the baseline on citadel"."""
     opponent = "itself" if match["opponent"] == "self" else f"the {match['opponent']}"
     return f"Against {opponent} on {match['board']}"
 
 
-def outcome(match: Mapping[str, Any]) -> str:
+def describe_outcome(match: Mapping[str, Any]) -> str:
     """Describe how a trial match ended for the team, such as "won by 3 after 1200 moves"."""
-    moves = f"after {counted(match['moves'], 'move')}"
+    moves = f"after {format_count(match['moves'], 'move')}"
     if match["end"] == GIVEN_UP:
         return "not finished because the computer was too busy"
     if match["fault"]:
@@ -58,16 +58,16 @@ def outcome(match: Mapping[str, Any]) -> str:
     return f"{'won' if match['score'] > 0 else 'lost'} by {abs(match['score'])} {moves}"
 
 
-def told(fault: Mapping[str, Any]) -> str:
+def describe_fault(fault: Mapping[str, Any]) -> str:
     """Describe a fault in one line, with the agent's move, the source line and the error."""
-    what = _DOES[FaultKind(fault["kind"])]
+    what = _FAULT_DESCRIPTIONS[FaultKind(fault["kind"])]
     if fault["own_move"]:
         what += f" on its {ordinal(fault['own_move'])} move"
     own = [frame for frame in fault["traceback"] if frame["own"]]
     if own:
         what += f" ({own[-1]['file']}, line {own[-1]['line']})"
     message = " ".join(fault["message"].split())
-    return f"{what}. {message[:_SHOWN]}" if message else f"{what}."
+    return f"{what}. {message[:_MAX_MESSAGE_LENGTH]}" if message else f"{what}."
 
 
 def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
@@ -85,7 +85,7 @@ def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str
         yield location, frame["code"]
 
 
-def own_move(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
+def own_move_number(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
     """Return which of the agent's own moves (from 1) had the fault, or None outside a move.
 
     `calls` contains the kinds of calls that the team had received by then.
@@ -94,31 +94,31 @@ def own_move(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
     return fault["move"] // AGENTS + 1 if in_a_move else None
 
 
-def loses_on(boards: Sequence[str], fault: Mapping[str, Any]) -> str:
+def some_layouts_failed_warning(boards: Sequence[str], fault: Mapping[str, Any]) -> str:
     """Return the warning for a team that passed the check but failed on `boards`.
 
     `fault` is from the first of these layouts.
     """
     return (
-        f"Your team would forfeit on {_listed(boards)}, although it passed on another layout. "
-        f"{told(fault)}"
+        f"Your team would forfeit on {_join_names(boards)}, although it passed on another layout. "
+        f"{describe_fault(fault)}"
     )
 
 
-def fails_everywhere(layouts: Sequence[str]) -> str:
+def all_layouts_failed_warning(layouts: Sequence[str]) -> str:
     """Return the warning for a team that failed on these layouts and passed on the open field."""
     return (
-        f"Your team failed on every real layout that was tried: {_listed(layouts)}. It passed "
+        f"Your team failed on every real layout that was tried: {_join_names(layouts)}. It passed "
         "only on an open field without inner walls, which no tournament uses. Unless your code "
         "was written for one particular layout, it will forfeit every match."
     )
 
 
-def _listed(names: Sequence[str]) -> str:
+def _join_names(names: Sequence[str]) -> str:
     return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
 
 
-def again(match: Mapping[str, Any], team: str) -> list[str]:
+def rerun_arguments(match: Mapping[str, Any], team: str) -> list[str]:
     """Return the arguments of the `play` command that re-runs and displays a trial match."""
     red, blue = team, team if match["opponent"] == "self" else match["opponent"]
     if match["side"] == Side.BLUE:
@@ -128,20 +128,20 @@ def again(match: Mapping[str, Any], team: str) -> list[str]:
     return ["play", "--red", red, "--blue", blue, *where, "--watch"]
 
 
-def standing(replay: Replay, side: Side) -> Iterator[str]:
+def idle_warnings(replay: Replay, side: Side) -> Iterator[str]:
     """Yield a warning if an agent of `side` stood still for `IDLE_WARNING_MOVES` moves."""
     still = {}
     for agent in range(AGENTS):
         if Side.of(agent) is side:
             own = replay["moves"][(agent - replay["starter"]) % AGENTS :: AGENTS]
             still[agent] = max(map(len, _STOPS.findall(own)), default=0)
-    long = {agent: moves for agent, moves in still.items() if moves >= STILL}
+    long = {agent: moves for agent, moves in still.items() if moves >= IDLE_WARNING_MOVES}
     if long:
         who = "Both agents" if len(long) > 1 else f"Agent {min(long)}"
         yield f"{who} stood still for {min(long.values())} moves in a row."
 
 
-def counted(number: int, noun: str, plural: str = "") -> str:
+def format_count(number: int, noun: str, plural: str = "") -> str:
     """Return a number with its noun, such as "2 moves". Pass `plural` if it is irregular."""
     return f"1 {noun}" if number == 1 else f"{number} {plural or noun + 's'}"
 

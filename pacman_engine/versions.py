@@ -15,15 +15,15 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.teams.runners.wire import PROTOCOL
 from pymw_bridge.interpreter.constants import MEMORY
-from pymw_bridge.interpreter.metering import TODAY, Metering
+from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
 
 if TYPE_CHECKING:
     from pymw_bridge.interpreter.images import Image
 
-_MAKER = "pacman_engine"
-LABEL = f"{_MAKER} {ENGINE_VERSION}"
+_LABEL_PREFIX = "pacman_engine"
+LABEL = f"{_LABEL_PREFIX} {ENGINE_VERSION}"
 """The label embedded in runtime images built from this engine."""
-_UNLABELLED = "1"
+_UNLABELLED_VERSION = "1"
 
 
 @dataclass(frozen=True)
@@ -39,7 +39,7 @@ class Version:
     protocol: int
     memory: int
     metering: Metering
-    tells_memory: bool = True
+    reports_memory_faults: bool = True
 
 
 _COSTS = Metering(
@@ -50,13 +50,15 @@ _COSTS = Metering(
     text_limit=65_536,
 )
 VERSIONS = {
-    "1": Version(protocol=2, memory=256 * 1024 * 1024, metering=_COSTS, tells_memory=False),
+    "1": Version(
+        protocol=2, memory=256 * 1024 * 1024, metering=_COSTS, reports_memory_faults=False
+    ),
     "2": Version(protocol=3, memory=256 * 1024 * 1024, metering=_COSTS),
-    ENGINE_VERSION: Version(PROTOCOL, MEMORY, TODAY),
+    ENGINE_VERSION: Version(PROTOCOL, MEMORY, DEFAULT_METERING),
 }
 
 
-def is_played(version: str, backend: str) -> bool:
+def is_supported(version: str, backend: str) -> bool:
     """Return True if this engine can reproduce matches of the given engine version exactly with
     this backend.
     """
@@ -71,4 +73,4 @@ def version_of(image: Image | None) -> str:
     if image is None:
         return ENGINE_VERSION
     maker, _, version = image.label.partition(" ")
-    return version if maker == _MAKER else "" if maker else _UNLABELLED
+    return version if maker == _LABEL_PREFIX else "" if maker else _UNLABELLED_VERSION

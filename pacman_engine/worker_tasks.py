@@ -32,7 +32,7 @@ def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[st
     `match` has the keys described in `pacman_engine.practice`. `files` names the archives of the
     team and its opponent, in the current directory.
     """
-    from pacman_engine.practice import play_unseen
+    from pacman_engine.practice import play_without_updates
     from pacman_engine.rerun import with_evidence
     from pacman_engine.runtime import find_image
     from pacman_engine.teams.limits import TimeLimits
@@ -40,7 +40,7 @@ def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[st
 
     team, opponent = (read_archive(Path(Path(file).name)) for file in files)
     found = find_image(image)
-    record = play_unseen(match, team, opponent, found)
+    record = play_without_updates(match, team, opponent, found)
     by_side = (team, opponent) if match["side"] == "red" else (opponent, team)
     replay = with_evidence(record, by_side, found, TimeLimits.parse(match["limits"]))
     logs = {str(side): log for side, log in record.logs.items()}

@@ -13,22 +13,22 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import IO
 
-UNFINISHED = "new-"
+TEMP_PREFIX = "new-"
 PRIVATE = 0o600
 """File mode that gives only the owner access."""
 PUBLIC = 0o644
 
 
-def write_whole(path: Path, data: bytes, mode: int = PRIVATE) -> None:
+def write_atomically(path: Path, data: bytes, mode: int = PRIVATE) -> None:
     """Create or replace a file atomically. The parent folder must exist."""
-    with replacing(path, mode) as file:
+    with open_atomic(path, mode) as file:
         file.write(data)
 
 
 @contextmanager
-def replacing(path: Path, mode: int = PRIVATE) -> Iterator[IO[bytes]]:
+def open_atomic(path: Path, mode: int = PRIVATE) -> Iterator[IO[bytes]]:
     """Yield a temporary file that atomically replaces `path` unless the block raises."""
-    descriptor, temp_path = tempfile.mkstemp(dir=path.parent, prefix=UNFINISHED)
+    descriptor, temp_path = tempfile.mkstemp(dir=path.parent, prefix=TEMP_PREFIX)
     try:
         with os.fdopen(descriptor, "w+b") as file:
             yield file

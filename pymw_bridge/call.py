@@ -16,20 +16,20 @@ from typing import TYPE_CHECKING, Any
 
 from pymw_bridge.child.locks import dumps_with_locks
 from pymw_bridge.errors import BadExecutable, TaskException
-from pymw_bridge.shipping.fingerprint import identity
-from pymw_bridge.shipping.rng_streams import generators_in, pickled_with_streams
-from pymw_bridge.shipping.shipment import Goods, Shipment, Shipper, things_of
-from pymw_bridge.shipping.source import place_of
+from pymw_bridge.shipping.fingerprint import source_fingerprint
+from pymw_bridge.shipping.rng_streams import find_rngs, pickle_with_streams
+from pymw_bridge.shipping.shipment import Payload, Shipment, Shipper, referenced_definitions
+from pymw_bridge.shipping.source import definition_site
 
 if TYPE_CHECKING:
     from pymw_bridge.child.wire import Code
 
-__all__ = ["Call", "CallMaker", "DataFile"]
+__all__ = ["Call", "CallFactory", "DataFile"]
 
 DataFile = str | os.PathLike[str] | tuple[str | os.PathLike[str], str]
 
 _REFERENCE = re.compile(r"[A-Za-z_][\w.]*:[A-Za-z_][\w.]*")
-_REMEMBERED = 512
+_MAX_CACHED_TARGETS = 512
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,10 +71,10 @@ class _Target:
     # Pickled with the arguments for code of kind "pickle". For kind "source", this is the function
     # to call when the task runs in the master's process.
     function: Any = None
-    goods: Goods | None = None
+    payload: Payload | None = None
 
 
-class CallMaker:
+class CallFactory:
     """Factory for a master's `Call` objects. Shipped source code is written under `directory`."""
 
     def __init__(self, directory: Path) -> None:
@@ -102,29 +102,30 @@ class CallMaker:
         content: tuple[Any, ...] = (args, kwargs)
         if target.code[0] == "pickle":
             content = (target.function, args, kwargs)
-        body = _pickled(content, target)
+        body = _pickle_input(content, target)
         files = _checked_files(data_files) if data_files else ()
         shipment = None
-        if target.goods is not None or b"__main__" in body:
+        if target.payload is not None or b"__main__" in body:
             shipment = self._shipment(target, content, body)
         return Call(
             executable, target.label, target.code, args, kwargs, body, files, names, deps, shipment
         )
 
     def _shipment(self, target: _Target, content: Any, body: bytes) -> Shipment | None:
-        payload = target.goods or Goods("__main__", target.code[1], ())
+        payload = target.payload or Payload("__main__", target.code[1], ())
         if payload.module.encode() in body and target.code[0] != "script":
             payload = replace(
-                payload, things=(*things_of(payload.module, content), *payload.things)
+                payload,
+                objects=(*referenced_definitions(payload.module, content), *payload.objects),
             )
-        return Shipment(self._shipper, payload, target.function) if payload.things else None
+        return Shipment(self._shipper, payload, target.function) if payload.objects else None
 
     def _target(self, executable: Any, modules: tuple[str, ...], deps: tuple[Any, ...]) -> _Target:
         if not isinstance(executable, types.FunctionType):
             return _resolve(executable, modules, deps)
         key = (executable, modules, deps)
         if key not in self._targets:
-            if len(self._targets) >= _REMEMBERED:
+            if len(self._targets) >= _MAX_CACHED_TARGETS:
                 self._targets.clear()
             self._targets[key] = _resolve(executable, modules, deps)
         return self._targets[key]
@@ -162,7 +163,7 @@ def _from_function(
         )
     if not (modules or deps) and _importable(function):
         return _Target(label, ("ref", f"{function.__module__}:{function.__qualname__}"))
-    return _from_source(function, place_of(function)[0], modules, (*deps, function))
+    return _from_source(function, definition_site(function)[0], modules, (*deps, function))
 
 
 def _from_method(
@@ -186,11 +187,11 @@ def _from_method(
 
 
 def _from_source(
-    function: Any, name: str, modules: tuple[str, ...], things: tuple[Any, ...]
+    function: Any, name: str, modules: tuple[str, ...], objects: tuple[Any, ...]
 ) -> _Target:
     """Resolve a function or class that is sent as source code, along with its dependencies."""
-    digest = identity(function.__module__, name, modules, things)
-    payload = Goods(function.__module__, name, things, modules)
+    digest = source_fingerprint(function.__module__, name, modules, objects)
+    payload = Payload(function.__module__, name, objects, modules)
     label = f"{function.__module__}.{function.__qualname__}"
     return _Target(label, ("source", f"{digest}.bundle"), (), function, payload)
 
@@ -235,13 +236,13 @@ def _checked_module_names(modules: Iterable[str]) -> tuple[str, ...]:
     return names
 
 
-def _pickled(content: tuple[Any, ...], target: _Target) -> bytes:
+def _pickle_input(content: tuple[Any, ...], target: _Target) -> bytes:
     try:
         body = _dumps(content)
         # A cheap test: classes of random number generators come from modules with these names.
         may_have_rng = b"random" in body or b"__main__" in body
-        if may_have_rng and generators_in(content):
-            return pickled_with_streams(content, _owner(target))
+        if may_have_rng and find_rngs(content):
+            return pickle_with_streams(content, _owner(target))
         return body
     except Exception as error:
         raise TaskException(

@@ -12,15 +12,15 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from pymw_bridge.child.error_info import describe
-from pymw_bridge.child.ring_buffer import OVERHEAD, Tail
+from pymw_bridge.child.ring_buffer import HEADER_SIZE, RingBuffer
 from pymw_bridge.child.run import perform, perform_function
 from pymw_bridge.child.streams import text_stream
 from pymw_bridge.child.wire import dumps
 from pymw_bridge.child.workdir import FilesDirectory
-from pymw_bridge.local.outcome import Settled
+from pymw_bridge.local.outcome import AttemptOutcome
 from pymw_bridge.task import Task
 
-__all__ = ["Here"]
+__all__ = ["InProcessRunner"]
 
 _PACKAGE_DIRECTORY = str(Path(__file__).resolve().parent)
 # Tasks run one at a time, because the working directory is shared by the whole process.
@@ -29,7 +29,7 @@ _run_lock = threading.Lock()
 _in_task = threading.local()
 
 
-class Here:
+class InProcessRunner:
     """Runs an interface's tasks in the current process, one at a time.
 
     A runner that is created inside a task uses a separate lock, so nested tasks do not wait for
@@ -38,16 +38,16 @@ class Here:
 
     def __init__(self, output_limit: int) -> None:
         self._output_limit = output_limit
-        self._turn = getattr(_in_task, "turn", _run_lock)
+        self._lock = getattr(_in_task, "turn", _run_lock)
 
-    def run(self, task: Task, instead: Callable[[], Any] | None = None) -> Settled:
+    def run(self, task: Task, instead: Callable[[], Any] | None = None) -> AttemptOutcome:
         """Run a task in the current thread and return the outcome, which the caller must deliver.
 
         If `instead` is given, it is called in place of the task's function and supplies the result.
         """
         directory = Path(tempfile.gettempdir()) / f"pymw-task-{secrets.token_hex(8)}"
         capture = _OutputCapture(self._output_limit)
-        with self._turn, capture:
+        with self._lock, capture:
             _in_task.turn = threading.Lock()
             try:
                 with FilesDirectory(task.call.files, str(directory)):
@@ -56,7 +56,7 @@ class Here:
                 reply = describe(error)
             finally:
                 del _in_task.turn
-        return Settled(task, reply, capture.texts())
+        return AttemptOutcome(task, reply, capture.texts())
 
 
 def _perform(task: Task) -> tuple[Any, ...]:
@@ -80,24 +80,27 @@ class _OutputCapture:
     """
 
     def __init__(self, limit: int) -> None:
-        self._tails = [Tail(bytearray(OVERHEAD + limit), 0, limit) for _ in range(2)]
-        self._before: tuple[TextIO, TextIO] = (sys.stdout, sys.stderr)
-        self._mine: tuple[_PerThreadStream, _PerThreadStream]
+        self._tails = [RingBuffer(bytearray(HEADER_SIZE + limit), 0, limit) for _ in range(2)]
+        self._original: tuple[TextIO, TextIO] = (sys.stdout, sys.stderr)
+        self._captured: tuple[_PerThreadStream, _PerThreadStream]
 
     def __enter__(self) -> None:
-        self._before = (sys.stdout, sys.stderr)
+        self._original = (sys.stdout, sys.stderr)
         out, err = self._tails
-        self._mine = (_PerThreadStream(out, 1, sys.stdout), _PerThreadStream(err, 2, sys.stderr))
-        sys.stdout, sys.stderr = self._mine
+        self._captured = (
+            _PerThreadStream(out, 1, sys.stdout),
+            _PerThreadStream(err, 2, sys.stderr),
+        )
+        sys.stdout, sys.stderr = self._captured
 
     def __exit__(self, *_exc: object) -> None:
         # Other code may have replaced the streams in the meantime and may restore our wrappers
         # later. That is harmless, because the wrappers pass other threads' output through
         # unchanged.
-        if sys.stdout is self._mine[0]:
-            sys.stdout = self._before[0]
-        if sys.stderr is self._mine[1]:
-            sys.stderr = self._before[1]
+        if sys.stdout is self._captured[0]:
+            sys.stdout = self._original[0]
+        if sys.stderr is self._captured[1]:
+            sys.stderr = self._original[1]
 
     def texts(self) -> tuple[str, str]:
         """Return the captured `(stdout, stderr)`."""
@@ -110,13 +113,13 @@ class _PerThreadStream(io.TextIOBase):
     Output from all other threads goes to the `others` stream.
     """
 
-    def __init__(self, tail: Tail, descriptor: int, others: TextIO) -> None:
+    def __init__(self, tail: RingBuffer, descriptor: int, others: TextIO) -> None:
         self._thread = threading.get_ident()
-        self._mine = text_stream(tail, descriptor)
+        self._captured = text_stream(tail, descriptor)
         self._others = others
 
     def _stream(self) -> TextIO:
-        return self._mine if threading.get_ident() == self._thread else self._others
+        return self._captured if threading.get_ident() == self._thread else self._others
 
     def write(self, text: str, /) -> int:
         return self._stream().write(text)

@@ -63,14 +63,14 @@ class FileJournal:
         self.path = Path(path)
         self._limits = limits
         self._lock = threading.Lock()
-        self._places: dict[str, tuple[int, int]] = {}  # key -> (offset, length) of its line
+        self._spans: dict[str, tuple[int, int]] = {}  # key -> (offset, length) of its line
         try:
             # closed by `close`
             self._file: BinaryIO = open(self.path, "a+b", buffering=0)  # noqa: SIM115
         except OSError as error:
             raise JournalError(f"the journal {self.path} cannot be opened: {error}") from error
         try:
-            self._take()
+            self._lock_file()
             self._read()
         except BaseException:
             self._file.close()
@@ -83,12 +83,12 @@ class FileJournal:
         self.close()
 
     def __len__(self) -> int:
-        return len(self._places)
+        return len(self._spans)
 
     def find(self, key: str) -> Entry | None:
         """Return the entry with this key, or None if there is none."""
         with self._lock:
-            span = self._places.get(key)
+            span = self._spans.get(key)
             if span is None:
                 return None
             line = os.pread(self._file.fileno(), span[1], span[0])
@@ -99,7 +99,7 @@ class FileJournal:
 
     def record(self, entries: Sequence[Entry]) -> None:
         """Append entries with one write and one fsync."""
-        lines = [(entry.key, line) for entry in entries if (line := self._line(entry))]
+        lines = [(entry.key, line) for entry in entries if (line := self._encode(entry))]
         if not lines:
             return
         with self._lock:
@@ -111,7 +111,7 @@ class FileJournal:
                 self._file.truncate(offset)
                 raise
             for key, line in lines:
-                self._places[key] = (offset, len(line))
+                self._spans[key] = (offset, len(line))
                 offset += len(line)
 
     def close(self) -> None:
@@ -125,7 +125,7 @@ class FileJournal:
             view = view[self._file.write(view) :]
         os.fsync(self._file.fileno())
 
-    def _line(self, entry: Entry) -> bytes | None:
+    def _encode(self, entry: Entry) -> bytes | None:
         content = {
             "key": entry.key,
             "value": entry.value,
@@ -142,7 +142,7 @@ class FileJournal:
             )
             return None
 
-    def _take(self) -> None:
+    def _lock_file(self) -> None:
         try:
             fcntl.flock(self._file.fileno(), fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError as error:
@@ -156,14 +156,14 @@ class FileJournal:
         with contextlib.closing(open(self.path, "rb")) as reader:
             offset = self._read_header(reader)
             if not offset:
-                self._begin()
+                self._write_header()
                 return
             for number, line in enumerate(reader, start=2):
                 if not line.endswith(b"\n"):
                     _log.warning("%s: discarded an incomplete last line", self.path)
                     self._file.truncate(offset)
                     break
-                self._places[self._key_of(line, number)] = (offset, len(line))
+                self._spans[self._key_of(line, number)] = (offset, len(line))
                 offset += len(line)
 
     def _read_header(self, reader: BinaryIO) -> int:
@@ -180,7 +180,7 @@ class FileJournal:
             raise JournalError(f"{self.path} is not a journal; remove it or use a different file")
         return 0
 
-    def _begin(self) -> None:
+    def _write_header(self) -> None:
         self._file.truncate(0)
         self._append(_HEADER)
 

@@ -109,30 +109,30 @@ class _Job:
         self._results: list[Any] = []
         self._maps = 0
         self._reduces: int | None = None  # None until the number is known.
-        self._main = MapReduceTask(0)
+        self._future = MapReduceTask(0)
 
     def start(self, slices: list[Any]) -> MapReduceTask:
         """Submit the map tasks and return the job's future."""
         self._maps = len(slices)
         each = self._red_worker == -1
         self._reduces = self._maps if each else None
-        self._main = MapReduceTask(self._maps + (self._maps if each else self._red_worker))
+        self._future = MapReduceTask(self._maps + (self._maps if each else self._red_worker))
         if not slices:
-            self._main.set_result([])
+            self._future.set_result([])
         for index, piece in enumerate(slices):
             self._submit(self._map, piece, partial(self._on_map, index))
-        return self._main
+        return self._future
 
     def _submit(self, executable: Any, piece: Any, callback: Callable[[Any], None]) -> None:
         task = self._master.submit_task(executable, (piece,), self._modules, self._dep_funcs)
-        self._main.parts.append(task)
+        self._future.parts.append(task)
         task.add_done_callback(lambda done: self._on_end(done, callback))
 
     def _on_end(self, task: Future[Any], callback: Callable[[Any], None]) -> None:
-        if self._main.done():
+        if self._future.done():
             return
         if task.cancelled():
-            self._main.cancel()
+            self._future.cancel()
             return
         error = task.exception()
         if error is not None:
@@ -146,11 +146,11 @@ class _Job:
 
     def _fail(self, error: BaseException) -> None:
         with self._lock:
-            if self._main.done():
+            if self._future.done():
                 return
-            self._main.times.finished = time.time()
-            self._main.set_exception(error)
-        for part in list(self._main.parts):
+            self._future.times.finished = time.time()
+            self._future.set_exception(error)
+        for part in list(self._future.parts):
             part.cancel()
 
     def _on_map(self, index: int, value: Any) -> None:
@@ -177,9 +177,9 @@ class _Job:
 
     def _finish(self, results: list[Any]) -> None:
         with self._lock:
-            if not self._main.done():
-                self._main.times.finished = time.time()
-                self._main.set_result(results)
+            if not self._future.done():
+                self._future.times.finished = time.time()
+                self._future.set_result(results)
 
 
 def split(data: Sequence[Any], number: int) -> list[Any]:

@@ -14,13 +14,13 @@ from typing import Any, overload
 from pymw_bridge.errors import InterfaceException
 
 __all__ = [
+    "IGNORED_OPTIONS",
     "INTERFACES",
-    "WITHOUT_MEANING",
     "add_options",
     "get_interface",
+    "interface_options",
     "parse_options",
-    "tell_once",
-    "told_by",
+    "warn_ignored",
 ]
 
 INTERFACES = {
@@ -45,13 +45,13 @@ _PROJECT_HELP = (
 )
 
 # Legacy options that are accepted but ignored: attribute name -> (flag, reason).
-WITHOUT_MEANING = {
+IGNORED_OPTIONS = {
     "ganga_loc": ("-g", "the Ganga interface is not supported"),
     "app_path": ("-c", "volunteers always run the app that the project has published"),
     "app_args": ("-a", "the app that the project has published takes no arguments"),
 }
 
-_told: set[str] = set()  # Reasons for which a warning has already been printed.
+_warned: set[str] = set()  # Reasons for which a warning has already been printed.
 
 _LEGACY_OPTION_NAMES = {
     "n_workers": "num_workers",
@@ -89,7 +89,7 @@ def get_interface(name: Any, **options: Any) -> Any:
     Raise InterfaceException for an unknown name or keyword.
     """
     if not isinstance(name, str):
-        options = {**told_by(name), **options}
+        options = {**interface_options(name), **options}
         name = name.interface
     name = _LEGACY_INTERFACE_NAMES.get(name, name)
     if name == "boinc" and _is_url(options.get("project")):
@@ -156,14 +156,14 @@ def parse_options(parser: Any = None, args: list[str] | None = None) -> Any:
     return _parse_with_optparse(parser or optparse.OptionParser(), args)
 
 
-def tell_once(what: str, why: str) -> None:
+def warn_ignored(setting: str, reason: str) -> None:
     """Warn on stderr that a setting has no effect. Each reason is printed only once."""
-    if why not in _told:
-        _told.add(why)
-        _say(f"{what} has no effect: {why}")
+    if reason not in _warned:
+        _warned.add(reason)
+        _warn(f"{setting} has no effect: {reason}")
 
 
-def told_by(parsed: Any) -> dict[str, Any]:
+def interface_options(parsed: Any) -> dict[str, Any]:
     """Convert parsed command-line options to keyword arguments for the chosen interface."""
     options = {"workers": parsed.num_workers}
     project = getattr(parsed, "project_home", "")
@@ -192,7 +192,7 @@ def _parse_with_optparse(
         "WORKERS",
     )
     _add_optparse_option(parser, ("-p", "--project_home"), "", _PROJECT_HELP, "PROJECT")
-    for name, (short, _) in WITHOUT_MEANING.items():
+    for name, (short, _) in IGNORED_OPTIONS.items():
         _add_optparse_option(parser, (short, f"--{name}"), "", optparse.SUPPRESS_HELP)
     values, rest = parser.parse_args(args, _Values(parser.get_default_values().__dict__))
     if _LEGACY_INTERFACE_NAMES.get(values.interface, values.interface) not in INTERFACES:
@@ -204,10 +204,10 @@ def _parse_with_optparse(
     except argparse.ArgumentTypeError as error:
         parser.error(f"-n: {error}")
     _check_project(parser, values)
-    for name, (short, why) in WITHOUT_MEANING.items():
+    for name, (short, why) in IGNORED_OPTIONS.items():
         if getattr(values, name):
-            _told.discard(why)  # Warn again for each command line that is parsed.
-            tell_once(short, why)
+            _warned.discard(why)  # Warn again for each command line that is parsed.
+            warn_ignored(short, why)
     return values, rest
 
 
@@ -231,7 +231,7 @@ def _check_project(parser: Any, options: Any) -> None:
     """Warn if the interface ignores `-p`, and exit if `-p` names a folder that does not exist."""
     project = options.project_home
     if project and options.interface not in _PROJECT_INTERFACES:
-        _say(f"-p has no effect: the {options.interface!r} interface does not use a project")
+        _warn(f"-p has no effect: the {options.interface!r} interface does not use a project")
     elif project and options.interface in _FOLDER_INTERFACES and not _project_may_exist(project):
         parser.error(f"-p: the folder {project!r} does not exist")
 
@@ -246,7 +246,7 @@ def _is_url(project: object) -> bool:
     return isinstance(project, str) and project.startswith(("http://", "https://"))
 
 
-def _say(text: str) -> None:
+def _warn(text: str) -> None:
     print(f"{os.path.basename(sys.argv[0])}: {text}", file=sys.stderr)
 
 

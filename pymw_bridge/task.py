@@ -35,7 +35,7 @@ class TaskState(Enum):
         return not TRANSITIONS[self]
 
     @property
-    def in_hand(self) -> bool:
+    def in_flight(self) -> bool:
         """True if the task has been passed to the interface and has not come back."""
         return self in (TaskState.SENT, TaskState.RUNNING)
 
@@ -159,7 +159,7 @@ class Task(Future[Any]):
         self.moved = ""
         self.times = Times(submitted=time.time())
         # 1 for the master's first task to end, 2 for the second, and so on.
-        self.ended_as: float = math.inf
+        self.completion_order: float = math.inf
 
     def __str__(self) -> str:
         return self.name
@@ -236,7 +236,7 @@ class Task(Future[Any]):
     ) -> TaskError:
         """Build an exception for this task that includes its captured output."""
         if exc_type == "NameError" and self.call.shipment is not None:
-            message = self.call.shipment.explained(message)
+            message = self.call.shipment.explain_name_error(message)
         return kind(
             message,
             exc_type=exc_type,

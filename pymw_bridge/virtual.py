@@ -71,7 +71,7 @@ class VirtualHost:
     tasks_done: int = 0
     busy_seconds: float = 0.0
     timeline: Timeline = field(init=False)
-    lots: random.Random = field(init=False)
+    rng: random.Random = field(init=False)
 
     def __post_init__(self) -> None:
         segments = self.trace
@@ -82,7 +82,7 @@ class VirtualHost:
         if self.speed <= 0:
             raise ValueError(f"host {self.name}: speed must be positive, not {self.speed}")
         self.timeline = Timeline(segments)
-        self.lots = random.Random(f"{self.seed}/{self.name}/lots")  # noqa: S311 - only a simulation
+        self.rng = random.Random(f"{self.seed}/{self.name}/lots")  # noqa: S311 - only a simulation
 
     @property
     def _speed(self) -> float:

@@ -23,8 +23,8 @@ from django.db import connection
 from django.test import Client
 from hypothesis import HealthCheck, settings
 
-from tests.migrated_db import give_tables
-from tests.timeouts import PLENTY
+from tests.migrated_db import copy_migrated_db
+from tests.timeouts import LONG_TIMEOUT
 from tournament import celery_app
 from tournament.core.background import work
 from tournament.processes import sandbox
@@ -34,10 +34,10 @@ if TYPE_CHECKING:
     from tournament.domain.agents.models import Team
 
 # Variables that the developer's shell may have set for a demo or for another sandbox backend.
-_FOREIGN = ("SERVE", "WEB_HOST", "WEB_PORT", "SITE_URL", "SANDBOX", "NATIVE_TRUSTED")
+_SITE_VARIABLES = ("SERVE", "WEB_HOST", "WEB_PORT", "SITE_URL", "SANDBOX", "NATIVE_TRUSTED")
 # With these variables set, a `make` started by a test would run as a sub-make of `make test`.
-_OF_MAKE = ("MAKEFLAGS", "MAKELEVEL", "MFLAGS")
-for _name in (*_FOREIGN, *_OF_MAKE, "ALLOW_LIGHT_ISOLATION"):
+_MAKE_VARIABLES = ("MAKEFLAGS", "MAKELEVEL", "MFLAGS")
+for _name in (*_SITE_VARIABLES, *_MAKE_VARIABLES, "ALLOW_LIGHT_ISOLATION"):
     os.environ.pop(_name, None)
 # Building the numpy runtime image takes minutes, so only the tests that need it turn it on.
 os.environ["NUMPY"] = "0"
@@ -46,7 +46,7 @@ os.environ["WHOLE_MATCHES"] = "0"
 PASSWORD = "correct horse battery"
 
 
-def _let_examples_take_their_time() -> None:
+def _disable_hypothesis_deadlines() -> None:
     """Turn off Hypothesis's time limits, which would only measure how busy the machine is."""
     slow = [HealthCheck.too_slow]
     settings.register_profile("any machine", deadline=None, suppress_health_check=slow)
@@ -55,9 +55,9 @@ def _let_examples_take_their_time() -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     """Prepare the sandbox once for all tests, and let programs started by tests receive Ctrl-C."""
-    _let_examples_take_their_time()
+    _disable_hypothesis_deadlines()
     if not hasattr(config, "workerinput"):  # only in the xdist controller process
-        sandbox.prepare(lambda line: print(line, flush=True))
+        sandbox.prepare_image(lambda line: print(line, flush=True))
     # A background job ignores Ctrl-C, and its child processes would inherit that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -85,7 +85,7 @@ def pytest_runtest_teardown() -> None:
     """
     for thread in threading.enumerate():
         if thread.name in ("check", "trial"):
-            thread.join(PLENTY)
+            thread.join(LONG_TIMEOUT)
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -101,7 +101,7 @@ def django_db_modify_db_settings(
     if connection.vendor != "sqlite":
         yield
         return
-    give_tables(var := tmp_path_factory.mktemp("tables"))
+    copy_migrated_db(var := tmp_path_factory.mktemp("tables"))
     with closing(sqlite3.connect(connection.creation._get_test_db_name(), uri=True)) as memory:
         with closing(sqlite3.connect(var / "site.sqlite3")) as file:
             file.backup(memory)
@@ -174,7 +174,7 @@ def numpy_image() -> Any:
     """
     from pacman_engine.numpy_image import numpy_recipe, store
 
-    subprocess.run([*sandbox.BUILD, "--numpy"], check=True)
+    subprocess.run([*sandbox.BUILD_COMMAND, "--numpy"], check=True)
     return store().of_recipe(numpy_recipe().key)
 
 

@@ -16,8 +16,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from tests.migrated_db import give_tables
-from tests.subprocesses import LIMIT, Service, await_true, command_of
+from tests.migrated_db import copy_migrated_db
+from tests.subprocesses import WAIT_TIMEOUT, Service, await_true, command_of
 
 ROOT = Path(__file__).resolve().parents[1]
 
@@ -36,7 +36,7 @@ def free_port() -> int:
     return port
 
 
-def answers(port: int) -> bool:
+def is_listening(port: int) -> bool:
     """Return True if a server accepts connections on this port of 127.0.0.1."""
     try:
         socket.create_connection(("127.0.0.1", port), timeout=1).close()
@@ -61,7 +61,7 @@ class Site(Service):
             **environment,
         }
         if not environment.get("DATABASE_URL"):
-            give_tables(self.var)
+            copy_migrated_db(self.var)
 
     def run(self, *arguments: str) -> str:
         """Run Python with `arguments` in this site's environment, and return its
@@ -104,9 +104,11 @@ class Site(Service):
         return self._log.read_text("utf-8", "replace")
 
     def _answers(self) -> bool:
-        return answers(self.port)
+        return is_listening(self.port)
 
-    def wait_for(self, condition: Callable[[], Any], what: str, limit: float = 3 * LIMIT) -> Any:
+    def wait_for(
+        self, condition: Callable[[], Any], what: str, limit: float = 3 * WAIT_TIMEOUT
+    ) -> Any:
         """Wait until `condition` returns a true value, and return that value.
 
         Fail immediately if the site exits, or otherwise after `limit` seconds.

@@ -18,7 +18,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from urllib.parse import quote
 
-from tests.subprocesses import program
+from tests.subprocesses import find_program
 from tournament.processes import subprocesses
 
 PACKAGE = "mariadb-server-core"
@@ -38,13 +38,13 @@ def server() -> Iterator[str]:
             _await_ready(directory, process)
             yield f"mysql://root@localhost/contest?unix_socket={quote(str(directory / 'socket'))}"
         finally:
-            subprocesses.end_group(process, signal.SIGKILL)
+            subprocesses.signal_group(process, signal.SIGKILL)
             process.wait()
 
 
 def _install(directory: Path) -> None:
     command = [
-        program("mariadb-install-db", PACKAGE),
+        find_program("mariadb-install-db", PACKAGE),
         "--no-defaults",
         f"--datadir={directory / 'data'}",
         f"--tmpdir={directory}",  # a starting server deletes other servers' files in /tmp
@@ -64,7 +64,7 @@ def _command(directory: Path) -> list[str]:
     It favours speed over durability, as the data is disposable.
     """
     return [
-        program("mariadbd", PACKAGE),
+        find_program("mariadbd", PACKAGE),
         "--no-defaults",
         f"--datadir={directory / 'data'}",
         f"--tmpdir={directory}",

@@ -16,7 +16,7 @@ CACHE_DIR = ROOT / "var" / "test-tables"
 _INHERITED_VARIABLES = ("PATH", "HOME", "LANG", "LD_LIBRARY_PATH")
 
 
-def give_tables(var: Path) -> None:
+def copy_migrated_db(var: Path) -> None:
     """Copy the migrated database into `var`, the `VAR_DIR` of a test site."""
     var.mkdir(mode=0o700, parents=True, exist_ok=True)
     (var / "site.sqlite3").write_bytes(_content())
@@ -24,10 +24,10 @@ def give_tables(var: Path) -> None:
 
 @cache
 def _content() -> bytes:
-    return migrated(ROOT, CACHE_DIR)
+    return migrated_db_bytes(ROOT, CACHE_DIR)
 
 
-def migrated(checkout: Path, kept: Path) -> bytes:
+def migrated_db_bytes(checkout: Path, cache_dir: Path) -> bytes:
     """Return the contents of a freshly migrated SQLite file, cached in `cache_dir`.
 
     The cache is rebuilt when the site's code or `requirements.txt` changes.
@@ -35,12 +35,12 @@ def migrated(checkout: Path, kept: Path) -> bytes:
     digest = hashlib.sha256()
     for path in (*sorted(checkout.glob("tournament/**/*.py")), checkout / "requirements.txt"):
         digest.update(f"{path}\0".encode() + path.read_bytes())
-    file = kept / f"{digest.hexdigest()}.sqlite3"
-    kept.mkdir(parents=True, exist_ok=True)
-    with (kept / "lock").open("w") as lock:
+    file = cache_dir / f"{digest.hexdigest()}.sqlite3"
+    cache_dir.mkdir(parents=True, exist_ok=True)
+    with (cache_dir / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not file.exists():
-            for older in kept.glob("*.sqlite3"):
+            for older in cache_dir.glob("*.sqlite3"):
                 older.unlink()
             _migrate(checkout, file)
         return file.read_bytes()

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tests.certificate import certificate
-from tests.live_site import ROOT, answers, free_port
-from tests.subprocesses import await_true, program
+from tests.live_site import ROOT, free_port, is_listening
+from tests.subprocesses import await_true, find_program
 from tournament.processes import subprocesses
 
 MAIN_CONFIG = """\
@@ -45,7 +45,7 @@ class Proxy:
         return "".join(path.read_text() for path in self.folder.glob("*.log"))
 
 
-def documented() -> str:
+def documented_config() -> str:
     """Return the nginx configuration shown in `docs/installation.md`."""
     page = (ROOT / "docs/installation.md").read_text("utf-8")
     found = re.search(r"```nginx\n(.*?)```", page, re.DOTALL)
@@ -64,7 +64,7 @@ def nginx(
     folder.mkdir()
     public, private = certificate(folder)
     http, https = free_port(), https_port or free_port()
-    text = documented()
+    text = documented_config()
     if without:
         text, removed = re.subn(rf"^\s*{without}.*\n", "", text, flags=re.MULTILINE)
         assert removed
@@ -82,12 +82,12 @@ def nginx(
         text = re.sub(pattern, replacement, text)
     (folder / "contest.conf").write_text(text)
     (folder / "nginx.conf").write_text(MAIN_CONFIG.format(folder=folder))
-    command = [program("nginx", "nginx"), "-p", str(folder), "-c", str(folder / "nginx.conf")]
+    command = [find_program("nginx", "nginx"), "-p", str(folder), "-c", str(folder / "nginx.conf")]
     process = subprocesses.start(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     proxy = Proxy(f"http://127.0.0.1:{http}", f"https://localhost:{https}", public, folder)
     try:
-        await_true(lambda: answers(https), "nginx answers", process, log=proxy.logs)
+        await_true(lambda: is_listening(https), "nginx answers", process, log=proxy.logs)
         yield proxy
     finally:
-        subprocesses.end_group(process, signal.SIGKILL)
+        subprocesses.signal_group(process, signal.SIGKILL)
         process.wait()

@@ -59,9 +59,9 @@ def people() -> None:
     accounts.make_instructor(name="ada")
 
 
-def teams(*words: str) -> None:
-    for index in range(0, len(words), 3):
-        team(*words[index : index + 3])
+def teams(*arguments: str) -> None:
+    for index in range(0, len(arguments), 3):
+        team(*arguments[index : index + 3])
 
 
 def team(user: str, name: str, sample: str) -> None:
@@ -70,7 +70,7 @@ def team(user: str, name: str, sample: str) -> None:
     from tournament.pipeline.submissions import uploads
 
     member = User.objects.get(username=user)
-    created = membership.found_team(user=member, name=name)
+    created = membership.create_team(user=member, name=name)
     uploads.upload(team=created, user=member, filename=f"{sample}.zip", data=archive(sample))
 
 

@@ -20,7 +20,7 @@ from pymw_bridge.interpreter.constants import MEMORY
 from pymw_bridge.interpreter.images import Image
 
 
-class FewAddresses(wasmtime.Config):
+class SmallAddressSpaceConfig(wasmtime.Config):
     """A wasmtime configuration that mirrors `hold_little` in `packaging/worker/host/image.c`."""
 
     def __init__(self) -> None:
@@ -29,7 +29,7 @@ class FewAddresses(wasmtime.Config):
         self.memory_guard_size = 64 * 1024
 
 
-def hold_few_addresses() -> None:
+def use_small_address_space() -> None:
     """Make all guests that this process creates afterwards use a small address space."""
     default_path = wasm._code_path
 
@@ -38,13 +38,13 @@ def hold_few_addresses() -> None:
         return path.with_name(f"{path.stem}-few{path.suffix}")
 
     for name, new in {
-        "wasmtime.Config": FewAddresses,
+        "wasmtime.Config": SmallAddressSpaceConfig,
         f"{wasm.__name__}._code_path": code_path,
     }.items():
         patch(name, new).start()
 
 
-def code_of(image: Image) -> Path:
+def compile_for_small_address_space(image: Image) -> Path:
     """Compile `image` for a small address space if necessary, and return the compiled file's path.
 
     The file is stored next to the compiled code for ordinary guests.
@@ -60,7 +60,7 @@ def code_of(image: Image) -> Path:
 def main(file: str) -> None:
     """Compile the image in `file` unless it is cached, and print the path of the compiled code."""
     image = find_image(file)
-    hold_few_addresses()
+    use_small_address_space()
     wasm.prepare(image)
     print(wasm._code_path(image))
 

@@ -21,7 +21,7 @@ from typing import Any, Self
 from tests import isolation
 from tournament.processes import subprocesses
 
-LIMIT = 180.0
+WAIT_TIMEOUT = 180.0
 """Default seconds to wait before the test fails."""
 _POLL_INTERVAL = 0.1  # seconds
 
@@ -55,7 +55,7 @@ class Program:
         if self.process.stdout is not None:
             self.process.stdout.close()
 
-    def await_line(self, pattern: str, limit: float = LIMIT) -> re.Match[str]:
+    def await_line(self, pattern: str, limit: float = WAIT_TIMEOUT) -> re.Match[str]:
         """Wait for an output line that matches `pattern`, and return the match.
 
         A line that an earlier call has matched is skipped.
@@ -69,7 +69,7 @@ class Program:
             if not self._read(deadline):
                 raise AssertionError(f"no line like {pattern!r} in:\n" + "\n".join(self.lines))
 
-    def await_true(self, condition: Callable[[], Any], limit: float = LIMIT) -> None:
+    def await_true(self, condition: Callable[[], Any], limit: float = WAIT_TIMEOUT) -> None:
         """Wait until `condition` is true, reading output meanwhile so that the pipe
         never fills up.
         """
@@ -79,7 +79,7 @@ class Program:
             assert self.process.poll() is None, "\n".join(self.lines[-100:])
             self._read(time.monotonic() + _POLL_INTERVAL)
 
-    def await_end(self, limit: float = LIMIT) -> int:
+    def await_end(self, limit: float = WAIT_TIMEOUT) -> int:
         """Read all remaining output, wait for the program to exit, and return its exit code."""
         deadline = time.monotonic() + limit
         while self._read(deadline):
@@ -102,7 +102,7 @@ def await_true(
     process: subprocess.Popen[bytes],
     *,
     log: Callable[[], str],
-    limit: float = 4 * LIMIT,
+    limit: float = 4 * WAIT_TIMEOUT,
 ) -> Any:
     """Wait until `condition` returns a true value, and return that value.
 
@@ -120,7 +120,7 @@ def await_true(
     raise AssertionError(f"waited in vain until {what}; the log ends:\n{log()[-6000:]}")
 
 
-def await_gone(pid: int, limit: float = LIMIT) -> None:
+def await_gone(pid: int, limit: float = WAIT_TIMEOUT) -> None:
     """Wait until the process has exited. It does not have to be a child of this process."""
     try:
         descriptor = os.pidfd_open(pid)
@@ -221,16 +221,16 @@ class Service:
         descendant_pids = descendants(self.pid)
         self._process.send_signal(signal_number)
         try:
-            self._process.wait(LIMIT)
+            self._process.wait(WAIT_TIMEOUT)
             for pid in descendant_pids:
                 await_gone(pid)
         finally:
-            subprocesses.end_group(self._process, signal.SIGKILL)
+            subprocesses.signal_group(self._process, signal.SIGKILL)
             self._process.wait()
             self._process = None
 
 
-def program(name: str, package: str) -> str:
+def find_program(name: str, package: str) -> str:
     """Return the path of an executable, or raise `SystemExit` naming the package to install."""
     assert not isolation.programs_are_hidden(), isolation.HINT
     path = shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin:/usr/local/sbin")

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from pacman_engine.teams.limits import TimeLimits
 
-PLENTY = 120.0
+LONG_TIMEOUT = 120.0
 """Seconds to wait for something that should finish immediately."""
-PATIENT = TimeLimits(startup=PLENTY, move=PLENTY, warning=PLENTY, final=PLENTY, total=3600.0)
+GENEROUS_LIMITS = TimeLimits(
+    startup=LONG_TIMEOUT, move=LONG_TIMEOUT, warning=LONG_TIMEOUT, final=LONG_TIMEOUT, total=3600.0
+)
 """Time limits for matches that are timed in real seconds, which a stalled machine can use up."""

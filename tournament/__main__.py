@@ -36,7 +36,7 @@ def main() -> None:
         from django.core.management import execute_from_command_line
         from django.db import OperationalError
     except ModuleNotFoundError as error:
-        refuse(
+        exit_with_error(
             f"The {error.name} package is not installed. Run: pip install "
             "'pacman-tournament[site]'",
             error,
@@ -45,27 +45,27 @@ def main() -> None:
     try:
         execute_from_command_line(sys.argv)
     except ImproperlyConfigured as error:
-        refuse(str(error), error)
+        exit_with_error(str(error), error)
     except OperationalError as error:
         reason = error.args[-1] if error.args else error
-        refuse(f"Database error: {reason}. {advice(str(reason))}", error)
+        exit_with_error(f"Database error: {reason}. {database_advice(str(reason))}", error)
 
 
-def advice(reason: str) -> str:
+def database_advice(reason: str) -> str:
     """Return advice for the operator on how to fix the database error with the message `reason`."""
     known = (text for pattern, text in _ADVICE.items() if re.search(pattern, reason))
     return next(known, "Check DATABASE_URL. Write any % in the password as %25.")
 
 
-def refuse(sentence: str, error: Exception) -> NoReturn:
+def exit_with_error(message: str, error: Exception) -> NoReturn:
     """Print `message` and exit with status 2, or re-raise `error` if `--traceback` was given."""
     if "--traceback" in sys.argv:
         raise error
-    print(f"{_program()}: {sentence}", file=sys.stderr)
+    print(f"{_program_name()}: {message}", file=sys.stderr)
     sys.exit(2)
 
 
-def _program() -> str:
+def _program_name() -> str:
     name = os.path.basename(sys.argv[0])
     return "pacman-tournament" if name == "__main__.py" else name
 

@@ -9,7 +9,7 @@ from tournament.web.courses.urls import of_a_course
 from tournament.web.guide import views as guide
 from tournament.web.pages import errors, home, images, proxy_check, student_package
 
-OF_THE_SITE: list[URLPattern | URLResolver] = [
+SITE_URLS: list[URLPattern | URLResolver] = [
     path("guide/", guide.index, name="guide"),
     path("guide/", include("tournament.web.guide.urls")),
     path("get-started/", student_package.get_started, name="get_started"),
@@ -17,14 +17,14 @@ OF_THE_SITE: list[URLPattern | URLResolver] = [
     path("runtime/", images.runtime, name="runtime"),
     path("images/<str:sha256>.wasm", images.download, name="image"),
     path("favicon.ico", home.favicon, name="favicon"),
-    path(proxy_check.PATH, proxy_check.arrival, name="arrival"),
+    path(proxy_check.PATH, proxy_check.describe_request, name="arrival"),
     path("", include("tournament.web.accounts.urls")),
     path("", include("tournament.web.courses.urls")),
     path("", include("tournament.web.sso.urls")),
     path("boinc/", include("tournament.web.boinc.urls")),
     path("", include((before_attaching, "boinc_at_the_top"))),
 ]
-OF_A_COURSE: list[URLPattern | URLResolver] = [
+COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", home.home, name="home"),
     path("live-strip/", home.live_strip, name="live_strip"),
     path("", include((of_a_course, "course"))),
@@ -45,5 +45,5 @@ OF_A_COURSE: list[URLPattern | URLResolver] = [
 ]
 """URL patterns that belong to a course. They are also served under `/courses/SLUG/`."""
 
-urlpatterns = OF_THE_SITE + OF_A_COURSE
+urlpatterns = SITE_URLS + COURSE_URLS
 handler400 = errors.bad_request

@@ -7,18 +7,18 @@ import os
 from django.core.exceptions import ImproperlyConfigured
 from django.core.wsgi import get_wsgi_application
 
-from tournament.core.database.request_scope import share
+from tournament.core.database.request_scope import with_connection_pool
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
 
 
 def _refuse_demo_accounts() -> None:
-    from tournament.processes.checks import demo_accounts_in_danger  # needs loaded apps
+    from tournament.processes.checks import demo_accounts_error  # needs loaded apps
 
-    danger = demo_accounts_in_danger()
+    danger = demo_accounts_error()
     if danger:
         raise ImproperlyConfigured(danger)
 
 
-application = share(get_wsgi_application())
+application = with_connection_pool(get_wsgi_application())
 _refuse_demo_accounts()

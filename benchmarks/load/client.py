@@ -17,7 +17,7 @@ from urllib.parse import urlsplit
 
 from pymw_bridge.boinc.protocol.upload import Upload, write_upload_header
 
-__all__ = ["Attached", "BadReply", "Held", "Output", "SimulatedClient", "trusted_key"]
+__all__ = ["AssignedJob", "AttachedHost", "BadReply", "Output", "SimulatedClient", "trusted_key"]
 
 RECORDING = Path(__file__).parents[2] / "tests/data/boinc/6_report_while_computing_request.xml"
 CPUS = 4
@@ -54,7 +54,7 @@ class Output:
 
 
 @dataclass(frozen=True, slots=True)
-class Attached:
+class AttachedHost:
     """A host that is registered with the project: its host ID and its device's account key."""
 
     hostid: int
@@ -62,7 +62,7 @@ class Attached:
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
+class AssignedJob:
     """A job assigned to a client: the BOINC result name and the URL path for uploading
     its output.
     """
@@ -74,15 +74,15 @@ class Held:
 class SimulatedClient:
     """One simulated host, which finishes all its jobs before it contacts the scheduler again."""
 
-    def __init__(self, attached: Attached, scheduler_url: str, output: Output) -> None:
-        self.held: list[Held] = []
+    def __init__(self, attached: AttachedHost, scheduler_url: str, output: Output) -> None:
+        self.jobs: list[AssignedJob] = []
         self._seqno = 0
         self._output = output
         url = urlsplit(scheduler_url)
         self._path, self._headers = url.path, f"Host: {url.netloc}\r\n{_HEADERS}"
         self._before, self._after = _request_template(attached)
 
-    def upload(self, job: Held) -> bytes:
+    def upload(self, job: AssignedJob) -> bytes:
         """Return the HTTP request that uploads a job's output."""
         content = self._output.content
         header = Upload(f"{job.name}_0", MAX_OUTPUT_BYTES, len(content), self._output.md5)
@@ -90,31 +90,31 @@ class SimulatedClient:
 
     def scheduler_request(self, wanted: int) -> bytes:
         """Return the HTTP request that reports all assigned jobs and requests `wanted` new ones."""
-        reports = b"".join(self._report(job) for job in self.held)
+        reports = b"".join(self._report(job) for job in self.jobs)
         body = self._before + reports + self._after
         body = body.replace(b"{seqno}", b"%d" % self._seqno).replace(b"{wanted}", b"%d" % wanted)
         return self._post(self._path, body)
 
-    def answered(self, reply: bytes) -> tuple[int, int]:
+    def handle_reply(self, reply: bytes) -> tuple[int, int]:
         """Process a scheduler reply and return the numbers of acknowledged and of new results.
 
         Raises BadReply unless every reported result is acknowledged.
         """
         acknowledged = len(_ACK.findall(reply))
-        if b"</scheduler_reply>" not in reply or acknowledged < len(self.held):
+        if b"</scheduler_reply>" not in reply or acknowledged < len(self.jobs):
             raise BadReply(reply[:2000].decode("utf-8", "replace"))
         self._seqno += 1
         paths = [urlsplit(url.decode("ascii")).path for url in _SENT.findall(reply)]
-        self.held = [Held(path.split("/")[-2], path) for path in paths]
+        self.jobs = [AssignedJob(path.split("/")[-2], path) for path in paths]
         return acknowledged, len(paths)
 
     @staticmethod
-    def uploaded(reply: bytes) -> None:
+    def check_upload_reply(reply: bytes) -> None:
         """Raise BadReply unless the server accepted the upload."""
         if b"<status>0</status>" not in reply:
             raise BadReply(reply[:2000].decode("utf-8", "replace"))
 
-    def _report(self, job: Held) -> bytes:
+    def _report(self, job: AssignedJob) -> bytes:
         output = self._output
         name = job.name.encode("ascii")
         values = (name, name, len(output.content), output.md5.encode("ascii"))
@@ -148,7 +148,7 @@ def _replace_elements(text: bytes, **values: str) -> bytes:
     return text
 
 
-def _request_template(attached: Attached) -> tuple[bytes, bytes]:
+def _request_template(attached: AttachedHost) -> tuple[bytes, bytes]:
     """Return the parts of a host's scheduler request before and after the result reports.
 
     The parts contain the placeholders `{seqno}` and `{wanted}`.

@@ -6,14 +6,14 @@ import asyncio
 import re
 from types import TracebackType
 
-__all__ = ["Connection", "Unanswered"]
+__all__ = ["Connection", "RequestFailed"]
 
 _LENGTH = re.compile(rb"\r\ncontent-length: *(\d+)\r\n", re.IGNORECASE)
 _CLOSING = re.compile(rb"\r\nconnection: *close\r\n", re.IGNORECASE)
 _TIMEOUT = 300.0  # seconds to wait for a response
 
 
-class Unanswered(Exception):
+class RequestFailed(Exception):
     """Raised if there is no response, or if its status is not 200."""
 
 
@@ -34,16 +34,16 @@ class Connection:
     ) -> None:
         self._close()
 
-    async def ask(self, request: bytes) -> bytes:
+    async def send(self, request: bytes) -> bytes:
         """Send a complete HTTP request and return the response body. Raises RequestFailed."""
         try:
             async with asyncio.timeout(_TIMEOUT):
-                return await self._ask(request)
+                return await self._send(request)
         except (OSError, EOFError, TimeoutError) as error:
             self._close()
-            raise Unanswered(f"{type(error).__name__}: {error}") from error
+            raise RequestFailed(f"{type(error).__name__}: {error}") from error
 
-    async def _ask(self, request: bytes) -> bytes:
+    async def _send(self, request: bytes) -> bytes:
         if self._streams is None:
             self._streams = await asyncio.open_connection(*self._address)
         reader, writer = self._streams
@@ -51,12 +51,12 @@ class Connection:
         head = await reader.readuntil(b"\r\n\r\n")
         length = _LENGTH.search(head)
         if length is None:
-            raise Unanswered("the answer has no Content-Length")
+            raise RequestFailed("the answer has no Content-Length")
         body = await reader.readexactly(int(length[1]))
         if _CLOSING.search(head):
             self._close()
         if head[9:12] != b"200":
-            raise Unanswered(f"{head[:40]!r} {body[:200]!r}")
+            raise RequestFailed(f"{head[:40]!r} {body[:200]!r}")
         return body
 
     def _close(self) -> None:

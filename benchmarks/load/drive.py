@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable
 from time import monotonic
 
 from benchmarks.load.client import BadReply, SimulatedClient
-from benchmarks.load.connection import Connection, Unanswered
+from benchmarks.load.connection import Connection, RequestFailed
 from benchmarks.load.samples import Kind, Sample, Samples
 
 __all__ = ["Traffic"]
@@ -26,7 +26,7 @@ class Traffic:
     def __init__(
         self, clients: Iterable[SimulatedClient], host: str, port: int, *, wanted: int
     ) -> None:
-        self._waiting = deque(clients)
+        self._idle = deque(clients)
         self._address = (host, port)
         self._wanted = wanted
 
@@ -74,25 +74,25 @@ class Traffic:
 
         Record a failure without raising.
         """
-        if not self._waiting:
+        if not self._idle:
             samples.fail("every client is still waiting for an answer")
             return
-        client = self._waiting.popleft()
+        client = self._idle.popleft()
         try:
             async with Connection(*self._address) as connection:
                 await self._calls(client, connection, samples, due)
-        except (BadReply, Unanswered) as error:
+        except (BadReply, RequestFailed) as error:
             samples.fail(str(error))
         finally:
-            self._waiting.append(client)
+            self._idle.append(client)
 
     async def _calls(
         self, client: SimulatedClient, connection: Connection, samples: Samples, due: float
     ) -> None:
-        for job in client.held:
-            client.uploaded(await connection.ask(client.upload(job)))
+        for job in client.jobs:
+            client.check_upload_reply(await connection.send(client.upload(job)))
             samples.add(Sample(Kind.UPLOAD, due, due := monotonic()))
-        reply = await connection.ask(client.scheduler_request(self._wanted))
+        reply = await connection.send(client.scheduler_request(self._wanted))
         now = monotonic()
-        reported, sent = client.answered(reply)
+        reported, sent = client.handle_reply(reply)
         samples.add(Sample(Kind.SCHEDULER, due, now, reported, sent))

@@ -17,7 +17,7 @@ import sys
 from typing import Any
 from urllib.parse import urlsplit
 
-from benchmarks.load.client import Attached, Output, SimulatedClient
+from benchmarks.load.client import AttachedHost, Output, SimulatedClient
 from benchmarks.load.drive import Traffic
 
 WINDOWS = 3
@@ -37,7 +37,7 @@ def _traffic(project: dict[str, Any]) -> Traffic:
     output = Output.of(base64.b64decode(project["output"]))
     url = urlsplit(project["scheduler_url"])
     clients = [
-        SimulatedClient(Attached(hostid, key), project["scheduler_url"], output)
+        SimulatedClient(AttachedHost(hostid, key), project["scheduler_url"], output)
         for hostid, key in project["hosts"]
     ]
     host, port = url.hostname or "127.0.0.1", url.port or 80
@@ -47,7 +47,7 @@ def _traffic(project: dict[str, Any]) -> Traffic:
 async def _measure(traffic: Traffic, options: dict[str, Any]) -> dict[str, Any]:
     loop = {"closed": traffic.closed, "open": traffic.open}[options.pop("loop")]
     samples = await loop(**options)
-    return samples.figures(WINDOWS)
+    return samples.summary(WINDOWS)
 
 
 def _cpu_seconds() -> float:

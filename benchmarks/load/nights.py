@@ -16,14 +16,14 @@ from unittest.mock import patch
 import django
 import time_machine
 
-Figures = Iterator[dict[str, Any]]
+Measurements = Iterator[dict[str, Any]]
 
 
-def night() -> Figures:
+def scheduled_tournament() -> Measurements:
     """Measure the site's CPU time for one scheduled tournament of 60 teams, without matches."""
     from django.conf import settings
 
-    from benchmarks.load.term import open_site, plan_nights
+    from benchmarks.load.term import create_nightly_series, create_teams_and_users
     from tests.tournament import simulated_term
     from tournament.core.background import work
     from tournament.domain.accounts.models import User
@@ -42,13 +42,15 @@ def night() -> Figures:
 
         return counted
 
-    open_site(60)
+    create_teams_and_users(60)
     settings.EMAIL_BACKEND = "django.core.mail.backends.locmem.EmailBackend"
     User.objects.update(mails_notices=True, mails_deadlines=True)
-    closes, tick = plan_nights().next_at, timed("clock", simulated_term.tick)
+    closes, tick = create_nightly_series().next_at, timed("clock", simulated_term.tick)
     with (
         time_machine.travel(closes - simulated_term.HOUR) as clock,
-        patch.object(assimilate, "tell_errors", timed("errors", assimilate.tell_errors)),
+        patch.object(
+            assimilate, "notify_repeated_errors", timed("errors", assimilate.notify_repeated_errors)
+        ),
         patch.object(simulated_term, "assimilate", timed("jobs", simulated_term.assimilate)),
     ):
         tick()
@@ -64,33 +66,33 @@ def night() -> Figures:
     yield {"name": "… storing its 1,770 jobs", "value": jobs, "unit": "s of CPU"}
 
 
-def field() -> Figures:
+def large_tournament() -> Measurements:
     """Measure pages, Swiss rounds and uploads on a site with 511 teams."""
-    from benchmarks.load.term import STAFF, open_site, plan_nights
+    from benchmarks.load.term import STAFF, create_nightly_series, create_teams_and_users
     from benchmarks.load.visits import ratio
     from tests.tournament import simulated_term
     from tournament.pipeline.planning.start import start_tournament
 
-    open_site(511)
-    swiss = plan_nights(system="swiss", rounds=9).nights.get()
+    create_teams_and_users(511)
+    swiss = create_nightly_series(system="swiss", rounds=9).nights.get()
     for name, url in (("form", "/tournaments/new/"), ("plan", swiss.get_absolute_url())):
         value = ratio(STAFF, url)
         yield {"name": f"511 teams: {name}", "value": value, "unit": "guide pages", "at_most": 10.0}
     begun = process_time()
     start_tournament(tournament=swiss, actor=None)
-    simulated_term.play_out(simulated_term.play_quickly)
+    simulated_term.play_to_completion(simulated_term.play_quickly)
     yield {"name": "… a Swiss round", "value": (process_time() - begun) / 9, "unit": "s of CPU"}
     yield from _uploads()
 
 
-def start() -> Figures:
-    from tests.tournament.pipeline.real_tournament import started
+def start() -> Measurements:
+    from tests.tournament.pipeline.real_tournament import started_tournament
     from tournament.domain.agents.models import Team
 
-    yield {"jobs": started(Team.objects.all()[:200]).jobs.count()}
+    yield {"jobs": started_tournament(Team.objects.all()[:200]).jobs.count()}
 
 
-def _uploads() -> Figures:
+def _uploads() -> Measurements:
     from pacman_engine.teams.upload.archive import find_team
     from tournament.domain.agents.models import Team
     from tournament.pipeline.submissions.uploads import add_version
@@ -123,4 +125,12 @@ def _uploads() -> Figures:
 if __name__ == "__main__":
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     django.setup()
-    print(json.dumps([*{"night": night, "field": field, "start": start}[sys.argv[1]]()]))
+    print(
+        json.dumps(
+            [
+                *{"night": scheduled_tournament, "field": large_tournament, "start": start}[
+                    sys.argv[1]
+                ]()
+            ]
+        )
+    )

@@ -13,21 +13,21 @@ from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.codec import ResultDocument
 
-__all__ = ["Played", "play"]
+__all__ = ["SampleJob", "play"]
 
 TEAMS = ("homebound", "sentinels")  # defensive teams, so their matches never end early
 BOARDS = ("nightgarden", "glowworm")
 LENGTH = 1200
 
 
-class Played(NamedTuple):
+class SampleJob(NamedTuple):
     """A job's spec and the contents of its output file."""
 
     spec: dict[str, Any]
     output: bytes
 
 
-def play() -> Played:
+def play() -> SampleJob:
     """Play the sample job in the sandbox and return its spec and output file."""
     archives = [find_team(name).to_zip() for name in TEAMS]
     digests = [hashlib.sha256(archive).hexdigest() for archive in archives]
@@ -48,7 +48,7 @@ def play() -> Played:
     short = [match["moves"] for match in result["matches"] if match["moves"] < LENGTH]
     if short:
         raise RuntimeError(f"matches that should last {LENGTH} moves ended after {short}")
-    return Played(spec, pack_output(ResultDocument(ok=True, value=result)))
+    return SampleJob(spec, pack_output(ResultDocument(ok=True, value=result)))
 
 
 def _in_folder(folder: str, spec: dict[str, Any]) -> dict[str, Any]:

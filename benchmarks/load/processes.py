@@ -5,13 +5,13 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-__all__ = ["cpu_seconds", "family", "resident"]
+__all__ = ["cpu_seconds", "process_tree", "resident"]
 
 _TICKS = os.sysconf("SC_CLK_TCK")
 _PAGE = os.sysconf("SC_PAGE_SIZE")
 
 
-def family(pid: int) -> list[int]:
+def process_tree(pid: int) -> list[int]:
     """Return the IDs of a process and all its descendants, with parents before their children."""
     found = [pid]
     for each in found:
@@ -25,7 +25,7 @@ def cpu_seconds(pid: int, *, ended: bool = False) -> float:
 
     With `ended`, descendants that have exited are included too.
     """
-    return sum(_cpu_seconds(each, ended) for each in family(pid))
+    return sum(_cpu_seconds(each, ended) for each in process_tree(pid))
 
 
 def resident(pid: int) -> float:
@@ -33,7 +33,9 @@ def resident(pid: int) -> float:
 
     Shared pages are counted once for each process.
     """
-    pages = (int(Path(f"/proc/{each}/statm").read_text("ascii").split()[1]) for each in family(pid))
+    pages = (
+        int(Path(f"/proc/{each}/statm").read_text("ascii").split()[1]) for each in process_tree(pid)
+    )
     return sum(pages) * _PAGE / 1e6
 
 

@@ -50,7 +50,7 @@ class Samples:
         self.failures += 1
         self.errors = [*self.errors, why][:_MAX_ERRORS]
 
-    def figures(self, windows: int) -> dict[str, Any]:
+    def summary(self, windows: int) -> dict[str, Any]:
         """Return the result rates in `windows` equal time windows, and rates and latencies by kind.
 
         Rates are per second, and latencies are in milliseconds.

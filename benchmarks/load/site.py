@@ -98,7 +98,7 @@ class MeasuredSite:
             command, environment=self.environment, cwd=ROOT, stdout=log, stderr=log
         )
         self._exits.callback(_stop, self._web)
-        self._await_answer(self._web)
+        self._wait_until_listening(self._web)
 
     def log(self) -> str:
         """Return the web server's log."""
@@ -115,7 +115,7 @@ class MeasuredSite:
     def _fill(self, what: str, number: int) -> str:
         return self.run("-m", "benchmarks.load.fill", what, str(number))
 
-    def _await_answer(self, web: subprocess.Popen[bytes]) -> None:
+    def _wait_until_listening(self, web: subprocess.Popen[bytes]) -> None:
         end = time.monotonic() + START_TIMEOUT
         while time.monotonic() < end:
             try:
@@ -152,7 +152,7 @@ class Generator:
             stdout=subprocess.PIPE,
             text=True,
         )
-        self._say(self._project)
+        self._send(self._project)
         return self
 
     def __exit__(
@@ -170,14 +170,14 @@ class Generator:
         return self._measure({"loop": "open", **order})
 
     def _measure(self, options: Mapping[str, Any]) -> dict[str, Any]:
-        self._say(options)
+        self._send(options)
         line = self._process.stdout.readline() if self._process.stdout else ""
         if not line:
             raise RuntimeError("the generator died")
         stats: dict[str, Any] = json.loads(line)
         return stats
 
-    def _say(self, message: Mapping[str, Any]) -> None:
+    def _send(self, message: Mapping[str, Any]) -> None:
         if self._process.stdin is None:
             raise RuntimeError("the generator is not listening")
         self._process.stdin.write(f"{json.dumps(message)}\n")
@@ -191,9 +191,9 @@ def _free_port() -> int:
 
 
 def _stop(web: subprocess.Popen[bytes]) -> None:
-    subprocesses.end_group(web, signal.SIGTERM)
+    subprocesses.signal_group(web, signal.SIGTERM)
     try:
         web.wait(20)
     except subprocess.TimeoutExpired:
-        subprocesses.end_group(web, signal.SIGKILL)
+        subprocesses.signal_group(web, signal.SIGKILL)
         web.wait()

@@ -24,10 +24,17 @@ from tournament.domain.agents.models import Agent, Check, Membership, Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
-from tournament.results.notices.services import News, tell
+from tournament.results.notices.services import Notification, notify_users
 from tournament.results.replays.models import Gif
 
-__all__ = ["PLAYER", "STAFF", "add_nights", "open_site", "plan_nights", "play_tonight"]
+__all__ = [
+    "PLAYER",
+    "STAFF",
+    "add_finished_tournaments",
+    "add_running_tournament",
+    "create_nightly_series",
+    "create_teams_and_users",
+]
 
 PLAYER, STAFF = "player", "staff"
 SPEC = {"format": "pacman-job/2", "layouts": ["%" * 33 * 17] * 3}  # as large as a real spec
@@ -36,7 +43,7 @@ COPIED: tuple[type[Model], ...] = (Entry, Job, Match, Fault, Gif)
 
 
 @transaction.atomic
-def open_site(teams: int) -> None:
+def create_teams_and_users(teams: int) -> None:
     """Create `teams` teams and their users. `PLAYER` leads the first; `STAFF` is an instructor."""
     created = factories.make_teams(teams)
     Check.objects.bulk_create(Check(agent=agent, state="done") for agent in Agent.objects.all())
@@ -49,7 +56,7 @@ def open_site(teams: int) -> None:
         Membership.objects.create(team=team, user=user, is_lead=True)
 
 
-def plan_nights(**pattern: Any) -> Series:
+def create_nightly_series(**pattern: Any) -> Series:
     """Create a series of nightly tournaments that starts tomorrow."""
     first = timezone.localdate() + timedelta(days=1)
     return create_series(
@@ -63,10 +70,10 @@ def plan_nights(**pattern: Any) -> Series:
     )
 
 
-def add_nights(number: int) -> None:
+def add_finished_tournaments(number: int) -> None:
     """Create `number` finished tournaments of all teams, one per night up to last night."""
     first = _night(1, number)
-    factories.enter(first, list(Team.objects.order_by("pk")))
+    factories.enter_teams(first, list(Team.objects.order_by("pk")))
     _play(list(first.jobs.all()))
     factories.add_gifs(first)
     Gif.objects.update(finished_at=first.finished_at)
@@ -77,10 +84,10 @@ def add_nights(number: int) -> None:
     Grading.objects.create(tournament=first, name="A", for_points=1, published_at=timezone.now())
 
 
-def play_tonight() -> Tournament:
+def add_running_tournament() -> Tournament:
     """Create a running tournament in which half of the jobs are finished."""
     tonight = factories.make_tournament("Tonight", state=TournamentState.RUNNING)
-    jobs = factories.enter(tonight, list(Team.objects.order_by("pk")))
+    jobs = factories.enter_teams(tonight, list(Team.objects.order_by("pk")))
     tonight.jobs.update(spec=SPEC)
     _play(jobs[: len(jobs) // 2])
     return tonight
@@ -91,8 +98,8 @@ def _night(number: int, last: int) -> Tournament:
     ended = began + timedelta(hours=3)
     finished = TournamentState.FINISHED
     name = f"Night {number:03}"
-    news = News(name, name, "9th of 12.", "", "Standings")
-    tell(1, dict.fromkeys(User.objects.values_list("pk", flat=True), news))
+    news = Notification(name, name, "9th of 12.", "", "Standings")
+    notify_users(1, dict.fromkeys(User.objects.values_list("pk", flat=True), news))
     night = {"series": Series.objects.first(), "night": began.date(), "submissions_close_at": began}
     return factories.make_tournament(
         name, state=finished, started_at=began, finished_at=ended, **night
@@ -102,7 +109,7 @@ def _night(number: int, last: int) -> Tournament:
 @transaction.atomic
 def _play(jobs: list[Job]) -> None:
     rng = random.Random(len(jobs))
-    factories.finish_all(
+    factories.finish_jobs(
         [(job, rng.choice(["first", "second", "draw"]), None, None) for job in jobs]
     )
     ended = jobs[0].tournament.finished_at or timezone.now()

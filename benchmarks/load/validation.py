@@ -11,7 +11,7 @@ from django.db.models import Count, Q
 
 from benchmarks.load.processes import cpu_seconds
 from pymw_bridge.boinc.validation.daemon import Daemon
-from tests.tournament.factories import enter, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, make_teams, make_tournament
 from tournament.domain.tournaments.models import Job
 from tournament.pipeline.dispatch.validate import Validator
 from tournament.volunteers.jobs.interface import resources
@@ -76,7 +76,7 @@ def _confirm(daemon: Daemon, chosen: list[int], now: float) -> None:
 def _make_jobs(chosen: list[int], spec: dict[str, Any]) -> None:
     """Create a tournament job with the given spec for each workunit, and link them by task key."""
     teams = make_teams(2 + math.isqrt(2 * len(chosen)))  # enough for one pairing per workunit
-    jobs = enter(make_tournament("Load", state="running"), teams)
+    jobs = enter_teams(make_tournament("Load", state="running"), teams)
     Job.objects.update(spec=spec)
     keys = dict(zip(chosen, (job.task_key for job in jobs), strict=False))
     workunits = list(Workunit.objects.filter(pk__in=chosen))

@@ -29,16 +29,16 @@ TABS = {
 
 def main(what: str, *numbers: str) -> None:
     from benchmarks.load import term
-    from tests.tournament.simulated_term import rate
+    from tests.tournament.simulated_term import update_ratings
 
     if what == "fill":
         teams, nights = map(int, numbers)
-        term.open_site(teams)
-        term.plan_nights()
-        term.add_nights(nights)
-        term.play_tonight()
+        term.create_teams_and_users(teams)
+        term.create_nightly_series()
+        term.add_finished_tournaments(nights)
+        term.add_running_tournament()
         return
-    rate()
+    update_ratings()
     found = {name: ratio(who, url) for name, (who, url) in pages(term.newest_job().pk).items()}
     print(json.dumps(found))
 

@@ -13,7 +13,7 @@ import sys
 from multiprocessing import Pool
 from time import perf_counter
 
-from benchmarks.soak.games import Figures, soak_game
+from benchmarks.soak.games import SoakStats, soak_game
 
 GAMES = 10_000
 MAX_GAMES = 1_000_000
@@ -30,9 +30,9 @@ def count(text: str) -> int:
     return number
 
 
-def soak(games: int, first: int, workers: int | None = None) -> Figures:
+def soak(games: int, first: int, workers: int | None = None) -> SoakStats:
     """Play `games` games with consecutive seeds from `first`, showing progress on a terminal."""
-    total = Figures()
+    total = SoakStats()
     with Pool(workers) as pool:
         for stats in pool.imap_unordered(soak_game, range(first, first + games), CHUNK):
             total.add(stats)
@@ -48,7 +48,7 @@ def show_progress(done: int, games: int) -> None:
     print(f"\r[{bar:<{BAR_WIDTH}}] {done}/{games} games", end=end, file=sys.stderr, flush=True)
 
 
-def report(figures: Figures, seconds: float) -> str:
+def report(figures: SoakStats, seconds: float) -> str:
     """Format the totals, one per line, followed by the first few mismatches."""
     rows = {
         "games": figures.games,

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any
 
-from benchmarks.soak.walkers import Walkers
+from benchmarks.soak.walkers import RandomPlayers
 from pacman_engine.agent_api.from_core import full_state, observed_state
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.layout import Cell, Layout, layout_names, load_layout
@@ -24,7 +24,7 @@ MAZE_SIZES = ((12, 6), (20, 10), (32, 16))
 
 
 @dataclass
-class Figures:
+class SoakStats:
     """Counts of the games, moves and events played, and a message for each mismatch found."""
 
     games: int = 0
@@ -32,7 +32,7 @@ class Figures:
     events: Counter[str] = field(default_factory=Counter)
     mismatches: list[str] = field(default_factory=list)
 
-    def add(self, other: Figures) -> None:
+    def add(self, other: SoakStats) -> None:
         """Add the counts and mismatches of `other` to these totals."""
         self.games += other.games
         self.moves += other.moves
@@ -40,14 +40,14 @@ class Figures:
         self.mismatches += other.mismatches
 
 
-def soak_game(seed: int) -> Figures:
+def soak_game(seed: int) -> SoakStats:
     """Play one game and return its statistics. The seed determines the rules, layout and moves."""
-    rng, stats = random.Random(seed), Figures(games=1)
+    rng, stats = random.Random(seed), SoakStats(games=1)
     rules = rng.choice((CLASSIC, MODERN))
     layout = _board(rng)
     core = State.initial(layout, rules, LENGTH)
     facade, actions, starter = full_state(core), list[str](), rng.randrange(2)
-    walkers = Walkers(rng)
+    walkers = RandomPlayers(rng)
     while not core.over and len(actions) < LENGTH:
         agent = (starter + len(actions)) % AGENTS
         problems = list(_problems(core, facade, agent, f"{seed:x}", len(actions)))
@@ -103,14 +103,14 @@ def _problems(core: State, facade: GameState, agent: int, seed: str, move: int) 
         yield "an agent is inside a wall"
     if facade.getLegalActions(agent) != legal_actions(core, agent):
         yield "core and facade allow different actions"
-    agents_view = shown(facade, facade.deepCopy() if move % 2 else None)
-    if agents_view != known(core):
-        yield f"core and facade differ: {known(core)} and {agents_view}"
+    agents_view = api_snapshot(facade, facade.deepCopy() if move % 2 else None)
+    if agents_view != core_snapshot(core):
+        yield f"core and facade differ: {core_snapshot(core)} and {agents_view}"
     seen = observe(core, agent, match_noise(seed, move, agent))
     # As in the original engine, a copied state has no game-over flag and no score change.
     expected = seen.state.copy()
     expected.over, expected.score_change = False, 0
-    if shown(observed_state(seen)) != known(expected):
+    if api_snapshot(observed_state(seen)) != core_snapshot(expected):
         yield "an observation and what its agent is shown differ"
 
 
@@ -126,7 +126,7 @@ def _food_cells(layout: Layout, food: int) -> tuple[Cell, ...]:
     return tuple(layout.cells(food))
 
 
-def known(core: State) -> Any:
+def core_snapshot(core: State) -> Any:
     """Return the contents of a core state, in the same form that `api_snapshot` returns."""
     agents = []
     for player in core.agents:
@@ -152,7 +152,7 @@ def known(core: State) -> Any:
     )
 
 
-def shown(facade: GameState, copy: GameState | None = None) -> Any:
+def api_snapshot(facade: GameState, copy: GameState | None = None) -> Any:
     """Return everything that an agent can read from a `GameState`, in a comparable form.
 
     If `copy` is given, the data is read from the copy so that `facade` stays unaccessed. The

@@ -16,9 +16,9 @@ from contextlib import ExitStack
 from itertools import combinations_with_replacement, cycle
 from pathlib import Path
 
-from benchmarks._slots import fill, in_host, in_python
+from benchmarks._slots import play_in_host, play_in_python, write_job
 from pacman_engine.agents import team_names
-from pacman_engine.job_documents import MATCHES
+from pacman_engine.job_documents import MATCHES_PER_JOB
 from pacman_engine.layout import layout_names
 from pacman_engine.runtime import current_image
 from tests.packaging.host import browser_host, native
@@ -33,13 +33,15 @@ def main(arguments: list[str]) -> int:
     counts = Counter(matches=0, moves=0, differences=0)
     with ExitStack() as stack:
         slot = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        tabs = {name: stack.enter_context(browser_host.opened(name)) for name in options.browsers}
-        for number, pair in zip(range(0, options.matches, MATCHES), pairs, strict=False):
-            expected = in_python(slot, fill(slot, pair, layout_names(), str(number)))
-            counts.update(matches=MATCHES, moves=sum(match["moves"] for match in expected))
+        tabs = {
+            name: stack.enter_context(browser_host.open_browser(name)) for name in options.browsers
+        }
+        for number, pair in zip(range(0, options.matches, MATCHES_PER_JOB), pairs, strict=False):
+            expected = play_in_python(slot, write_job(slot, pair, layout_names(), str(number)))
+            counts.update(matches=MATCHES_PER_JOB, moves=sum(match["moves"] for match in expected))
             hosts = {name: browser_host.Host(tab, slot, image) for name, tab in tabs.items()}
             for name, host in {"native": native.Host(slot, image), **hosts}.items():
-                if in_host(host) != expected:
+                if play_in_host(host) != expected:
                     counts["differences"] += 1
                     print(f"{name} differs in the job of {pair} with the secret {number}")
     print(*(f"{name:<36} {value:>12,}" for name, value in counts.items()), sep="\n")

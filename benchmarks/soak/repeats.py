@@ -23,7 +23,7 @@ from pacman_engine.layout import load_layout
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.runners.wasm import IsolatedOpener
+from pacman_engine.teams.runners.wasm import WasmOpener
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from tests.system.determinism.agents import AGENTS
 
@@ -61,7 +61,7 @@ def team(name: str) -> TeamArchive:
 def play(pair: int) -> PlayedMatch:
     """Play a full match between the two teams of `PAIRS[pair]`."""
     image = current_image(build=False)
-    red, blue = (Contestant(n, IsolatedOpener(image, team(n)), {}) for n in PAIRS[pair])
+    red, blue = (Contestant(n, WasmOpener(image, team(n)), {}) for n in PAIRS[pair])
     spec = MatchSpec(load_layout("nightgarden"), Rules.named("modern"), "5eed", 0, LENGTH)
     record = play_match(spec, red, blue)
     printed = [[log["stdout"], log["stderr"]] for log in record.logs.values()]

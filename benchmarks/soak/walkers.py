@@ -13,21 +13,21 @@ RANDOM_MOVE_RATE = 0.15
 """The fraction of moves that are completely random."""
 
 
-class Walkers:
+class RandomPlayers:
     """Four players that each head for a random goal: food, a capsule, their start or an
     opponent.
     """
 
-    def __init__(self, lots: random.Random) -> None:
-        self.lots = lots
+    def __init__(self, rng: random.Random) -> None:
+        self.rng = rng
         self._goals: list[Cell | None] = [None] * AGENTS
 
     def action(self, state: State, agent: int) -> str:
         """Return a legal action for `agent`, usually a step towards its current goal."""
         legal = legal_actions(state, agent)
         here = state.agents[agent].cell
-        if self.lots.random() < RANDOM_MOVE_RATE:
-            return self.lots.choice(legal)
+        if self.rng.random() < RANDOM_MOVE_RATE:
+            return self.rng.choice(legal)
         goal = self._goals[agent]
         if goal is None or goal == here:
             goal = self._goals[agent] = self._new_goal(state, agent)
@@ -42,7 +42,7 @@ class Walkers:
             layout.starts[agent],
             state.agents[(agent + 1) % AGENTS].cell,
             state.agents[(agent + 3) % AGENTS].cell,
-            *self.lots.sample(state.capsules, min(1, len(state.capsules))),
+            *self.rng.sample(state.capsules, min(1, len(state.capsules))),
         ]
         dots = layout.cells(state.food & half)
-        return self.lots.choice(dots if dots and self.lots.random() < 0.5 else goals)
+        return self.rng.choice(dots if dots and self.rng.random() < 0.5 else goals)

@@ -21,8 +21,15 @@ sys.path[:0] = [str(HERE), str(ROOT)]
 
 from pinned import CACHE, CannotGet, compiler, library  # noqa: E402
 
-from pymw_bridge.atomic_file import PUBLIC, write_whole  # noqa: E402
-from pymw_bridge.boinc.worker_folder import LIST, WorkerFile, WorkerFolder  # noqa: E402
+from pymw_bridge.atomic_file import (  # noqa: E402
+    PUBLIC,
+    write_atomically,
+)
+from pymw_bridge.boinc.worker_folder import (  # noqa: E402
+    MANIFEST_NAME,
+    WorkerFile,
+    WorkerFolder,
+)
 from pymw_bridge.interpreter.constants import WASMTIME  # noqa: E402
 
 NAME = "pyboinc"
@@ -85,7 +92,7 @@ def build(folder: Path, platforms: list[str]) -> WorkerFolder:
     The manifest is written last, so only a complete build has one. Slow steps are cached per user,
     so an interrupted build resumes where it stopped.
     """
-    (folder / LIST).unlink(missing_ok=True)
+    (folder / MANIFEST_NAME).unlink(missing_ok=True)
     files = {}
     for number, platform in enumerate(platforms, start=1):
         print(f"Building for {platform} ({number} of {len(platforms)})", flush=True)
@@ -108,8 +115,8 @@ def _build_platform(folder: Path, platform: str) -> tuple[WorkerFile, WorkerFile
             raise CannotBuild(
                 f"The wasmtime wheel for {system.tag} contains the wrong platform's library."
             )
-        write_whole(program, compiled.read_bytes(), EXECUTABLE_MODE)
-        write_whole(library_copy, found.read_bytes(), PUBLIC)
+        write_atomically(program, compiled.read_bytes(), EXECUTABLE_MODE)
+        write_atomically(library_copy, found.read_bytes(), PUBLIC)
     return _manifest_entry(folder, program, ""), _manifest_entry(folder, library_copy, "library")
 
 

@@ -12,7 +12,7 @@ from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.directions import Actions
 from pacman_engine.agent_api.geometry import manhattanDistance, nearestPoint
 
@@ -27,7 +27,7 @@ that cell.
 """
 
 
-class AgentRules(BothSpellings):
+class AgentRules(SnakeCaseAliases):
     """The rules of a single move, as static methods that modify the given state in place."""
 
     @staticmethod
@@ -114,7 +114,7 @@ class AgentRules(BothSpellings):
                 _resolve_collision(state, ghost, pacman, agentIndex)
 
 
-def move_by_hand(state: GameState, agent: int, action: str) -> None:
+def apply_move_in_place(state: GameState, agent: int, action: str) -> None:
     """Apply a complete move to `state` in place, using `AgentRules` instead of the
     engine's rules.
     """

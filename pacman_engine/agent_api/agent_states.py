@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.directions import Actions, Directions, Vector
 
 Position = tuple[Any, Any]
 
 
-class Configuration(BothSpellings):
+class Configuration(SnakeCaseAliases):
     """An agent's position and the direction of its last move. Both attributes are writable."""
 
     __slots__ = ("__dict__", "__weakref__", "direction", "pos")
@@ -24,7 +24,7 @@ class Configuration(BothSpellings):
         return self.pos
 
     def getDirection(self) -> str:
-        """Return the direction of the agent's last move, or `Stop` if it has not moved."""
+        """Return the direction of the agent's last move, or `Endpoint` if it has not moved."""
         return self.direction
 
     def isInteger(self) -> bool:
@@ -53,7 +53,7 @@ class Configuration(BothSpellings):
         return f"(x,y)={self.pos}, {self.direction}"
 
 
-class AgentState(BothSpellings):
+class AgentState(SnakeCaseAliases):
     """The state of one agent: its position, role, scared timer and food counts.
 
     `configuration` is None while the agent is out of sight. All attributes are writable.

@@ -12,8 +12,8 @@ from collections.abc import Callable, MutableMapping
 from types import FunctionType
 from typing import Any, ClassVar
 
-from pacman_engine.agent_api.keyword_aliases import either_keyword, snake_twin
-from pacman_engine.agent_api.naming_style import Spelling, is_camel, snake_case, speaking
+from pacman_engine.agent_api.keyword_aliases import accept_both_keyword_styles, snake_case_copy
+from pacman_engine.agent_api.naming_style import Spelling, active_style, is_camel, snake_case
 
 _FRAMEWORK = __name__.rpartition(".")[0]
 
@@ -26,7 +26,7 @@ def add_snake_names(namespace: MutableMapping[str, Any]) -> None:
             namespace[snake] = _alias_for(namespace[name], snake)
 
 
-class BothSpellings:
+class SnakeCaseAliases:
     """Base class that gives agent API classes both camelCase and snake_case names.
 
     In the API's own classes, each camelCase method, property or slot gets a snake_case alias. If a
@@ -46,9 +46,9 @@ class BothSpellings:
         else:
             bridge_overrides(cls)
 
-    def _spoken(self) -> Spelling | None:
+    def _override_style(self) -> Spelling | None:
         """Return the naming style whose overrides take effect, or None if both styles do."""
-        return speaking()
+        return active_style()
 
 
 def is_framework_class(cls: type) -> bool:
@@ -56,7 +56,7 @@ def is_framework_class(cls: type) -> bool:
     return cls.__module__.startswith(_FRAMEWORK)
 
 
-def _add_aliases(cls: type[BothSpellings]) -> None:
+def _add_aliases(cls: type[SnakeCaseAliases]) -> None:
     for name in [name for name in vars(cls) if is_camel(name)]:
         snake = snake_case(name)
         if snake != name:
@@ -65,16 +65,16 @@ def _add_aliases(cls: type[BothSpellings]) -> None:
                 setattr(cls, snake, _alias_for(vars(cls)[name], snake))
     for name, value in list(vars(cls).items()):
         if isinstance(value, FunctionType) and not is_camel(name) and name not in cls._partners:
-            setattr(cls, name, either_keyword(value))
+            setattr(cls, name, accept_both_keyword_styles(value))
 
 
 def _alias_for(value: Any, snake: str) -> Any:
     if isinstance(value, staticmethod):
         return staticmethod(_alias_for(value.__func__, snake))
-    return snake_twin(value, snake) if isinstance(value, FunctionType) else value
+    return snake_case_copy(value, snake) if isinstance(value, FunctionType) else value
 
 
-def bridge_overrides(cls: type[BothSpellings]) -> None:
+def bridge_overrides(cls: type[SnakeCaseAliases]) -> None:
     """For each method that a student's class overrides, add a forwarder under its other name.
 
     The forwarder calls the override only if the override is in the team's naming style, or if that
@@ -86,13 +86,13 @@ def bridge_overrides(cls: type[BothSpellings]) -> None:
             setattr(cls, partner, _bridge(cls, name, partner, value))
 
 
-def _bridge(cls: type[BothSpellings], written: str, partner: str, value: Any) -> Any:
+def _bridge(cls: type[SnakeCaseAliases], written: str, partner: str, value: Any) -> Any:
     spelling = Spelling.SNAKE if snake_case(partner) == written else Spelling.CAMEL
     if isinstance(value, staticmethod):
         return staticmethod(_static_bridge(cls, written, partner, spelling))
 
     def method(self: Any, *args: Any, **kwargs: Any) -> Any:
-        if self._spoken() in (spelling, None):
+        if self._override_style() in (spelling, None):
             return getattr(self, written)(*args, **kwargs)
         return getattr(super(cls, self), partner)(*args, **kwargs)
 
@@ -102,10 +102,10 @@ def _bridge(cls: type[BothSpellings], written: str, partner: str, value: Any) ->
 
 
 def _static_bridge(
-    cls: type[BothSpellings], written: str, partner: str, spelling: Spelling
+    cls: type[SnakeCaseAliases], written: str, partner: str, spelling: Spelling
 ) -> Callable[..., Any]:
     def function(*args: Any, **kwargs: Any) -> Any:
-        if speaking() in (spelling, None):
+        if active_style() in (spelling, None):
             return getattr(cls, written)(*args, **kwargs)
         return getattr(super(cls, cls), partner)(*args, **kwargs)
 

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from copy import copy
 from typing import Any
 
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.geometry import manhattanDistance
 from pacman_engine.agent_api.grid import Cell, Grid
 from pacman_engine.layout import Layout as CoreLayout
@@ -30,7 +30,7 @@ def _lazy_property(name: str, make: Callable[[CoreLayout], Any]) -> Any:
     return property(get, put)
 
 
-class Layout(BothSpellings):
+class Layout(SnakeCaseAliases):
     """The walls, food, capsules and start positions of a map.
 
     Create one with `Layout(lines)` or `Layout(name, lines)`, giving the top line first.

@@ -7,17 +7,17 @@ from collections.abc import Callable
 from typing import Any
 
 from pacman_engine.agent_api import debug_draw
-from pacman_engine.agent_api.aliases import BothSpellings, is_framework_class
+from pacman_engine.agent_api.aliases import SnakeCaseAliases, is_framework_class
 from pacman_engine.agent_api.console import raiseNotDefined
 from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.distancer import Distancer
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.agent_api.geometry import nearestPoint
 from pacman_engine.agent_api.grid import Cell, Grid
-from pacman_engine.agent_api.naming_style import Spelling, is_camel, speaking
+from pacman_engine.agent_api.naming_style import Spelling, active_style, is_camel
 
 
-class Agent(BothSpellings):
+class Agent(SnakeCaseAliases):
     """Base class of all agents. An agent has an `index` and chooses its moves in `getAction`."""
 
     _spelling: Spelling | None = None
@@ -33,18 +33,18 @@ class Agent(BothSpellings):
         """
         raiseNotDefined()
 
-    def _spoken(self) -> Spelling:
-        return spelling_of(self)
+    def _override_style(self) -> Spelling:
+        return naming_style_of(self)
 
 
-def spelling_of(agent: Agent) -> Spelling:
+def naming_style_of(agent: Agent) -> Spelling:
     """Return the naming style (camelCase or snake_case) of the agent's own methods.
 
     This is normally the style recorded when the team was loaded. The opposite style is returned if
     the class implements `chooseAction` or `getAction` only in that style. If no style was recorded,
     it is inferred from the methods that the class overrides.
     """
-    declared = agent._spelling or speaking()
+    declared = agent._spelling or active_style()
     key = type(agent), declared
     if key not in _style_cache:
         cls = type(agent)
@@ -93,11 +93,11 @@ def _has_action(cls: type, name: str) -> bool:
     return owner not in (object, Agent, CaptureAgent)
 
 
-def own(agent: Agent, camel: str) -> Callable[..., Any]:
+def styled_method(agent: Agent, camel: str) -> Callable[..., Any]:
     """Return the agent's bound method for a camelCase name, looked up in the agent's
     naming style.
     """
-    method: Callable[..., Any] = getattr(agent, spelling_of(agent).name_of(camel))
+    method: Callable[..., Any] = getattr(agent, naming_style_of(agent).name_of(camel))
     return method
 
 
@@ -135,7 +135,7 @@ class CaptureAgent(Agent):
 
     @observation_history.setter
     def observation_history(self, history: Any) -> None:
-        camel = spelling_of(self) is Spelling.CAMEL
+        camel = naming_style_of(self) is Spelling.CAMEL
         setattr(self, "_other_history" if camel else "observationHistory", history)
 
     # -- called by the game ---------------------------------------------------------------------
@@ -146,7 +146,7 @@ class CaptureAgent(Agent):
         """
         self.red = gameState.isOnRedTeam(self.index)
         if gameState.data.rules.registers_team:
-            own(self, "registerTeam")(own(self, "getTeam")(gameState))
+            styled_method(self, "registerTeam")(styled_method(self, "getTeam")(gameState))
         self.distancer = Distancer(gameState.data.layout)
         self.distancer.getMazeDistances()
         self.display = getattr(sys.modules.get("__main__"), "_display", self.display)
@@ -172,7 +172,7 @@ class CaptureAgent(Agent):
         pos: Any = gameState.getAgentState(self.index).getPosition()
         if pos != nearestPoint(pos):
             return gameState.getLegalActions(self.index)[0]
-        action: str = own(self, "chooseAction")(gameState)
+        action: str = styled_method(self, "chooseAction")(gameState)
         return action
 
     def chooseAction(self, gameState: GameState) -> str:
@@ -274,7 +274,7 @@ class CaptureAgent(Agent):
             self.display.clearDebug()
 
 
-class AgentFactory(BothSpellings):
+class AgentFactory(SnakeCaseAliases):
     """Factory for the agents of one team. Older teams use it instead of `createTeam`."""
 
     def __init__(self, isRed: bool, **args: Any) -> None:

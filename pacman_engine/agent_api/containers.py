@@ -7,10 +7,10 @@ from collections.abc import Callable
 from heapq import heapify, heappop, heappush
 from typing import Any
 
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 
 
-class Stack(BothSpellings):
+class Stack(SnakeCaseAliases):
     """A last-in, first-out container. The `list` attribute holds the items, newest last."""
 
     def __init__(self) -> None:
@@ -29,7 +29,7 @@ class Stack(BothSpellings):
         return not self.list
 
 
-class Queue(BothSpellings):
+class Queue(SnakeCaseAliases):
     """A first-in, first-out container. The `list` attribute holds the items, newest first."""
 
     def __init__(self) -> None:
@@ -62,7 +62,7 @@ class Queue(BothSpellings):
         self._items = items
 
 
-class PriorityQueue(BothSpellings):
+class PriorityQueue(SnakeCaseAliases):
     """A queue that pops the item with the lowest priority first. Ties are first in, first out.
 
     `heap` contains `(priority, sequence number, item)` tuples, and `count` is the next sequence

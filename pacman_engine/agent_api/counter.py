@@ -6,13 +6,13 @@ import sys
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 
 if sys.version_info >= (3, 14):
     from functools import Placeholder, partial
 
 
-class Counter(BothSpellings, dict[Any, Any]):
+class Counter(SnakeCaseAliases, dict[Any, Any]):
     """A `dict` of numbers for feature vectors, weights and probability distributions.
 
     Reading a missing key with `[]` stores 0 under that key and returns 0. `get()` does not add the

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import ItemsView
 from typing import TYPE_CHECKING, Any
 
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.grid import Grid
 
 if TYPE_CHECKING:
@@ -32,7 +32,7 @@ class Directions:
     REVERSE = {NORTH: SOUTH, SOUTH: NORTH, EAST: WEST, WEST: EAST, STOP: STOP}
 
 
-class Actions(BothSpellings):
+class Actions(SnakeCaseAliases):
     """Static helpers for working with actions and movement vectors."""
 
     _directions: dict[str, tuple[int, int]] = {
@@ -50,7 +50,7 @@ class Actions(BothSpellings):
 
     @staticmethod
     def reverseDirection(action: Any) -> Any:
-        """Return the opposite direction. `Stop` and unknown actions are returned unchanged."""
+        """Return the opposite direction. `Endpoint` and unknown actions are returned unchanged."""
         return Directions.REVERSE.get(action, action)
 
     @staticmethod

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.geometry import manhattanDistance
 from pacman_engine.distances import MazeDistances, distances_of
@@ -20,7 +20,7 @@ def _maze_distances_of(layout: Layout) -> MazeDistances:
     return distances_of(layout.walls.bits(), layout.width, layout.height)
 
 
-class Distancer(BothSpellings):
+class Distancer(SnakeCaseAliases):
     """Distance look-ups for one layout.
 
     Distances are Manhattan distances until `getMazeDistances()` is called, and shortest-path
@@ -38,9 +38,9 @@ class Distancer(BothSpellings):
     def __setattr__(self, name: str, value: Any) -> None:
         super().__setattr__(name, value)
         if name in ("_rows", "getDistance"):
-            self._near = self._rows if self._asked_directly() else {}
+            self._near = self._rows if self._can_bypass_get_distance() else {}
 
-    def _asked_directly(self) -> bool:
+    def _can_bypass_get_distance(self) -> bool:
         """Return True if `getDistance` is not overridden, so callers may read `_near` directly
         instead.
         """
@@ -112,7 +112,7 @@ class Distancer(BothSpellings):
             raise Exception(f"Positions not in grid: {(pos1, pos2)}") from None
 
 
-class DistanceCalculator(BothSpellings):
+class DistanceCalculator(SnakeCaseAliases):
     """The helper that computes maze distances for a `Distancer`, available as `distancer.dc`."""
 
     def __init__(self, layout: Layout, distancer: Distancer, default: int = 10000) -> None:

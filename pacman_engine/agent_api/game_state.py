@@ -5,9 +5,9 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from pacman_engine.agent_api.agent_rules import move_by_hand
+from pacman_engine.agent_api.agent_rules import apply_move_in_place
 from pacman_engine.agent_api.agent_states import AgentState
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.directions import Actions
 from pacman_engine.agent_api.geometry import manhattanDistance
@@ -30,7 +30,7 @@ def noisyDistance(pos1: Cell, pos2: Cell) -> int:
     return int(manhattanDistance(pos1, pos2) + random.choice(SONAR_NOISE_VALUES))
 
 
-class GameState(BothSpellings):
+class GameState(SnakeCaseAliases):
     """A snapshot of the game as an agent sees it.
 
     Generating a successor never changes the parent state. Two states are equal if their positions,
@@ -113,10 +113,10 @@ class GameState(BothSpellings):
         data = self.data
         core = data.synced()
         if data._odd:
-            return self._moved_by_hand(agentIndex, action)
+            return self._slow_successor(agentIndex, action)
         board = data._place.board
         if board is not None and board.walls_exposed():
-            core = self._with_written_walls(core, agentIndex)
+            core = self._with_modified_walls(core, agentIndex)
         try:
             after = successor(core, agentIndex, action)
         except UnknownPosition:
@@ -132,12 +132,12 @@ class GameState(BothSpellings):
         new.agentDistances = self.agentDistances
         return new
 
-    def _moved_by_hand(self, index: int, action: str) -> GameState:
+    def _slow_successor(self, index: int, action: str) -> GameState:
         new = GameState(self)
-        move_by_hand(new, index, action)
+        apply_move_in_place(new, index, action)
         return new
 
-    def _with_written_walls(self, core: State, index: int) -> State:
+    def _with_modified_walls(self, core: State, index: int) -> State:
         """Return the engine state, with the student's modified walls if they affect the agent's
         moves.
         """

@@ -9,8 +9,13 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Any
 
-from pacman_engine.agent_api.aliases import BothSpellings
-from pacman_engine.agent_api.neighbours import UNKNOWN_WAY, Way, Ways, ways_of
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
+from pacman_engine.agent_api.neighbours import (
+    LOOKUP_ERRORS,
+    Neighbourhood,
+    NeighbourTable,
+    neighbour_table,
+)
 from pacman_engine.layout import bit_numbers, numbered_cells
 
 Cell = tuple[int, int]
@@ -49,7 +54,7 @@ def _column(bits: int, height: int) -> list[bool]:
     return [bool(bits >> y & 1) for y in range(height)]
 
 
-class Grid(BothSpellings):
+class Grid(SnakeCaseAliases):
     """A two-dimensional array indexed as `grid[x][y]`, with x pointing right and y pointing up.
 
     Cells start as booleans but can be set to any value.
@@ -71,7 +76,7 @@ class Grid(BothSpellings):
         self.height = height
         self._bits = ((1 << width * height) - 1) if initialValue else 0
         self._columns: list[Any] | None = None
-        self._ways: Ways | None = None
+        self._ways: NeighbourTable | None = None
         if type(initialValue) is not bool:  # 0 and 1 are accepted and stay integers.
             self._columns = [[initialValue] * height for _ in range(width)]
         if bitRepresentation:
@@ -120,7 +125,7 @@ class Grid(BothSpellings):
             )
         return self._bits
 
-    def way(self, position: Any) -> Way | None:
+    def way(self, position: Any) -> Neighbourhood | None:
         """Return the cached `Neighbourhood` of a cell, treating this grid as the walls.
 
         Return None if the cache does not apply: between cells, on the border, or next to a modified
@@ -128,10 +133,10 @@ class Grid(BothSpellings):
         """
         ways = self._ways
         if ways is None:
-            ways = self._ways = ways_of(self._bits, self.width, self.height)
+            ways = self._ways = neighbour_table(self._bits, self.width, self.height)
         try:
             way = ways[position]
-        except UNKNOWN_WAY:
+        except LOOKUP_ERRORS:
             return None
         columns = self._columns
         if columns is not None:

@@ -10,7 +10,7 @@ from typing import Any
 
 from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.naming_style import Spelling, spoken
+from pacman_engine.agent_api.naming_style import Spelling, using_style
 
 _FACTORIES = {Spelling.CAMEL: "createTeam", Spelling.SNAKE: "create_team"}
 
@@ -34,13 +34,13 @@ class HookedAgent:
 
     def start(self, state: GameState) -> None:
         """Call the agent's `registerInitialState`, if defined, with the fully visible state."""
-        self._tell("registerInitialState", state)
+        self._call_if_defined("registerInitialState", state)
 
     def act(self, state: GameState) -> Any:
         """Call the agent's `observationFunction` and `getAction`, and return the unvalidated
         action.
         """
-        with spoken(self.spelling):
+        with using_style(self.spelling):
             return self._hook("getAction")(self._observed(state))
 
     def observe(self, state: GameState) -> GameState:
@@ -49,31 +49,31 @@ class HookedAgent:
         The default `observationFunction` is skipped for a state that the referee has already
         filtered.
         """
-        with spoken(self.spelling):
+        with using_style(self.spelling):
             return self._observed(state)
 
     def _observed(self, state: GameState) -> GameState:
         name = self.spelling.name_of("observationFunction")
         if not hasattr(self.agent, name):
             return state
-        if state._delivered_to is not None and self._is_stock(name):
+        if state._delivered_to is not None and self._is_default(name):
             return state
         seen: GameState = self._hook("observationFunction")(state)
         return seen
 
     def final(self, state: GameState) -> None:
         """Call the agent's `final` method, if defined, with the last state."""
-        self._tell("final", state)
+        self._call_if_defined("final", state)
 
     def _hook(self, camel: str) -> Any:
         return getattr(self.agent, self.spelling.name_of(camel))
 
-    def _tell(self, camel: str, state: GameState) -> None:
+    def _call_if_defined(self, camel: str, state: GameState) -> None:
         if hasattr(self.agent, self.spelling.name_of(camel)):
-            with spoken(self.spelling):
+            with using_style(self.spelling):
                 self._hook(camel)(state)
 
-    def _is_stock(self, name: str) -> bool:
+    def _is_default(self, name: str) -> bool:
         method = getattr(getattr(self.agent, name), "__func__", None)
         return method is getattr(CaptureAgent, name)
 
@@ -86,9 +86,9 @@ def make_team(
     `options` are passed as keyword arguments. Raises `NoTeam` if the function is missing or does
     not return two agents.
     """
-    spelling = team_spelling(module)
+    spelling = team_naming_style(module)
     name = _FACTORIES[spelling]
-    with spoken(spelling):
+    with using_style(spelling):
         made = getattr(module, name)(first, second, is_red, **(options or {}))
     agents = list(made) if isinstance(made, (list, tuple)) else []
     if len(agents) != 2 or any(agent is None for agent in agents):
@@ -96,7 +96,7 @@ def make_team(
     return [HookedAgent(agent, spelling) for agent in agents]
 
 
-def team_spelling(module: Any) -> Spelling:
+def team_naming_style(module: Any) -> Spelling:
     """Return the team's naming style, depending on whether it has `createTeam` or `create_team`.
 
     A function defined in the module takes precedence over an imported one. Raises `NoTeam` if the

@@ -57,7 +57,7 @@ def names_of(module: str) -> list[str]:
 _ALL_NAMES = [_PACKAGE, *FLAT_NAMES, *(f"{_PACKAGE}.{name}" for name in FLAT_NAMES)]
 
 
-class StudentModules(Loader):
+class AgentApiFinder(Loader):
     """Finder and loader for the agent API modules, at top level and in the `contest` package."""
 
     def find_spec(
@@ -96,13 +96,13 @@ class _PlaceholderModule(ModuleType):
 
 def install() -> None:
     """Make the agent API modules importable in this process. Idempotent."""
-    if not any(isinstance(finder, StudentModules) for finder in sys.meta_path):
-        sys.meta_path.insert(0, StudentModules())
+    if not any(isinstance(finder, AgentApiFinder) for finder in sys.meta_path):
+        sys.meta_path.insert(0, AgentApiFinder())
 
 
 def uninstall() -> None:
     """Remove the import hook, and remove the agent API's module names from `sys.modules`."""
-    sys.meta_path[:] = [f for f in sys.meta_path if not isinstance(f, StudentModules)]
+    sys.meta_path[:] = [f for f in sys.meta_path if not isinstance(f, AgentApiFinder)]
     _pop_modules()
 
 
@@ -116,7 +116,7 @@ def installed() -> Iterator[None]:
     """Make the agent API modules importable in a `with` block, then restore any
     shadowed modules.
     """
-    already_installed = any(isinstance(finder, StudentModules) for finder in sys.meta_path)
+    already_installed = any(isinstance(finder, AgentApiFinder) for finder in sys.meta_path)
     hidden = {} if already_installed else _pop_modules()
     install()
     try:

@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 Result = TypeVar("Result")
 
 
-def by_word(name: str) -> str:
+def camel_to_snake(name: str) -> str:
     """Convert a camelCase name to snake_case by the regular rule (`gameState` to `game_state`).
 
     Unlike function names, parameter names have no irregular forms.
@@ -21,14 +21,14 @@ def by_word(name: str) -> str:
     return "".join("_" + char.lower() if char.isupper() else char for char in name)
 
 
-def snake_twin(function: FunctionType, name: str) -> FunctionType:
+def snake_case_copy(function: FunctionType, name: str) -> FunctionType:
     """Return a copy of `function` called `name`, with its parameters renamed to snake_case.
 
     A function without camelCase parameters is returned unchanged.
     """
     code = function.__code__
     parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
-    renamed = {old: by_word(old) for old in parameters if old != by_word(old)}
+    renamed = {old: camel_to_snake(old) for old in parameters if old != camel_to_snake(old)}
     if not renamed:
         return function
     twin_code = code.replace(
@@ -46,14 +46,14 @@ def snake_twin(function: FunctionType, name: str) -> FunctionType:
     return twin
 
 
-def either_keyword(function: Callable[..., Result]) -> Callable[..., Result]:
+def accept_both_keyword_styles(function: Callable[..., Result]) -> Callable[..., Result]:
     """Wrap `function` so that it accepts its keyword arguments in camelCase or snake_case.
 
     A function without camelCase parameters is returned unchanged.
     """
     code = function.__code__
     parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
-    camel = {by_word(name): name for name in parameters if name != by_word(name)}
+    camel = {camel_to_snake(name): name for name in parameters if name != camel_to_snake(name)}
     if not camel:
         return function
 

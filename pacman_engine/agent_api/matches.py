@@ -5,14 +5,14 @@ from __future__ import annotations
 import random
 from typing import Any, NoReturn
 
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.capture_agent import Agent
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.naming_style import Spelling, speaking
+from pacman_engine.agent_api.naming_style import Spelling, active_style
 
 
-class Game(BothSpellings):
+class Game(SnakeCaseAliases):
     """A simulated game between the given agents.
 
     Create it with `Game(agents, display, rules)`, set `state`, then call `run()`. There are no time
@@ -69,7 +69,7 @@ class Game(BothSpellings):
 
 
 def _name(camel: str) -> str:
-    return (speaking() or Spelling.CAMEL).name_of(camel)
+    return (active_style() or Spelling.CAMEL).name_of(camel)
 
 
 def _call_if_defined(agent: Any, camel: str, state: GameState) -> None:
@@ -77,7 +77,7 @@ def _call_if_defined(agent: Any, camel: str, state: GameState) -> None:
         getattr(agent, _name(camel))(state)
 
 
-class CaptureRules(BothSpellings):
+class CaptureRules(SnakeCaseAliases):
     """The time limits of the Berkeley contest, and a factory for simulated games."""
 
     def __init__(self, quiet: bool = False) -> None:

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from enum import Enum
 from functools import lru_cache
 
-from pacman_engine.agent_api.keyword_aliases import by_word
+from pacman_engine.agent_api.keyword_aliases import camel_to_snake
 
 _IRREGULAR = {
     "getGrids1D": "get_grids_1D",
@@ -39,7 +39,7 @@ def snake_case(name: str) -> str:
         return _IRREGULAR[name]
     if name in _ALWAYS_CAMEL or not is_camel(name):
         return name
-    return by_word(name)
+    return camel_to_snake(name)
 
 
 class Spelling(Enum):
@@ -63,7 +63,7 @@ class Spelling(Enum):
 _active_styles: list[Spelling] = []
 
 
-def speaking() -> Spelling | None:
+def active_style() -> Spelling | None:
     """Return the naming style of the team whose code is running, or None if no team's code is
     running.
     """
@@ -71,7 +71,7 @@ def speaking() -> Spelling | None:
 
 
 @contextmanager
-def spoken(spelling: Spelling) -> Iterator[None]:
+def using_style(spelling: Spelling) -> Iterator[None]:
     """Make `spelling` the active naming style while a team's code runs in the `with` block."""
     _active_styles.append(spelling)
     try:

@@ -7,7 +7,7 @@ from typing import Any
 
 from pacman_engine.layout import STEPS, Cell, numbered_cells
 
-Way = tuple[Cell, tuple[bool, ...], list[str], list[Cell]]
+Neighbourhood = tuple[Cell, tuple[bool, ...], list[str], list[Cell]]
 """The tuple `(cell, wall flags, legal actions, open cells)` for one cell.
 
 The wall flags and open cells are in the order North, South, East, West, the cell itself. Copy the
@@ -15,13 +15,13 @@ lists before passing them to agent code.
 """
 
 
-UNKNOWN_WAY = (LookupError, TypeError, ValueError, ArithmeticError)
+LOOKUP_ERRORS = (LookupError, TypeError, ValueError, ArithmeticError)
 """Exceptions that a `NeighbourTable` look-up can raise, since students may pass any value as a
 cell.
 """
 
 
-class Ways(dict[Any, Way]):
+class NeighbourTable(dict[Any, Neighbourhood]):
     """Map from each cell inside the outer wall to its `Neighbourhood`, computed on first access.
 
     Whole-number float coordinates find the same entry. Any other position raises `KeyError`.
@@ -31,7 +31,7 @@ class Ways(dict[Any, Way]):
         super().__init__()
         self._walls, self._width, self._height = walls, width, height
 
-    def __missing__(self, position: Any) -> Way:
+    def __missing__(self, position: Any) -> Neighbourhood:
         x, y = int(position[0]), int(position[1])
         inside = 0 < x < self._width - 1 and 0 < y < self._height - 1
         if (x, y) != position or not inside:
@@ -46,6 +46,6 @@ class Ways(dict[Any, Way]):
 
 
 @lru_cache(maxsize=16)
-def ways_of(walls: int, width: int, height: int) -> Ways:
+def neighbour_table(walls: int, width: int, height: int) -> NeighbourTable:
     """Return the neighbour table for a bitboard of walls. Tables are cached per process."""
-    return Ways(walls, width, height)
+    return NeighbourTable(walls, width, height)

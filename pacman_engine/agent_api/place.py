@@ -9,7 +9,12 @@ from pacman_engine.agent_api.agent_states import Configuration
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.directions import Directions
 from pacman_engine.agent_api.grid import Grid, columns_of
-from pacman_engine.agent_api.neighbours import UNKNOWN_WAY, Way, Ways, ways_of
+from pacman_engine.agent_api.neighbours import (
+    LOOKUP_ERRORS,
+    Neighbourhood,
+    NeighbourTable,
+    neighbour_table,
+)
 from pacman_engine.layout import Cell, numbered_cells
 from pacman_engine.layout import Layout as CoreLayout
 
@@ -56,7 +61,7 @@ class Place:
         self.starts = [Configuration(cell, Directions.STOP) for cell in self.core.starts]
         return self.starts
 
-    def way(self, position: Any) -> Way | None:
+    def way(self, position: Any) -> Neighbourhood | None:
         """Return the `Neighbourhood` of a position, or None if the cached table does not apply.
 
         Changes that agent code has made to the walls are detected as in `Grid.way`.
@@ -67,7 +72,7 @@ class Place:
                 return walls.way(position)
         try:
             return self.ways[position]
-        except UNKNOWN_WAY:
+        except LOOKUP_ERRORS:
             return None
 
     def written_walls(self) -> Grid | None:
@@ -85,7 +90,9 @@ def _place_again(
     return place
 
 
-_Tables = tuple[list[list[bool]], Ways, list[list[Cell | None]], list[list[tuple[float, float]]]]
+_Tables = tuple[
+    list[list[bool]], NeighbourTable, list[list[Cell | None]], list[list[tuple[float, float]]]
+]
 
 
 @lru_cache(maxsize=16)
@@ -99,7 +106,7 @@ def _tables(core: CoreLayout) -> _Tables:
     columns = [numbered[x * height : (x + 1) * height] for x in range(width)]
     return (
         columns_of(core.walls, width, height),
-        ways_of(core.walls, width, height),
+        neighbour_table(core.walls, width, height),
         [*columns, [None] * height],  # A hidden agent is at (-1, -1).
         [[(x + 0.0, y + 0.0) for x, y in column] for column in columns],
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from pacman_engine.agent_api.capture_agent import CaptureAgent, own
+from pacman_engine.agent_api.capture_agent import CaptureAgent, styled_method
 from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.directions import Directions
 from pacman_engine.agent_api.game_state import GameState
@@ -31,16 +31,16 @@ class ReflexCaptureAgent(CaptureAgent):
         values = [self.evaluate(gameState, action) for action in actions]
         best = max(values)
         best_actions = [a for a, value in zip(actions, values, strict=True) if value == best]
-        if len(own(self, "getFood")(gameState).asList()) <= DOTS_TO_LEAVE:
+        if len(styled_method(self, "getFood")(gameState).asList()) <= DOTS_TO_LEAVE:
             return self._way_home(gameState, actions)
         return random.choice(best_actions)
 
     def _way_home(self, gameState: GameState, actions: list[str]) -> str:
         distances = []
         for action in actions:
-            successor = own(self, "getSuccessor")(gameState, action)
+            successor = styled_method(self, "getSuccessor")(gameState, action)
             position = successor.getAgentPosition(self.index)
-            distances.append(own(self, "getMazeDistance")(self.start, position))
+            distances.append(styled_method(self, "getMazeDistance")(self.start, position))
         return actions[distances.index(min(distances))]
 
     def getSuccessor(self, gameState: GameState, action: str) -> GameState:
@@ -55,15 +55,15 @@ class ReflexCaptureAgent(CaptureAgent):
 
     def evaluate(self, gameState: GameState, action: str) -> Any:
         """Return the dot product of the action's features and weights."""
-        features = own(self, "getFeatures")(gameState, action)
-        weights = own(self, "getWeights")(gameState, action)
+        features = styled_method(self, "getFeatures")(gameState, action)
+        weights = styled_method(self, "getWeights")(gameState, action)
         return features * weights
 
     def getFeatures(self, gameState: GameState, action: str) -> Counter:
         """Return the features of an action. The only default feature is the resulting score."""
         features = Counter()
-        successor = own(self, "getSuccessor")(gameState, action)
-        features["successorScore"] = own(self, "getScore")(successor)
+        successor = styled_method(self, "getSuccessor")(gameState, action)
+        features["successorScore"] = styled_method(self, "getScore")(successor)
         return features
 
     def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
@@ -79,12 +79,12 @@ class OffensiveReflexAgent(ReflexCaptureAgent):
         `action`.
         """
         features = Counter()
-        successor = own(self, "getSuccessor")(gameState, action)
-        dots = own(self, "getFood")(successor).asList()
+        successor = styled_method(self, "getSuccessor")(gameState, action)
+        dots = styled_method(self, "getFood")(successor).asList()
         features["successorScore"] = -len(dots)
         if dots:
             position = successor.getAgentState(self.index).getPosition()
-            distance = own(self, "getMazeDistance")
+            distance = styled_method(self, "getMazeDistance")
             features["distanceToFood"] = min(distance(position, dot) for dot in dots)
         return features
 
@@ -103,7 +103,7 @@ class DefensiveReflexAgent(ReflexCaptureAgent):
         distance to the nearest invader, and whether the action stops or reverses.
         """
         features = Counter()
-        successor = own(self, "getSuccessor")(gameState, action)
+        successor = styled_method(self, "getSuccessor")(gameState, action)
         mine = successor.getAgentState(self.index)
         features["onDefense"] = 0 if mine.isPacman else 1
         self._add_invaders(features, successor, mine.getPosition())
@@ -115,11 +115,13 @@ class DefensiveReflexAgent(ReflexCaptureAgent):
         return features
 
     def _add_invaders(self, features: Counter, successor: GameState, position: Any) -> None:
-        enemies = [successor.getAgentState(i) for i in own(self, "getOpponents")(successor)]
+        enemies = [
+            successor.getAgentState(i) for i in styled_method(self, "getOpponents")(successor)
+        ]
         positions = [e.getPosition() for e in enemies if e.isPacman and e.getPosition() is not None]
         features["numInvaders"] = len(positions)
         if positions:
-            distance = own(self, "getMazeDistance")
+            distance = styled_method(self, "getMazeDistance")
             features["invaderDistance"] = min(distance(position, place) for place in positions)
 
     def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:

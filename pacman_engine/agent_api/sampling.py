@@ -10,10 +10,10 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from pacman_engine.agent_api.counter import Counter
-from pacman_engine.agent_api.keyword_aliases import either_keyword
+from pacman_engine.agent_api.keyword_aliases import accept_both_keyword_styles
 
 
-@either_keyword
+@accept_both_keyword_styles
 def normalize(vectorOrCounter: Any) -> Any:
     """Return a copy of a list or `Counter` scaled to sum to 1, or the argument itself if it sums to
     0.

@@ -13,17 +13,17 @@ from operator import attrgetter
 from typing import Any
 
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
-from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.grid import Cell, Grid
 from pacman_engine.agent_api.place import Place
-from pacman_engine.agent_api.to_core import is_odd, packed, says_the_same
+from pacman_engine.agent_api.to_core import is_unmodified, needs_slow_rules, to_core_agent
 from pacman_engine.rules import MODERN, Rules
 from pacman_engine.state import AGENTS, State
 from pacman_engine.state import AgentState as CoreAgent
 
 
-class GameStateData(BothSpellings):
+class GameStateData(SnakeCaseAliases):
     """The contents of a game state, available as `state.data`.
 
     It has the attributes `food`, `capsules`, `agentStates`, `layout`, `score` and `timeleft`, and
@@ -58,7 +58,7 @@ class GameStateData(BothSpellings):
     def __init__(self, prevState: GameStateData | None = None) -> None:
         if prevState is not None:
             self._take(prevState.synced().fresh_copy(), prevState._place, owned=True)
-            self._keep_oddities(prevState)
+            self._copy_slow_path_state(prevState)
 
     @classmethod
     def of(cls, core: State, place: Place, owned: bool) -> GameStateData:
@@ -80,7 +80,7 @@ class GameStateData(BothSpellings):
         self._views = self._food = self._capsules = None
         self._lose = self._odd = False
 
-    def _keep_oddities(self, other: GameStateData) -> None:
+    def _copy_slow_path_state(self, other: GameStateData) -> None:
         if other._odd:
             self._views = [state.copy() for state in other.agentStates]
             self._odd = True
@@ -93,22 +93,30 @@ class GameStateData(BothSpellings):
 
     # -- the parts that students read and write -----------------------------------------------
 
-    score = property(attrgetter("_core.score"), lambda self, v: setattr(self._own(), "score", v))
+    score = property(
+        attrgetter("_core.score"), lambda self, v: setattr(self._writable_core(), "score", v)
+    )
     timeleft = property(
-        attrgetter("_core.timeleft"), lambda self, v: setattr(self._own(), "timeleft", v)
+        attrgetter("_core.timeleft"), lambda self, v: setattr(self._writable_core(), "timeleft", v)
     )
     scoreChange = property(
-        attrgetter("_core.score_change"), lambda self, v: setattr(self._own(), "score_change", v)
+        attrgetter("_core.score_change"),
+        lambda self, v: setattr(self._writable_core(), "score_change", v),
     )
-    _win = property(attrgetter("_core.over"), lambda self, v: setattr(self._own(), "over", v))
+    _win = property(
+        attrgetter("_core.over"), lambda self, v: setattr(self._writable_core(), "over", v)
+    )
     _agentMoved = property(
-        attrgetter("_core.agent_moved"), lambda self, v: setattr(self._own(), "agent_moved", v)
+        attrgetter("_core.agent_moved"),
+        lambda self, v: setattr(self._writable_core(), "agent_moved", v),
     )
     _foodEaten = property(
-        attrgetter("_core.food_eaten"), lambda self, v: setattr(self._own(), "food_eaten", v)
+        attrgetter("_core.food_eaten"),
+        lambda self, v: setattr(self._writable_core(), "food_eaten", v),
     )
     _capsuleEaten = property(
-        attrgetter("_core.capsule_eaten"), lambda self, v: setattr(self._own(), "capsule_eaten", v)
+        attrgetter("_core.capsule_eaten"),
+        lambda self, v: setattr(self._writable_core(), "capsule_eaten", v),
     )
 
     @property
@@ -126,7 +134,7 @@ class GameStateData(BothSpellings):
 
     @_foodAdded.setter
     def _foodAdded(self, cells: list[Cell] | None) -> None:
-        self._own().food_added = tuple(cells or ())
+        self._writable_core().food_added = tuple(cells or ())
 
     @property
     def food(self) -> Grid:
@@ -211,7 +219,7 @@ class GameStateData(BothSpellings):
         view.numReturned = returned
         return view
 
-    def _own(self) -> State:
+    def _writable_core(self) -> State:
         if not self._owned:
             self._core = self._core.copy()
             self._owned = True
@@ -224,25 +232,25 @@ class GameStateData(BothSpellings):
         if self._views is not None:
             self._sync_agents(self._views)
         if self._food is not None and self._food.bits() != self._core.food:
-            self._own().food = self._food.bits()
+            self._writable_core().food = self._food.bits()
         if self._capsules is not None and tuple(self._capsules) != self._core.capsules:
-            self._own().capsules = tuple(self._capsules)
+            self._writable_core().capsules = tuple(self._capsules)
         return self._core
 
     def _sync_agents(self, views: list[AgentState | None]) -> None:
         core = self._core
         starts = core.layout.starts
         for index, view in enumerate(views):
-            if view is not None and not says_the_same(view, core.agents[index], starts[index]):
-                self._own().agents[index] = packed(view, core.agents[index])
-                self._odd = self._odd or is_odd(view, index, self._core)
+            if view is not None and not is_unmodified(view, core.agents[index], starts[index]):
+                self._writable_core().agents[index] = to_core_agent(view, core.agents[index])
+                self._odd = self._odd or needs_slow_rules(view, index, self._core)
 
     def hide(self, index: int) -> None:
         """Mark an agent as out of sight."""
         view = None if self._views is None else self._views[index]
         if view is not None:
             view.configuration = None
-        agents = self._own().agents
+        agents = self._writable_core().agents
         agents[index] = agents[index].hidden()
 
     def settle(self) -> None:
@@ -250,7 +258,7 @@ class GameStateData(BothSpellings):
         `AgentRules`.
         """
         core = self.synced()
-        self._odd = any(is_odd(view, i, core) for i, view in enumerate(self.agentStates))
+        self._odd = any(needs_slow_rules(view, i, core) for i, view in enumerate(self.agentStates))
 
     # -- copies, comparison, text -------------------------------------------------------------
 

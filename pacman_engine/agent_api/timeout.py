@@ -25,7 +25,7 @@ class TimeoutFunction:
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         if not _has_alarm():
             return self.function(*args, **kwargs)
-        old = signal.signal(signal.SIGALRM, self._ring)
+        old = signal.signal(signal.SIGALRM, self._on_alarm)
         signal.alarm(int(self.timeout))
         try:
             return self.function(*args, **kwargs)
@@ -34,7 +34,7 @@ class TimeoutFunction:
             signal.signal(signal.SIGALRM, old)
 
     @staticmethod
-    def _ring(signum: int, frame: Any) -> None:
+    def _on_alarm(signum: int, frame: Any) -> None:
         raise TimeoutFunctionException
 
 

@@ -12,7 +12,7 @@ HIDDEN = -1
 """The x and y coordinate of an agent that is out of sight."""
 
 
-def says_the_same(view: AgentState, known: CoreAgent, start: Cell) -> bool:
+def is_unmodified(view: AgentState, known: CoreAgent, start: Cell) -> bool:
     """Return True if the `AgentState` still matches the engine's agent and start cell.
 
     This must be fast, because it runs on every simulated move.
@@ -36,7 +36,7 @@ def says_the_same(view: AgentState, known: CoreAgent, start: Cell) -> bool:
     )
 
 
-def packed(view: AgentState, known: CoreAgent) -> CoreAgent:
+def to_core_agent(view: AgentState, known: CoreAgent) -> CoreAgent:
     """Convert a modified `AgentState` to the engine's representation of an agent."""
     configuration = view.configuration
     if configuration is None:
@@ -59,7 +59,7 @@ def packed(view: AgentState, known: CoreAgent) -> CoreAgent:
     )
 
 
-def is_odd(view: AgentState, index: int, core: State) -> bool:
+def needs_slow_rules(view: AgentState, index: int, core: State) -> bool:
     """Return True if the engine cannot move this agent exactly as the Berkeley contest would.
 
     That is the case if the agent is between two cells, on a wall or outside the layout, or if its

@@ -24,7 +24,9 @@ __all__ = ["main"]
 
 BAD_INPUT = 2
 _INTERRUPTED = 130
-_SAY_IT = " Choose the main file with --main FILE, or in a match with --red-main or --blue-main."
+_CHOOSE_MAIN_HINT = (
+    " Choose the main file with --main FILE, or in a match with --red-main or --blue-main."
+)
 _EXPECTED = (
     *(UsageError, ArchiveError, LayoutError, ReplayError, UnknownRules),
     *(BackendUnavailable, HostFault),
@@ -40,7 +42,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
         code: int = options.run(options)
         sys.stdout.flush()
     except _EXPECTED as error:
-        print(f"pacman_engine: {error}{_SAY_IT if _is_question(error) else ''}", file=sys.stderr)
+        print(
+            f"pacman_engine: {error}{_CHOOSE_MAIN_HINT if _needs_main_file(error) else ''}",
+            file=sys.stderr,
+        )
         return BAD_INPUT
     except OSError as error:
         return _system_error(error)
@@ -49,7 +54,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     return code
 
 
-def _is_question(error: Exception) -> bool:
+def _needs_main_file(error: Exception) -> bool:
     """Return True if the error only means that the user must choose the team's main file."""
     return isinstance(error, ArchiveError) and bool(error.choices)
 

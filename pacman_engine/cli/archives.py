@@ -12,8 +12,8 @@ from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.teams.upload.archive import (
     ArchiveError,
     TeamArchive,
+    builtin_team,
     find_team,
-    our_team,
     read_archive,
 )
 
@@ -21,11 +21,11 @@ MAX_FILES = 10_000
 MAX_BYTES = 50_000_000
 
 
-class OtherArchive(Exception):
+class ArchiveMismatch(Exception):
     """Raised when the team specified by the user is not the one that played the match."""
 
 
-def archive_of(
+def find_archive(
     side: str, sha256: str, *, given: str | None, main: str, folder: str | None
 ) -> TeamArchive:
     """Return the team archive with this SHA-256.
@@ -37,7 +37,7 @@ def archive_of(
     if given is not None:
         return _checked(side, sha256, given, main)
     found = _in_folder(sha256, Path(folder)) if folder is not None else None
-    found = found or _own(sha256)
+    found = found or _builtin_archive(sha256)
     if found is None:
         raise UsageError(
             f"Cannot find the {side} team's archive (SHA-256 {sha256}). Use --{side} to specify "
@@ -48,10 +48,10 @@ def archive_of(
 
 def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
     team = find_team(given, main)
-    if given in team_names() and team.sha256 == our_team(given).sha256:
+    if given in team_names() and team.sha256 == builtin_team(given).sha256:
         team = next((old for old in earlier_teams(given) if old.sha256 == sha256), team)
     if team.sha256 != sha256:
-        raise OtherArchive(
+        raise ArchiveMismatch(
             f"{given} is not the {side} team that played this match. It has the SHA-256 "
             f"{team.sha256}, but the replay records {sha256}."
         )
@@ -92,6 +92,6 @@ def _team_in(path: Path, sha256: str) -> TeamArchive | None:
     return team if team.sha256 == sha256 else None
 
 
-def _own(sha256: str) -> TeamArchive | None:
-    teams = chain(map(our_team, team_names()), earlier_teams())
+def _builtin_archive(sha256: str) -> TeamArchive | None:
+    teams = chain(map(builtin_team, team_names()), earlier_teams())
     return next((team for team in teams if team.sha256 == sha256), None)

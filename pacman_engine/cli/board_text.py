@@ -13,7 +13,7 @@ from pacman_engine.layout import Cell
 from pacman_engine.replay import Winner
 from pacman_engine.state import AgentState, State
 
-LINES_AROUND = 3  # the header above the board, and one line per team below it
+EXTRA_LINES = 3  # the header above the board, and one line per team below it
 _WALL, _DOT, _CAPSULE = "#", ".", "o"
 _MOUTHS = {"East": "<", "West": ">", "North": "v", "South": "^", "Stop": "<"}
 _RESET = "\x1b[0m"
@@ -29,7 +29,7 @@ class BoardText:
     """
 
     def __init__(self, names: tuple[str, str], length: int, *, colours: bool, columns: int) -> None:
-        self._names = {side: _plain(name) for side, name in zip(Side, names, strict=True)}
+        self._names = {side: _printable_ascii(name) for side, name in zip(Side, names, strict=True)}
         self._length = length
         self._colours = colours
         self._columns = columns
@@ -52,7 +52,7 @@ class BoardText:
         agents = [n for n in range(len(state.agents)) if Side.of(n) is side]
         conditions = "; ".join(f"{n} {_condition(state.agents[n])}" for n in agents)
         text = f"{side.name.title():5}{self._names[side]:.12}: {conditions}"
-        return self._painted(_HALF[side], text[: self._columns])
+        return self._coloured(_HALF[side], text[: self._columns])
 
     def _board(self, state: State) -> list[str]:
         agents: dict[Cell, list[int]] = {}
@@ -69,11 +69,11 @@ class BoardText:
             return self._agents(state, agents)
         half = _HALF[Side.RED if state.layout.is_red(cell[0]) else Side.BLUE]
         if state.layout.is_wall(*cell):
-            return self._painted(half, _WALL * (2 if self._wide else 1))
+            return self._coloured(half, _WALL * (2 if self._wide else 1))
         if cell in state.capsules:
-            return self._painted(_BRIGHT, _CAPSULE) + self._gap
+            return self._coloured(_BRIGHT, _CAPSULE) + self._gap
         if state.food & state.layout.bit(*cell):
-            return self._painted(half, _DOT) + self._gap
+            return self._coloured(half, _DOT) + self._gap
         return " " + self._gap
 
     def _agents(self, state: State, numbers: list[int]) -> str:
@@ -86,21 +86,21 @@ class BoardText:
             return self._agent(state, first, str(first))
         if len(numbers) > 1:
             return "".join(self._agent(state, n, str(n)) for n in numbers[:2])
-        return self._agent(state, first, f"{_sign(state.agents[first])}{first}")
+        return self._agent(state, first, f"{_symbol(state.agents[first])}{first}")
 
     def _agent(self, state: State, number: int, text: str) -> str:
         style = _AGENT[Side.of(number)]
-        return self._painted(style + (_SCARED if state.agents[number].scared else ""), text)
+        return self._coloured(style + (_SCARED if state.agents[number].scared else ""), text)
 
     @property
     def _gap(self) -> str:
         return " " if self._wide else ""
 
-    def _painted(self, style: str, text: str) -> str:
+    def _coloured(self, style: str, text: str) -> str:
         return f"{style}{text}{_RESET}" if self._colours else text
 
 
-def _sign(agent: AgentState) -> str:
+def _symbol(agent: AgentState) -> str:
     if agent.is_pacman:
         return _MOUTHS[agent.direction]
     return "s" if agent.scared else "G"
@@ -115,6 +115,6 @@ def _condition(agent: AgentState) -> str:
     return text
 
 
-def _plain(name: str) -> str:
+def _printable_ascii(name: str) -> str:
     """Replace everything but printable ASCII with "?", so that the name is safe to print."""
     return "".join(letter if " " <= letter <= "~" else "?" for letter in name)

@@ -12,7 +12,7 @@ from pacman_engine.cli.play import find_layout
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault, print_output
 from pacman_engine.cli.trial import play_trial
-from pacman_engine.playback.escape import shown
+from pacman_engine.playback.escape import escape_controls
 from pacman_engine.teams.upload.archive import find_team
 
 _TITLES = {
@@ -57,7 +57,7 @@ def run(options: argparse.Namespace) -> int:
     if verbose:
         _print_report(report)
     if report["verdict"] == "ready" and not options.quick:
-        report["trial"] = play_trial(archive, options, image, layouts, told=verbose)
+        report["trial"] = play_trial(archive, options, image, layouts, verbose=verbose)
     if verbose:
         but = (
             ", but the team failed on every real layout that was tried"
@@ -73,15 +73,15 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _print_report(report: dict[str, Any]) -> None:
-    print(shown(f"Main file: {report['main']}"))
-    print(shown(f"Layout: {report['board']}"))
+    print(escape_controls(f"Main file: {report['main']}"))
+    print(escape_controls(f"Layout: {report['board']}"))
     for step in report["steps"]:
         score = f", score {step['score']:+d}" if step["score"] is not None else ""
-        detail = f" ({shown(step['detail'])}{score})" if step["detail"] else ""
+        detail = f" ({escape_controls(step['detail'])}{score})" if step["detail"] else ""
         seconds = "" if step["state"] == "skipped" else f"{step['seconds']:.1f} s"
         print(f"{step['state']:8}{seconds:>7}  {_TITLES[step['name']]}{detail}")
     for warning in report["warnings"]:
-        print(f"Note: {shown(warning)}")
+        print(f"Note: {escape_controls(warning)}")
     if report["fault"]:
         print_fault("The team", report["fault"])
     if report["layout_fault"]:

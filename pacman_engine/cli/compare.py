@@ -18,36 +18,36 @@ from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.play import check_seed, find_layout
-from pacman_engine.cli.pool import Order, results_of
+from pacman_engine.cli.pool import MatchRequest, play_in_parallel
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
-from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES, Comparison, Plan
+from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES, Comparison, Plan
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout, layout_names
-from pacman_engine.playback.escape import shown
+from pacman_engine.playback.escape import escape_controls
 from pacman_engine.practice import LENGTH
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 
 _VERSIONS = 2
-_LONGEST_SEED = 40
+_MAX_SEED_LENGTH = 40
 
 
 def run(options: argparse.Namespace) -> int:
     """Compare two versions of a team and print the verdict. Return 0, whatever the verdict."""
-    check_seed(options.seed, _LONGEST_SEED)
+    check_seed(options.seed, _MAX_SEED_LENGTH)
     check_writable(options.json)
-    against = _listed(options.against or OPPONENTS)
+    against = _split_values(options.against or OPPONENTS)
     versions = [options.old, options.new]
     teams = [*(find_team(one, options.main) for one in versions), *map(find_team, against)]
-    boards = _listed(options.layout) if options.layout else layout_names()
+    boards = _split_values(options.layout) if options.layout else layout_names()
     layouts = [find_layout(text) for text in boards]
     plan = Plan(len(against), len(layouts), options.seed or secrets.token_hex(4))
-    comparison = Comparison(plan, _names(versions), most=options.matches // 2)
+    comparison = Comparison(plan, _names(versions), max_pairs=options.matches // 2)
     if options.json != "-":
         print(
             f"{comparison.new} and {comparison.old} will play the same matches against "
-            f"{', '.join(against)} (seed {plan.seed}).\nIt takes about {USUAL_MATCHES} matches to "
-            "detect a score of 60%. Larger differences take fewer.",
+            f"{', '.join(against)} (seed {plan.seed}).\nIt takes about {TYPICAL_MATCHES} matches "
+            "to detect a score of 60%. Larger differences take fewer.",
             flush=True,
         )
     stopped = _play(comparison, teams, layouts, options)
@@ -62,14 +62,14 @@ def run(options: argparse.Namespace) -> int:
             text if Path(text).is_file() else one.name
             for text, one in zip(boards, layouts, strict=True)
         ]
-        for line in _to_watch(comparison, against, layout_arguments, options):
+        for line in _worst_match_lines(comparison, against, layout_arguments, options):
             print(line)
     if stopped:
         raise KeyboardInterrupt
     return 0
 
 
-def _listed(texts: Sequence[str]) -> list[str]:
+def _split_values(texts: Sequence[str]) -> list[str]:
     """Split comma-separated option values and remove duplicates.
 
     The name of an existing file is not split.
@@ -91,8 +91,8 @@ def _names(versions: Sequence[str]) -> list[str]:
     names = [Path(os.path.abspath(text)).name for text in versions]
     for found in (names, versions):
         if len(set(found)) == _VERSIONS:
-            return [shown(name) for name in found]
-    return [f"{shown(names[0])} ({age})" for age in ("old", "new")]
+            return [escape_controls(name) for name in found]
+    return [f"{escape_controls(names[0])} ({age})" for age in ("old", "new")]
 
 
 def _play(
@@ -105,19 +105,19 @@ def _play(
     image = chosen_image(METERED_BACKEND, options.image)
     assert image is not None  # noqa: S101 - the sandbox always has one
 
-    def requests() -> Iterator[Order]:
+    def requests() -> Iterator[MatchRequest]:
         for number in count():
             setup = comparison.plan[number]
             match = {"board": layouts[setup.board].name, "layout": layouts[setup.board].text}
             match |= {"side": setup.side, "seed": setup.seed}
             rules = {"rules": options.rules, "length": options.length}
             for version in range(_VERSIONS):
-                yield Order({**match, **rules}, version, _VERSIONS + setup.opponent)
+                yield MatchRequest({**match, **rules}, version, _VERSIONS + setup.opponent)
 
     progress = Progress("Playing", delay=0.0, bar=True)
     progress(0.0, STARTING)
     try:
-        with closing(results_of(requests(), teams, image, options.cores)) as results:
+        with closing(play_in_parallel(requests(), teams, image, options.cores)) as results:
             while not comparison.is_over:
                 comparison.add((next(results), next(results)))
                 now = comparison.document()
@@ -136,7 +136,7 @@ def _print(comparison: Comparison, found: dict[str, Any]) -> None:
         print(f"{score}. Equally strong teams would score 50%.", *found["lines"], sep="\n")
 
 
-def _to_watch(
+def _worst_match_lines(
     comparison: Comparison,
     against: Sequence[str],
     boards: Sequence[str],

@@ -18,17 +18,17 @@ def build(options: argparse.Namespace) -> int:
     """Build the runtime image and compile it for this machine, unless already done."""
     began = monotonic()
     try:
-        image = numpy_image.build(_tell) if options.numpy else _plain()
+        image = numpy_image.build(_log) if options.numpy else _build_plain()
     except ImageError as error:
         raise UsageError(str(error)) from error
-    _tell(f"Runtime image {image.sha256[:12]} is ready ({monotonic() - began:.1f} s).")
+    _log(f"Runtime image {image.sha256[:12]} is ready ({monotonic() - began:.1f} s).")
     return 0
 
 
-def _plain() -> Image:
-    image = current_image(_tell)
+def _build_plain() -> Image:
+    image = current_image(_log)
     if not wasm.is_compiled(image):
-        _tell("Compiling the runtime image for this computer (first time only, about 10 s)")
+        _log("Compiling the runtime image for this computer (first time only, about 10 s)")
         wasm.prepare(image)
     return image
 
@@ -43,7 +43,7 @@ def show(options: argparse.Namespace) -> int:
         notes += ["compiled"] * wasm.is_compiled(image)
         print(f"{image.sha256}  {image.size / 1e6:5.1f} MB  {', '.join(notes)}")
     if current is None:
-        _tell(
+        _log(
             f"The runtime image for this engine has not been built yet. Run `{command()} image "
             "build`."
         )
@@ -59,5 +59,5 @@ def path(options: argparse.Namespace) -> int:
     return 0
 
 
-def _tell(message: str) -> None:
+def _log(message: str) -> None:
     print(message, file=sys.stderr, flush=True)

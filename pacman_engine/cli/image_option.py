@@ -29,7 +29,7 @@ def chosen_image(sandbox: str, text: str | None) -> Image | None:
     if sandbox != METERED_BACKEND:
         return None
     image = _newest_image() if text is None else given_image(text)
-    make_ready(image)
+    ensure_compiled(image)
     return image
 
 
@@ -49,12 +49,12 @@ def _newest_image() -> Image:
     from pacman_engine.runtime import ImageError
 
     try:
-        return newest_image(_tell)
+        return newest_image(_log)
     except ImageError as error:
         raise UsageError(str(error)) from error
 
 
-def make_ready(image: Image) -> None:
+def ensure_compiled(image: Image) -> None:
     """Compile an image for this machine unless it is already compiled.
 
     Raises `UsageError` if the image is invalid.
@@ -64,12 +64,12 @@ def make_ready(image: Image) -> None:
 
     if wasm.is_compiled(image):
         return
-    _tell("Compiling the runtime image for this computer (first time only, about 10 s)")
+    _log("Compiling the runtime image for this computer (first time only, about 10 s)")
     try:
         wasm.prepare(image)
     except ImageError as error:
         raise UsageError(str(error)) from error
 
 
-def _tell(message: str) -> None:
+def _log(message: str) -> None:
     print(message, file=sys.stderr, flush=True)

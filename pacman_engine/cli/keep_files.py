@@ -9,22 +9,22 @@ import sys
 from pathlib import Path
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.teams.runners.rpc_client import CallingTeam
+from pacman_engine.teams.runners.rpc_client import RpcTeam
 from pacman_engine.teams.runners.written_files import (
+    BeforeClose,
     Open,
-    Visiting,
     files_written,
-    listed,
+    format_file_list,
     names_written,
 )
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.safe_paths import check_name
 
-_TEXT = re.compile(rb"[\"']([^\"'\r\n\\]{1,200})[\"']")
+_STRING_LITERAL = re.compile(rb"[\"']([^\"'\r\n\\]{1,200})[\"']")
 
 
-class HomeFolder:
+class LocalTeam:
     """A team on the user's computer, with its source folder if it has one.
 
     If `keeps` is true, files that the team writes during a match are saved in that folder.
@@ -37,25 +37,27 @@ class HomeFolder:
         self.archive = find_team(text, main)
         self.folder: Path | None = None
         if path.is_dir():
-            self.folder = _top(path, self.archive)
+            self.folder = _archive_root(path, self.archive)
         elif path.is_file() and path.suffix.lower() == ".py":
             self.folder = path.absolute().parent
             if keeps:
                 self.archive = _with_named_files(self.archive, self.folder)
 
-    def visited(self, open_team: Open) -> Open:
+    def wrap_opener(self, open_team: Open) -> Open:
         """Wrap `open_team` so that the team's written files are saved, or reported as discarded,
         before the team is closed.
         """
-        return open_team if self.folder is None else Visiting(open_team, self._see_to)
+        return (
+            open_team if self.folder is None else BeforeClose(open_team, self._handle_written_files)
+        )
 
-    def _see_to(self, team: CallingTeam) -> None:
+    def _handle_written_files(self, team: RpcTeam) -> None:
         if self._keeps:
             self.keep(files_written(team, self.archive))
         elif names := names_written(team, self.archive):
             print(
-                f"{self._name} wrote {listed(names)}. Files written during a match are discarded "
-                "unless you add --keep-files.",
+                f"{self._name} wrote {format_file_list(names)}. Files written during a match are "
+                "discarded unless you add --keep-files.",
                 file=sys.stderr,
             )
 
@@ -71,10 +73,10 @@ class HomeFolder:
                 path.write_bytes(data)
                 kept.append(name)
         if kept:
-            print(f"Saved in {self.folder}: {listed(kept)}", file=sys.stderr)
+            print(f"Saved in {self.folder}: {format_file_list(kept)}", file=sys.stderr)
 
 
-def check_keeps(*teams: HomeFolder) -> None:
+def require_source_folder(*teams: LocalTeam) -> None:
     """Raise `UsageError` if no team has a source folder in which files could be saved."""
     if all(team.folder is None for team in teams):
         raise UsageError(
@@ -83,7 +85,7 @@ def check_keeps(*teams: HomeFolder) -> None:
         )
 
 
-def _top(folder: Path, archive: TeamArchive) -> Path:
+def _archive_root(folder: Path, archive: TeamArchive) -> Path:
     """Return the directory in `folder` that corresponds to the archive's root, which may be nested
     in wrapper folders.
     """
@@ -99,7 +101,7 @@ def _with_named_files(archive: TeamArchive, folder: Path) -> TeamArchive:
     its string literals.
     """
     files = dict(archive.files)
-    for found in _TEXT.findall(files[archive.main]):
+    for found in _STRING_LITERAL.findall(files[archive.main]):
         name = found.decode("utf-8", "replace").removeprefix("./")
         try:
             check_name(name, 8)

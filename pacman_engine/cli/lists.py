@@ -7,9 +7,9 @@ from pathlib import Path
 
 from pacman_engine.agents import BAD_TEAMS, team_names
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
-from pacman_engine.layout_file import layout_file
-from pacman_engine.layout_flaws import flaws
-from pacman_engine.trial_text import counted
+from pacman_engine.layout_file import read_layout_file
+from pacman_engine.layout_flaws import find_flaws
+from pacman_engine.trial_text import format_count
 
 LIST = "list"
 
@@ -20,26 +20,29 @@ def layouts(options: argparse.Namespace) -> int:
         for name in layout_names():
             _print_layout(load_layout(name))
         return 0
-    good = [_is_good(Path(file)) for file in options.what]
+    good = [_check_layout_file(Path(file)) for file in options.what]
     return 0 if all(good) else 1
 
 
-def _is_good(file: Path) -> bool:
+def _check_layout_file(file: Path) -> bool:
     """Print a summary of a layout file and all its flaws. Return True if the layout is playable."""
     try:
-        layout = layout_file(file, file.name)
+        layout = read_layout_file(file, file.name)
     except LayoutError as error:
         print(f"{file.name:15} {error}")
         return False
     _print_layout(layout)
-    found = flaws(layout)
+    found = find_flaws(layout)
     for flaw in found:
         print(f"{'':16}{flaw}")
-    return not found.useless
+    return not found.unplayable
 
 
 def _print_layout(layout: Layout) -> None:
-    size, capsules = f"{layout.width}x{layout.height}", counted(len(layout.capsules), "capsule")
+    size, capsules = (
+        f"{layout.width}x{layout.height}",
+        format_count(len(layout.capsules), "capsule"),
+    )
     print(f"{layout.name:15} {size}, {layout.total_food} food, {capsules}")
 
 

@@ -9,18 +9,18 @@ from pathlib import Path
 
 from pacman_engine.cli.files import write_json
 from pacman_engine.faults import Side
-from pacman_engine.job_documents import MATCH, RESULT_FORMAT
+from pacman_engine.job_documents import MATCH_SCHEMAS, RESULT_FORMAT
 from pacman_engine.match_log import LogDoc, stored_log
 from pacman_engine.replay import Replay
-from pacman_engine.schema import problems
+from pacman_engine.schema import schema_errors
 
 LOGS_FORMAT = "pacman-logs/1"
 _MAX_BYTES = 8_000_000
-_SHAPE = {"format": str, "digest": str, "logs": MATCH[RESULT_FORMAT]["logs"]}
+_SCHEMA = {"format": str, "digest": str, "logs": MATCH_SCHEMAS[RESULT_FORMAT]["logs"]}
 Logs = Mapping[Side, LogDoc]
 
 
-def logs_beside(replay: str) -> Path:
+def logs_path(replay: str) -> Path:
     """Return the path of a replay's log file, such as `match.logs.json` for `match.json`."""
     path = Path(replay)
     return path.with_name(f"{path.name.removesuffix('.json')}.logs.json")
@@ -32,7 +32,7 @@ def write_logs(name: str, replay: Replay, logs: Logs) -> None:
         return
     stored = {str(side): stored_log(log, by_call=True) for side, log in logs.items()}
     document = {"format": LOGS_FORMAT, "digest": replay["digest"], "logs": stored}
-    write_json(str(logs_beside(name)), document)
+    write_json(str(logs_path(name)), document)
 
 
 def read_logs(name: str, replay: Replay) -> Logs:
@@ -40,7 +40,7 @@ def read_logs(name: str, replay: Replay) -> Logs:
 
     A log file that is invalid or belongs to another match is ignored, with a message on stderr.
     """
-    path = logs_beside(name)
+    path = logs_path(name)
     try:
         with path.open("rb") as file:
             document = json.loads(file.read(_MAX_BYTES))
@@ -48,7 +48,7 @@ def read_logs(name: str, replay: Replay) -> Logs:
         return {}
     except (ValueError, RecursionError):
         document = None
-    if any(problems(document, _SHAPE)) or document["format"] != LOGS_FORMAT:
+    if any(schema_errors(document, _SCHEMA)) or document["format"] != LOGS_FORMAT:
         print(
             f"Cannot read the logs in {path}. Showing the match without the agents' output.",
             file=sys.stderr,

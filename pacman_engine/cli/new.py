@@ -12,7 +12,7 @@ from pacman_engine.cli.program_name import command
 STYLES = ("classic", "contest")
 _STARTERS = Path(__file__).parent / "starters"
 _FILE = "myTeam.py"
-_NEXT = """\
+_NEXT_STEPS = """\
 Created {file}.
 It is a working team with one attacker and one defender. Edit it, then try:
 
@@ -33,7 +33,7 @@ def run(options: argparse.Namespace) -> int:
     folder.mkdir()
     (folder / _FILE).write_text(text, encoding="utf-8")
     file, team = (shlex.quote(str(path)) for path in (folder / _FILE, folder))
-    print(_NEXT.format(file=file, team=team, command=command()), end="")
+    print(_NEXT_STEPS.format(file=file, team=team, command=command()), end="")
     return 0
 
 

@@ -11,18 +11,18 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.cli import new
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.screen import DEFAULT_FPS
-from pacman_engine.comparison import MOST_PAIRS, OPPONENTS
+from pacman_engine.comparison import MAX_PAIRS, OPPONENTS
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.replay import MAX_LENGTH
-from pacman_engine.teams.backends import BACKENDS, DEFAULT, PERMISSION
+from pacman_engine.teams.backends import BACKENDS, DEFAULT, OPT_IN_VARIABLE
 
 _TEAM = "a folder, a .zip file, a .py file or the name of a built-in team"
 _SANDBOX = (
     f"where teams run (default: {DEFAULT}). wasm: in the sandbox, which measures time by counting "
     "instructions, so a match has the same result on every computer. native: in a Linux jail, "
     "timed by the system clock. process: in a lightly isolated process; needs the environment "
-    f"variable {PERMISSION}=1. none: directly in this process, without isolation; use this only "
-    "for your own code"
+    f"variable {OPT_IN_VARIABLE}=1. none: directly in this process, without isolation; use this "
+    "only for your own code"
 )
 _IMAGE = "an image file, or the SHA-256 (at least 8 digits) of an image on this computer"
 _REPLAY = (
@@ -61,7 +61,7 @@ def build_parser() -> argparse.ArgumentParser:
     return parser
 
 
-def _later(module: str, function: str = "run") -> Run:
+def _lazy(module: str, function: str = "run") -> Run:
     """Return a wrapper that imports a command's module only when its function is called."""
 
     def run(options: argparse.Namespace) -> int:
@@ -90,7 +90,7 @@ def _add_new(commands: Commands) -> None:
 
 
 def _add_play(commands: Commands) -> None:
-    parser = _command(commands, "play", "Play one match between two teams.", _later("play"))
+    parser = _command(commands, "play", "Play one match between two teams.", _lazy("play"))
     for side in ("red", "blue"):
         parser.add_argument(
             f"--{side}", required=True, metavar="TEAM", help=f"the {side} team: {_TEAM}"
@@ -199,7 +199,7 @@ def _add_check(commands: Commands) -> None:
         "Run the same check that the site runs on a submission. Exits with 1 if the team is "
         "rejected."
     )
-    parser = _command(commands, "check", text, _later("check"))
+    parser = _command(commands, "check", text, _lazy("check"))
     parser.add_argument("team", metavar="TEAM", help=_TEAM)
     _add_main(parser, "--main")
     parser.add_argument(
@@ -221,7 +221,7 @@ def _add_check(commands: Commands) -> None:
 
 def _add_compare(commands: Commands) -> None:
     text = "Compare two versions of your team by playing matches until the result is clear."
-    parser = _command(commands, "compare", text, _later("compare"))
+    parser = _command(commands, "compare", text, _lazy("compare"))
     parser.add_argument("old", metavar="OLD", help=f"the old version: {_TEAM}")
     parser.add_argument("new", metavar="NEW", help=f"the new version: {_TEAM}")
     _add_main(parser, "--main")
@@ -244,9 +244,9 @@ def _add_compare(commands: Commands) -> None:
     parser.add_argument(
         "--matches",
         type=_at_least(2),
-        default=2 * MOST_PAIRS,
+        default=2 * MAX_PAIRS,
         metavar="N",
-        help=f"stop after this many matches (default: {2 * MOST_PAIRS})",
+        help=f"stop after this many matches (default: {2 * MAX_PAIRS})",
     )
     parser.add_argument(
         "--cores",
@@ -262,12 +262,10 @@ def _add_compare(commands: Commands) -> None:
 
 def _add_replays(commands: Commands) -> None:
     _add_verify(commands)
-    parser = _command(
-        commands, "gif", "Save a replay as an animated GIF.", _later("replays", "gif")
-    )
+    parser = _command(commands, "gif", "Save a replay as an animated GIF.", _lazy("replays", "gif"))
     parser.add_argument("replay", metavar="REPLAY", help="the replay file")
     parser.add_argument("out", metavar="OUT", help="the GIF file to write")
-    parser = _command(commands, "watch", "Show a replay in the terminal.", _later("watch"))
+    parser = _command(commands, "watch", "Show a replay in the terminal.", _lazy("watch"))
     parser.add_argument("replay", metavar="REPLAY", help="the replay file")
     _add_fps(parser)
     parser.add_argument(
@@ -283,13 +281,13 @@ def _add_replays(commands: Commands) -> None:
         "Check that this engine reproduces matches recorded with the original Pacman engines. "
         "Exits with 1 on a mismatch."
     )
-    parser = _command(commands, "conform", text, _later("replays", "conform"))
+    parser = _command(commands, "conform", text, _lazy("replays", "conform"))
     parser.add_argument("files", nargs="+", metavar="FILE", help="a recording")
 
 
 def _add_view(commands: Commands) -> None:
     text = "Open a replay in your browser, with the teams' output and debug drawings."
-    parser = _command(commands, "view", text, _later("view"))
+    parser = _command(commands, "view", text, _lazy("view"))
     parser.add_argument("replay", metavar="REPLAY", help="the replay file")
     parser.add_argument(
         "other", nargs="?", metavar="OTHER", help="a second replay to show side by side"
@@ -310,7 +308,7 @@ def _add_view(commands: Commands) -> None:
 
 def _add_verify(commands: Commands) -> None:
     text = "Verify replays by re-simulating their moves. Exits with 1 on a mismatch."
-    parser = _command(commands, "verify", text, _later("verify"))
+    parser = _command(commands, "verify", text, _lazy("verify"))
     parser.add_argument("replays", nargs="+", metavar="REPLAY", help="a replay file")
     parser.add_argument(
         "--replay-agents",
@@ -340,9 +338,9 @@ def _add_lists(commands: Commands) -> None:
     text = (
         "List the built-in layouts, or check layout files. Exits with 1 if a layout is unplayable."
     )
-    parser = _command(commands, "layouts", text, _later("lists", "layouts"))
+    parser = _command(commands, "layouts", text, _lazy("lists", "layouts"))
     parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
-    parser = _command(commands, "teams", "List the built-in teams.", _later("lists", "teams"))
+    parser = _command(commands, "teams", "List the built-in teams.", _lazy("lists", "teams"))
     parser.add_argument(
         "what", nargs="?", choices=("list",), default="list", help="the default action"
     )
@@ -390,13 +388,13 @@ def _add_image(commands: Commands) -> None:
         commands,
         "image",
         "Build, list or locate the sandbox's runtime images.",
-        _later("image", "build"),
+        _lazy("image", "build"),
     )
     actions = parser.add_subparsers(dest="action", required=True, metavar="ACTION")
     for name, run, what in (
-        ("build", _later("image", "build"), "Build this engine's runtime image if it is missing."),
-        ("list", _later("image", "show"), "List the runtime images on this computer."),
-        ("path", _later("image", "path"), "Print the path of this engine's runtime image."),
+        ("build", _lazy("image", "build"), "Build this engine's runtime image if it is missing."),
+        ("list", _lazy("image", "show"), "List the runtime images on this computer."),
+        ("path", _lazy("image", "path"), "Print the path of this engine's runtime image."),
     ):
         parser = actions.add_parser(name, help=what, description=what)
         parser.set_defaults(run=run)

@@ -13,7 +13,7 @@ from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
-from pacman_engine.cli.keep_files import HomeFolder, check_keeps
+from pacman_engine.cli.keep_files import LocalTeam, require_source_folder
 from pacman_engine.cli.logs_file import Logs, write_logs
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.report import (
@@ -24,25 +24,25 @@ from pacman_engine.cli.report import (
     print_times,
 )
 from pacman_engine.cli.screen import Screen
-from pacman_engine.cli.team_options import names_of, options_for
+from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.cli.watch import show_replay
-from pacman_engine.evidence import MAX_OPTIONS, Evidence, are_options, build_evidence
+from pacman_engine.evidence import MAX_OPTIONS_LENGTH, Evidence, are_valid_options, build_evidence
 from pacman_engine.fuel import FuelDoc
 from pacman_engine.layout import RANDOM_PREFIX, Layout, load_layout
-from pacman_engine.layout_file import layout_file
-from pacman_engine.layout_flaws import flaws
+from pacman_engine.layout_file import read_layout_file
+from pacman_engine.layout_flaws import find_flaws
 from pacman_engine.pinned_runtime import runtime_of
 from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
-from pacman_engine.replay import MAX_NAME, Replay, Winner, actions_md5
+from pacman_engine.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-Homes = tuple[HomeFolder, HomeFolder]
-_MAZES = 1_000_000
+LocalTeams = tuple[LocalTeam, LocalTeam]
+_RANDOM_MAZE_SEEDS = 1_000_000
 _JOINERS = dict.fromkeys(map(ord, "\u200c\u200d"))  # zero-width joiners in text and emoji
 
 
@@ -51,22 +51,22 @@ def run(options: argparse.Namespace) -> int:
     _check_options(options)
     keeps = options.keep_files or options.sandbox == "none"
     teams = (
-        HomeFolder(options.red, options.red_main, keeps=keeps),
-        HomeFolder(options.blue, options.blue_main, keeps=keeps),
+        LocalTeam(options.red, options.red_main, keeps=keeps),
+        LocalTeam(options.blue, options.blue_main, keeps=keeps),
     )
     if options.keep_files:
-        check_keeps(*teams)
+        require_source_folder(*teams)
     layout = find_layout(options.layout)
     image = chosen_image(options.sandbox, options.image)
     options.seed = options.seed or secrets.token_hex(8)
     if options.rng == "shared":
         _play_shared(options, teams, layout)
     else:
-        _play_own(options, teams, layout, image)
+        _play_refereed(options, teams, layout, image)
     return 0
 
 
-def _play_shared(options: argparse.Namespace, teams: Homes, layout: Layout) -> None:
+def _play_shared(options: argparse.Namespace, teams: LocalTeams, layout: Layout) -> None:
     from pacman_engine.cli import shared_rng  # lazy: imports the whole agent API
 
     with breakpoints():
@@ -81,8 +81,8 @@ def _play_shared(options: argparse.Namespace, teams: Homes, layout: Layout) -> N
     _view(options, replay, {})
 
 
-def _play_own(
-    options: argparse.Namespace, teams: Homes, layout: Layout, image: Image | None
+def _play_refereed(
+    options: argparse.Namespace, teams: LocalTeams, layout: Layout, image: Image | None
 ) -> None:
     with breakpoints():
         record = _play(options, teams, layout, image)
@@ -108,47 +108,47 @@ def _check_options(options: argparse.Namespace) -> None:
     check_seed(options.seed)
     for side in ("red", "blue"):
         name = getattr(options, f"{side}_name")
-        if name is not None and not _is_text(name):
-            raise UsageError(f"A team name must have 1 to {MAX_NAME} printable characters.")
-        if not are_options(options_for(getattr(options, f"{side}_opts"))):
+        if name is not None and not _is_valid_name(name):
+            raise UsageError(f"A team name must have 1 to {MAX_NAME_LENGTH} printable characters.")
+        if not are_valid_options(parse_team_options(getattr(options, f"{side}_opts"))):
             raise UsageError(
-                f"A team's options are too long. The limit is {MAX_OPTIONS} characters when "
+                f"A team's options are too long. The limit is {MAX_OPTIONS_LENGTH} characters when "
                 "written as JSON."
             )
     check_writable(options.gif, options.replay, options.json)
 
 
-def check_seed(seed: str | None, longest: int = MAX_NAME) -> None:
+def check_seed(seed: str | None, max_length: int = MAX_NAME_LENGTH) -> None:
     """Raise `UsageError` if the seed is empty, too long for a replay or not printable."""
-    if seed is not None and not (_is_text(seed) and len(seed) <= longest):
-        raise UsageError(f"The seed must consist of 1 to {longest} printable characters.")
+    if seed is not None and not (_is_valid_name(seed) and len(seed) <= max_length):
+        raise UsageError(f"The seed must consist of 1 to {max_length} printable characters.")
 
 
-def _is_text(value: str) -> bool:
+def _is_valid_name(value: str) -> bool:
     """Return True if `value` is 1 to `MAX_NAME_LENGTH` valid, printable characters."""
-    return 0 < len(value) <= MAX_NAME and value.translate(_JOINERS).isprintable()
+    return 0 < len(value) <= MAX_NAME_LENGTH and value.translate(_JOINERS).isprintable()
 
 
 def find_layout(text: str) -> Layout:
     """Return the layout for a `--layout` value: a name, a file, "RANDOM" or "RANDOM<seed>"."""
     if text == RANDOM_PREFIX:
-        return load_layout(f"{RANDOM_PREFIX}{secrets.randbelow(_MAZES)}")
+        return load_layout(f"{RANDOM_PREFIX}{secrets.randbelow(_RANDOM_MAZE_SEEDS)}")
     path = Path(text)
     if not path.is_file():
         return load_layout(text)
-    layout = layout_file(path, path.stem[:MAX_NAME])
-    for flaw in flaws(layout):
+    layout = read_layout_file(path, path.stem[:MAX_NAME_LENGTH])
+    for flaw in find_flaws(layout):
         print(f"Note: {flaw}", file=sys.stderr)
     return layout
 
 
 def _play(
-    options: argparse.Namespace, teams: Homes, layout: Layout, image: Image | None
+    options: argparse.Namespace, teams: LocalTeams, layout: Layout, image: Image | None
 ) -> MatchRecord:
-    names = names_of(options)
-    passed = (options_for(options.red_opts), options_for(options.blue_opts))
+    names = display_names(options)
+    passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
     red, blue = (
-        Contestant(name, team.visited(opener(options.sandbox, team.archive, image)), given)
+        Contestant(name, team.wrap_opener(opener(options.sandbox, team.archive, image)), given)
         for name, team, given in zip(names, teams, passed, strict=True)
     )
     match = {"board": layout.name, "layout": layout.text, "seed": options.seed}
@@ -171,7 +171,7 @@ def _play(
 
 def _evidence(
     options: argparse.Namespace,
-    teams: Homes,
+    teams: LocalTeams,
     replay: Replay,
     image: Image | None,
     fuel: FuelDoc | None,
@@ -181,7 +181,7 @@ def _evidence(
         backend=options.sandbox,
         pinned=runtime_of(options.sandbox, image.sha256 if image else ""),
         archives=[team.archive.sha256 for team in teams],
-        options=[options_for(options.red_opts), options_for(options.blue_opts)],
+        options=[parse_team_options(options.red_opts), parse_team_options(options.blue_opts)],
         limits=TimeLimits(),
         fuel=fuel,
     )
@@ -214,7 +214,7 @@ def _view(options: argparse.Namespace, replay: Replay, logs: Logs) -> None:
     if options.view:
         from pacman_engine.cli import view  # lazy: few matches need the web server
 
-        view.serve(view.page_of(replay, logs))
+        view.serve(view.render_page(replay, logs))
 
 
 def _write(options: argparse.Namespace, replay: Replay, result: dict[str, Any]) -> None:

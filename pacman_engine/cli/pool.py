@@ -14,17 +14,19 @@ from typing import Any, NamedTuple
 from pacman_engine.comparison import Result
 from pacman_engine.faults import Side
 from pacman_engine.parent_watch import follow_parent
-from pacman_engine.practice import play_unseen
+from pacman_engine.practice import play_without_updates
 from pacman_engine.runtime import Image
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 
-_AHEAD = 3  # matches queued per process, so that one long match does not idle the others
-_MOST_PROCESSES = 61  # the limit on Windows
-_given: dict[str, Any] = {}
+_QUEUED_PER_PROCESS = (
+    3  # matches queued per process, so that one long match does not idle the others
+)
+_MAX_PROCESSES = 61  # the limit on Windows
+_worker_state: dict[str, Any] = {}
 
 
-class Order(NamedTuple):
+class MatchRequest(NamedTuple):
     """A match to play: its settings as used by `practice`, and the indices of its two teams."""
 
     match: dict[str, Any]
@@ -32,23 +34,26 @@ class Order(NamedTuple):
     opponent: int
 
 
-def results_of(
-    orders: Iterator[Order], teams: Sequence[TeamArchive], image: Image, cores: int | None
+def play_in_parallel(
+    requests: Iterator[MatchRequest], teams: Sequence[TeamArchive], image: Image, cores: int | None
 ) -> Generator[Result, None, None]:
     """Play the requested matches in parallel and yield their results in request order.
 
     Closing the generator kills the running matches. Raises `HostFault` if a process of the pool
     dies.
     """
-    processes = min(_MOST_PROCESSES, cores or os.cpu_count() or 1)
+    processes = min(_MAX_PROCESSES, cores or os.cpu_count() or 1)
     others = set(multiprocessing.active_children())
     spawning = multiprocessing.get_context("spawn")
-    pool = ProcessPoolExecutor(processes, spawning, _begin, (teams, image))
+    pool = ProcessPoolExecutor(processes, spawning, _init_worker, (teams, image))
     try:
-        ahead = deque(pool.submit(_play, request) for request in islice(orders, _AHEAD * processes))
+        ahead = deque(
+            pool.submit(_play, request)
+            for request in islice(requests, _QUEUED_PER_PROCESS * processes)
+        )
         while ahead:
             yield ahead.popleft().result()
-            ahead.extend(pool.submit(_play, request) for request in islice(orders, 1))
+            ahead.extend(pool.submit(_play, request) for request in islice(requests, 1))
     except BrokenProcessPool as error:
         raise HostFault(
             "A process was killed while it was playing a match. Try a lower number for --cores."
@@ -59,12 +64,12 @@ def results_of(
         pool.shutdown()
 
 
-def _begin(teams: Sequence[TeamArchive], image: Image) -> None:
+def _init_worker(teams: Sequence[TeamArchive], image: Image) -> None:
     follow_parent()
-    _given.update(teams=teams, image=image)
+    _worker_state.update(teams=teams, image=image)
 
 
-def _play(request: Order) -> Result:
-    team, opponent = (_given["teams"][index] for index in (request.team, request.opponent))
-    record = play_unseen(request.match, team, opponent, _given["image"])
+def _play(request: MatchRequest) -> Result:
+    team, opponent = (_worker_state["teams"][index] for index in (request.team, request.opponent))
+    record = play_without_updates(request.match, team, opponent, _worker_state["image"])
     return Result.of(record.replay, Side(request.match["side"]))

@@ -9,9 +9,9 @@ from pacman_engine import conform as recordings
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, read_replay
 from pacman_engine.cli.progress import Progress
-from pacman_engine.trial_text import counted
+from pacman_engine.trial_text import format_count
 
-_SHOWN = 10
+_MAX_LISTED_MISMATCHES = 10
 
 
 def gif(options: argparse.Namespace) -> int:
@@ -39,11 +39,11 @@ def conform(options: argparse.Namespace) -> int:
         moves += report.moves
         mismatches += len(report.mismatches)
         print(f"{name}: {report.kind}, {_totals(report.moves, len(report.mismatches))}")
-        for mismatch in report.mismatches[:_SHOWN]:
+        for mismatch in report.mismatches[:_MAX_LISTED_MISMATCHES]:
             print(f"  {mismatch}")
-    print(f"{counted(len(options.files), 'file')}, {_totals(moves, mismatches)}")
+    print(f"{format_count(len(options.files), 'file')}, {_totals(moves, mismatches)}")
     return 1 if mismatches else 0
 
 
 def _totals(moves: int, mismatches: int) -> str:
-    return f"{counted(moves, 'move')}, {counted(mismatches, 'mismatch', 'mismatches')}"
+    return f"{format_count(moves, 'move')}, {format_count(mismatches, 'mismatch', 'mismatches')}"

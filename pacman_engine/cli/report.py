@@ -6,14 +6,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from pacman_engine.faults import FaultKind
-from pacman_engine.fuel import seconds_of
-from pacman_engine.playback.escape import shown
+from pacman_engine.fuel import fuel_to_seconds
+from pacman_engine.playback.escape import escape_controls
 from pacman_engine.replay import Replay, Winner
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
-from pacman_engine.trial_text import counted, traceback_entries
+from pacman_engine.trial_text import format_count, traceback_entries
 
-_SHOWN_OUTPUT = 2_000
-_WORDS = {
+_MAX_OUTPUT_LENGTH = 2_000
+_FAULT_DESCRIPTIONS = {
     FaultKind.START: "failed in registerInitialState",
     FaultKind.CRASH: "crashed at move {move}",
     FaultKind.ILLEGAL: "chose an illegal action at move {move}",
@@ -33,28 +33,31 @@ _BEFORE_PLAY = {
 
 def print_fault(team: str, fault: Mapping[str, Any]) -> None:
     """Print why a team forfeited, with the traceback and a hint on how to fix it."""
-    print(f"\n{shown(team)} forfeits: {_what(fault)}.")
+    print(f"\n{escape_controls(team)} forfeits: {_describe_fault(fault)}.")
     for location, code in traceback_entries(fault["traceback"]):
-        print(shown(f"  {location}"))
+        print(escape_controls(f"  {location}"))
         if code:
-            print(shown(f"    {code}"))
-    print(shown(f"  {readable_message(fault['message'])}"))
+            print(escape_controls(f"    {code}"))
+    print(escape_controls(f"  {readable_message(fault['message'])}"))
     if fault["hint"]:
         print(f"Hint: {fault['hint']}")
 
 
-def _what(fault: Mapping[str, Any]) -> str:
+def _describe_fault(fault: Mapping[str, Any]) -> str:
     kind = FaultKind(fault["kind"])
     if kind in _BEFORE_PLAY:
         return _BEFORE_PLAY[kind]
-    return f"agent {fault['agent']} {_WORDS[kind].format(move=fault['move'])}"
+    return f"agent {fault['agent']} {_FAULT_DESCRIPTIONS[kind].format(move=fault['move'])}"
 
 
 def print_output(team: str, log: Mapping[str, Any]) -> None:
     """Print the end of a team's stdout and stderr, skipping empty streams."""
     for name, text in (("stdout", log["stdout"]), ("stderr", readable_stderr(log["stderr"]))):
         if text:
-            print(f"\n{shown(team)} {name}:\n{shown(text[-_SHOWN_OUTPUT:].rstrip())}")
+            print(
+                f"\n{escape_controls(team)} {name}:\n"
+                f"{escape_controls(text[-_MAX_OUTPUT_LENGTH:].rstrip())}"
+            )
 
 
 def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | None = None) -> None:
@@ -65,19 +68,19 @@ def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | Non
     if fuel is None:
         taken = log["seconds"]
         print(
-            f"\n{shown(team)}: {taken['total']:.3g} s for all moves. "
+            f"\n{escape_controls(team)}: {taken['total']:.3g} s for all moves. "
             f"The slowest was move {taken['slowest_move']}, which took {taken['slowest']:.3g} s."
         )
     else:
-        total, largest = seconds_of(fuel["total"]), seconds_of(fuel["largest"])
+        total, largest = fuel_to_seconds(fuel["total"]), fuel_to_seconds(fuel["largest"])
         slowest = (
             f"The slowest move was move {fuel['largest_move']}, which took {largest:.2g} s."
             if fuel["largest_move"] >= 0
             else "The team completed no moves."
         )
         print(
-            f"\n{shown(team)}: {total:.3g} reference seconds in total, including start-up. "
-            f"{slowest}"
+            f"\n{escape_controls(team)}: {total:.3g} reference seconds in total, including "
+            f"start-up. {slowest}"
         )
     for slow in log["warnings"]:
         print(
@@ -97,13 +100,21 @@ _ENDS = {
 def print_summary(replay: Replay) -> None:
     """Print the teams and layout of a match, its winner and how it ended."""
     red, blue, board, seed = (replay[name] for name in ("red", "blue", "layout_name", "seed"))
-    print(shown(f"{red} (red) vs {blue} (blue) on {board}, {replay['rules']} rules, seed {seed}"))
+    print(
+        escape_controls(
+            f"{red} (red) vs {blue} (blue) on {board}, {replay['rules']} rules, seed {seed}"
+        )
+    )
     winner = Winner.by_score(replay["score"])
-    moves = f"after {counted(len(replay['moves']), 'move')} ({_ENDS[replay['end']]})"
+    moves = f"after {format_count(len(replay['moves']), 'move')} ({_ENDS[replay['end']]})"
     if winner is Winner.DRAW:
         print(f"Draw {moves}.")
     else:
-        print(shown(f"{replay[str(winner)]} ({winner}) wins by {abs(replay['score'])} {moves}."))
+        print(
+            escape_controls(
+                f"{replay[str(winner)]} ({winner}) wins by {abs(replay['score'])} {moves}."
+            )
+        )
 
 
 def print_forfeits(replay: Replay) -> None:

@@ -11,16 +11,16 @@ import shutil
 import sys
 from time import monotonic, sleep
 
-from pacman_engine.cli.board_text import LINES_AROUND, BoardText
+from pacman_engine.cli.board_text import EXTRA_LINES, BoardText
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.layout import Layout
 from pacman_engine.state import State
 
 DEFAULT_FPS = 20.0
-_FIRST, _HOME = "\x1b[2J\x1b[H", "\x1b[H"
-_END_OF_LINE, _REST = "\x1b[K", "\x1b[J"
+_CLEAR_SCREEN, _CURSOR_HOME = "\x1b[2J\x1b[H", "\x1b[H"
+_CLEAR_LINE_END, _CLEAR_BELOW = "\x1b[K", "\x1b[J"
 _PLAIN_COLUMNS = 100
-_BELOW = 1  # the line that the cursor stays on
+_CURSOR_LINES = 1  # the line that the cursor stays on
 
 
 class Screen:
@@ -33,16 +33,16 @@ class Screen:
         self, layout: Layout, names: tuple[str, str], length: int, fps: float | None = None
     ) -> None:
         self._terminal = sys.stdout.isatty()
-        self._moving = self._terminal and os.environ.get("TERM") != "dumb"
+        self._animated = self._terminal and os.environ.get("TERM") != "dumb"
         columns = shutil.get_terminal_size().columns if self._terminal else _PLAIN_COLUMNS
-        if self._moving:
+        if self._animated:
             _check_size(layout)
             if os.name == "nt":
                 os.system("")  # noqa: S605, S607 - enables ANSI codes in older consoles
         self._text = BoardText(
             names,
             length,
-            colours=self._moving and not os.environ.get("NO_COLOR"),
+            colours=self._animated and not os.environ.get("NO_COLOR"),
             columns=columns,
         )
         self._pause = 1 / (fps or DEFAULT_FPS) if self._terminal else 0.0
@@ -53,9 +53,9 @@ class Screen:
         """Wait until the next frame is due, then draw the state."""
         self._wait()
         lines = self._text.lines(state)
-        if self._moving:
-            start = _HOME if self._drawn else _FIRST
-            text = start + "".join(f"{line}{_END_OF_LINE}\n" for line in lines) + _REST
+        if self._animated:
+            start = _CURSOR_HOME if self._drawn else _CLEAR_SCREEN
+            text = start + "".join(f"{line}{_CLEAR_LINE_END}\n" for line in lines) + _CLEAR_BELOW
         else:
             text = "".join(f"{line}\n" for line in [*lines, ""])
         sys.stdout.write(text)
@@ -71,7 +71,7 @@ class Screen:
 
 def _check_size(layout: Layout) -> None:
     size = shutil.get_terminal_size()
-    columns, lines = layout.width, layout.height + LINES_AROUND + _BELOW
+    columns, lines = layout.width, layout.height + EXTRA_LINES + _CURSOR_LINES
     if size.columns < columns or size.lines < lines:
         raise UsageError(
             f"This layout needs a terminal with {columns} columns and {lines} lines, but yours "

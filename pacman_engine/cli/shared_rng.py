@@ -11,20 +11,20 @@ from typing import Any
 
 from pacman_engine.agent_api import importing
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.keep_files import HomeFolder
-from pacman_engine.cli.team_options import names_of, options_for
+from pacman_engine.cli.keep_files import LocalTeam
+from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.layout import Layout
 from pacman_engine.replay import Replay
 from pacman_engine.rules import Rules
-from pacman_engine.shared_rng import IdentityGame
-from pacman_engine.teams.runners.process_state import Home
+from pacman_engine.shared_rng import SharedRngGame
+from pacman_engine.teams.runners.process_state import ProcessState
 from pacman_engine.teams.runners.rpc_server import load_module
-from pacman_engine.teams.runners.written_files_guest import changed, digest
+from pacman_engine.teams.runners.written_files_guest import changed_files, digest
 from pymw_bridge.interpreter.native import workdir
 
 
 def play(
-    options: argparse.Namespace, teams: tuple[HomeFolder, HomeFolder], layout: Layout
+    options: argparse.Namespace, teams: tuple[LocalTeam, LocalTeam], layout: Layout
 ) -> tuple[Replay, dict[str, Any]]:
     """Play a match in this process.
 
@@ -32,9 +32,9 @@ def play(
 
     Raises `UsageError` if a team cannot be started, because there is then nothing to compare.
     """
-    game = IdentityGame(Rules.named(options.rules), layout, options.seed, options.length)
-    passed = (options_for(options.red_opts), options_for(options.blue_opts))
-    with _workshop(teams) as homes:
+    game = SharedRngGame(Rules.named(options.rules), layout, options.seed, options.length)
+    passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
+    with _team_environments(teams) as homes:
         red, blue = homes
         try:
             after = game.play(
@@ -46,11 +46,13 @@ def play(
         except (Exception, SystemExit) as error:
             text = f"A team could not be started: {type(error).__name__}: {error}"
             raise UsageError(text) from error
-    return game.replay(names_of(options)), {"rng_after": after}
+    return game.replay(display_names(options)), {"rng_after": after}
 
 
 @contextlib.contextmanager
-def _workshop(teams: tuple[HomeFolder, HomeFolder]) -> Iterator[tuple[Home, Home]]:
+def _team_environments(
+    teams: tuple[LocalTeam, LocalTeam],
+) -> Iterator[tuple[ProcessState, ProcessState]]:
     """Unpack both teams and make the agent API importable.
 
     Yield each team's environment, and undo everything on exit.
@@ -60,22 +62,22 @@ def _workshop(teams: tuple[HomeFolder, HomeFolder]) -> Iterator[tuple[Home, Home
         stack.enter_context(importing.installed())
         stack.enter_context(contextlib.redirect_stdout(sys.stderr))
         stack.callback(random.setstate, state)
-        red = stack.enter_context(_home_of(teams[0]))
+        red = stack.enter_context(_team_environment(teams[0]))
         if teams[0].archive.files == teams[1].archive.files:
             yield red, red
         else:
-            yield red, stack.enter_context(_home_of(teams[1]))
+            yield red, stack.enter_context(_team_environment(teams[1]))
 
 
 @contextlib.contextmanager
-def _home_of(team: HomeFolder) -> Iterator[Home]:
+def _team_environment(team: LocalTeam) -> Iterator[ProcessState]:
     folder = workdir.make()
     try:
         team.archive.extract(folder)
-        yield Home(folder)
+        yield ProcessState(folder)
         if team.folder is not None:
             known = {name: digest(data) for name, data in team.archive.files.items()}
-            names = changed(str(folder), known)
+            names = changed_files(str(folder), known)
             team.keep({name: (folder / name).read_bytes() for name in names})
     finally:
         workdir.clear(folder)

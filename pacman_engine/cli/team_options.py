@@ -6,10 +6,10 @@ import argparse
 from pathlib import Path
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.replay import MAX_NAME
+from pacman_engine.replay import MAX_NAME_LENGTH
 
 
-def options_for(text: str) -> dict[str, str | int]:
+def parse_team_options(text: str) -> dict[str, str | int]:
     """Parse `a=b,c` into the `createTeam` arguments `{"a": "b", "c": 1}`."""
     pairs = (item.partition("=") for item in text.split(",") if item)
     found: dict[str, str | int] = {
@@ -23,7 +23,7 @@ def options_for(text: str) -> dict[str, str | int]:
     return found
 
 
-def names_of(options: argparse.Namespace) -> tuple[str, str]:
+def display_names(options: argparse.Namespace) -> tuple[str, str]:
     """Return the display names of the red and blue teams."""
     return _name(options.red_name, options.red), _name(options.blue_name, options.blue)
 
@@ -31,4 +31,4 @@ def names_of(options: argparse.Namespace) -> tuple[str, str]:
 def _name(given: str | None, team: str) -> str:
     """Return the name `given`, or else a printable name derived from the team's path."""
     stem = "".join(c for c in Path(team).absolute().stem if c.isprintable())
-    return given or stem[:MAX_NAME] or "team"
+    return given or stem[:MAX_NAME_LENGTH] or "team"

@@ -12,11 +12,11 @@ from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault
 from pacman_engine.layout import Layout
-from pacman_engine.playback.escape import shown
+from pacman_engine.playback.escape import escape_controls
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial import faults, new_trial, play
-from pacman_engine.trial_text import again, outcome, title
+from pacman_engine.trial import distinct_forfeits, new_trial, play
+from pacman_engine.trial_text import describe_outcome, match_title, rerun_arguments
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -28,40 +28,43 @@ def play_trial(
     image: Image | None,
     layouts: Sequence[Layout],
     *,
-    told: bool,
+    verbose: bool,
 ) -> dict[str, Any]:
     """Play all trial matches and return the trial document. Print the results if `verbose`."""
     trial = new_trial(layouts)
     matches = trial["matches"]
-    if told:
+    if verbose:
         print(f"\nPlaying {len(matches)} trial matches (use --quick to skip them):", flush=True)
     progress = Progress("Playing", delay=0.0)
     for index, match in enumerate(matches):
 
         def watch(share: float, match: Any = match, index: int = index) -> None:
-            progress((index + share) / len(matches), title(match))
+            progress((index + share) / len(matches), match_title(match))
 
         try:
             matches[index] = play(match, archive, backend=options.sandbox, image=image, watch=watch)
         finally:
             progress.done()
-        if told:
+        if verbose:
             _print_match(matches[index])
-    for match in faults(trial) if told else ():
+    for match in distinct_forfeits(trial) if verbose else ():
         print_fault("The team", match["fault"])
         print(f"To watch this match, run: {_command(match, options)}")
     return trial
 
 
 def _print_match(match: dict[str, Any]) -> None:
-    print(f"played  {match['seconds']:5.1f} s  {title(match)} ({outcome(match)})", flush=True)
+    print(
+        f"played  {match['seconds']:5.1f} s  {match_title(match)} ({describe_outcome(match)})",
+        flush=True,
+    )
     for warning in match["warnings"]:
-        print(f"Warning: {shown(warning)}", flush=True)
+        print(f"Warning: {escape_controls(warning)}", flush=True)
 
 
 def _command(match: dict[str, Any], options: argparse.Namespace) -> str:
     files = {f"{Path(text).stem}.lay": text for text in options.layout}
-    arguments = [files.get(word, word) for word in again(match, options.team)]
+    arguments = [files.get(word, word) for word in rerun_arguments(match, options.team)]
     if options.main:
         sides = ("red", "blue") if match["opponent"] == "self" else (match["side"],)
         arguments += [word for side in sides for word in (f"--{side}-main", options.main)]

@@ -5,23 +5,23 @@ from __future__ import annotations
 import argparse
 from typing import TYPE_CHECKING
 
-from pacman_engine.cli.archives import OtherArchive, archive_of
+from pacman_engine.cli.archives import ArchiveMismatch, find_archive
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import read_replay
-from pacman_engine.cli.image_option import given_image, make_ready
+from pacman_engine.cli.image_option import ensure_compiled, given_image
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.pinned_runtime import RuntimeMissing, image_for
-from pacman_engine.replay import Replay, Winner, foreign_rules
+from pacman_engine.replay import Replay, Winner, unsupported_rules_error
 from pacman_engine.replay import verify as verify_replay
-from pacman_engine.rerun import first_difference, foreign_version, play_again
+from pacman_engine.rerun import first_difference, rerun_match, unsupported_version_error
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial_text import counted
+from pacman_engine.trial_text import format_count
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-_UNSAFE = "none"
+_NO_SANDBOX = "none"
 
 
 def run(options: argparse.Namespace) -> int:
@@ -33,7 +33,7 @@ def run(options: argparse.Namespace) -> int:
     progress, bad, unknown = Progress("Verifying"), 0, 0
     for number, name in enumerate(options.replays):
         replay = read_replay(name)
-        if foreign := foreign_rules(replay):
+        if foreign := unsupported_rules_error(replay):
             print(f"{name}: cannot be verified here\n  {foreign}")
             unknown += 1
             continue
@@ -44,14 +44,14 @@ def run(options: argparse.Namespace) -> int:
         if not problems and options.replay_agents:
             try:
                 problems = _differences(options, name, replay)
-            except _Lacking as lacking:
+            except _CannotRerun as lacking:
                 verdict, problems = "the agents cannot be re-run here", [str(lacking)]
         _print(name, replay, verdict, problems, replayed=options.replay_agents)
         bad += bool(problems)
     return 1 if bad else 2 if unknown else 0
 
 
-class _Lacking(Exception):
+class _CannotRerun(Exception):
     """Raised when this machine lacks the engine version or runtime needed to re-run a match."""
 
 
@@ -71,7 +71,7 @@ def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, repl
         return
     winner = Winner.by_score(replay["score"])
     again = " by re-running the agents" if replayed else ""
-    moves = counted(len(replay["moves"]), "move")
+    moves = format_count(len(replay["moves"]), "move")
     result = "draw" if winner is Winner.DRAW else f"{winner} wins"
     print(f"{name}: verified{again}, {moves}, {result}, digest {replay['digest']}")
     if "evidence" in replay:
@@ -89,17 +89,17 @@ def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list
             "be re-run."
         )
     _check_sandbox(options, replay["evidence"]["runtime"]["backend"])
-    lacking = foreign_version(replay)
+    lacking = unsupported_version_error(replay)
     if lacking is not None:
-        raise _Lacking(lacking)
+        raise _CannotRerun(lacking)
     try:
         teams = _teams(options, replay)
         image = _image(options, replay)
-    except OtherArchive as error:
+    except ArchiveMismatch as error:
         return [str(error)]
     except RuntimeMissing as error:
-        raise _Lacking(str(error)) from error
-    return _played_again(replay, teams, image)
+        raise _CannotRerun(str(error)) from error
+    return _rerun(replay, teams, image)
 
 
 def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
@@ -113,7 +113,7 @@ def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
             f"This match was played with --sandbox {backend}, so it must be verified with the "
             "same sandbox. Remove your --sandbox option."
         )
-    if backend == _UNSAFE and options.sandbox != backend:
+    if backend == _NO_SANDBOX and options.sandbox != backend:
         raise UsageError(
             "This match was played without a sandbox, so it must be verified without one. If you "
             "trust both teams' code, add --sandbox none."
@@ -123,7 +123,7 @@ def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
 
 def _teams(options: argparse.Namespace, replay: Replay) -> list[TeamArchive]:
     return [
-        archive_of(
+        find_archive(
             side,
             sha256,
             given=getattr(options, side),
@@ -140,15 +140,15 @@ def _image(options: argparse.Namespace, replay: Replay) -> Image | None:
     given = None if options.image is None else given_image(options.image)
     image = image_for(runtime["backend"], runtime["engine_version"], pinned, given)
     if image is not None:
-        make_ready(image)
+        ensure_compiled(image)
     return image
 
 
-def _played_again(replay: Replay, teams: list[TeamArchive], image: Image | None) -> list[str]:
+def _rerun(replay: Replay, teams: list[TeamArchive], image: Image | None) -> list[str]:
     progress = Progress("Re-running the agents", delay=0.0)
     progress(0.0, STARTING)
     try:
-        played = play_again(replay, teams, image, progress=progress)
+        played = rerun_match(replay, teams, image, progress=progress)
     finally:
         progress.done()
     difference = first_difference(replay, played)

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from pacman_engine.cli.files import check_writable, read_replay
 from pacman_engine.cli.logs_file import Logs, read_logs
-from pacman_engine.playback import Film, Notes, film_of, notes_of
-from pacman_engine.playback.html_export import comparison, page
+from pacman_engine.playback import DebugLog, Playback, build_debug_log, build_playback
+from pacman_engine.playback.html_export import side_by_side_page, viewer_page
 from pacman_engine.replay import Replay
 
 _LOOPBACK = "127.0.0.1"
@@ -25,7 +25,11 @@ def run(options: argparse.Namespace) -> int:
     matches = [
         (replay, read_logs(name, replay)) for name in names for replay in [read_replay(name)]
     ]
-    text = comparison(map(_told, matches)) if options.other else page_of(*matches[0])
+    text = (
+        side_by_side_page(map(_viewer_documents, matches))
+        if options.other
+        else render_page(*matches[0])
+    )
     if options.output:
         Path(options.output).write_text(text, encoding="utf-8")
         print(f"{options.output}: {len(text) / 1000:.0f} kB. Open it in a browser.")
@@ -34,22 +38,24 @@ def run(options: argparse.Namespace) -> int:
     return 0
 
 
-def page_of(replay: Replay, logs: Logs) -> str:
+def render_page(replay: Replay, logs: Logs) -> str:
     """Return the HTML of the viewer page for a match, including the teams' logs."""
-    return page(*_told((replay, logs)))
+    return viewer_page(*_viewer_documents((replay, logs)))
 
 
-def _told(match: tuple[Replay, Logs]) -> tuple[Film, list[Notes]]:
+def _viewer_documents(match: tuple[Replay, Logs]) -> tuple[Playback, list[DebugLog]]:
     replay, logs = match
-    return film_of(replay), [notes_of(replay, side, log) for side, log in logs.items()]
+    return build_playback(replay), [
+        build_debug_log(replay, side, log) for side, log in logs.items()
+    ]
 
 
 def serve(text: str, port: int = 0) -> None:
     """Serve an HTML page on localhost until Ctrl-C, and open it in a browser if possible."""
-    with server_of(text, port) as server:
+    with create_server(text, port) as server:
         url = f"http://{_LOOPBACK}:{server.server_port}/"
         print(f"Watch the match at {url} (press Ctrl+C to stop).", flush=True)
-        if _has_windows():
+        if _has_display():
             webbrowser.open(url)
         try:
             server.serve_forever()
@@ -57,12 +63,12 @@ def serve(text: str, port: int = 0) -> None:
             print()
 
 
-def server_of(text: str, port: int = 0) -> ThreadingHTTPServer:
+def create_server(text: str, port: int = 0) -> ThreadingHTTPServer:
     """Return an HTTP server that serves a single HTML page on the loopback interface."""
     return ThreadingHTTPServer((_LOOPBACK, port), _handler(text.encode()))
 
 
-def _has_windows() -> bool:
+def _has_display() -> bool:
     """Return True if there is a graphical display.
 
     Without one, `webbrowser` may start a text browser in this terminal.

@@ -9,7 +9,13 @@ from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import read_replay
 from pacman_engine.cli.report import print_forfeits, print_summary
 from pacman_engine.cli.screen import Screen
-from pacman_engine.replay import Replay, foreign_rules, initial_state, play_through, verify
+from pacman_engine.replay import (
+    Replay,
+    initial_state,
+    play_through,
+    unsupported_rules_error,
+    verify,
+)
 
 
 def run(options: argparse.Namespace) -> int:
@@ -25,7 +31,7 @@ def run(options: argparse.Namespace) -> int:
     show_replay(replay, options.fps, options.start)
     print_summary(replay)
     print_forfeits(replay)
-    if foreign := foreign_rules(replay):
+    if foreign := unsupported_rules_error(replay):
         print(f"This match is shown using the current rules. {foreign}")
         return 0
     problems = verify(replay)

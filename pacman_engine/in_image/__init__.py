@@ -10,13 +10,13 @@ from typing import Any
 
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 
-IMPORTED_LATE = ("pacman_engine.runtime", "pacman_engine.teams.runners.wasm")
+LAZY_IMPORTS = ("pacman_engine.runtime", "pacman_engine.teams.runners.wasm")
 """Modules that are imported lazily when a job is played, and must therefore be added to the image
 explicitly.
 """
 
 
-def refusal(args: list[Any], kwargs: dict[str, Any]) -> str:
+def rejection_reason(args: list[Any], kwargs: dict[str, Any]) -> str:
     """Return the reason to reject a job with these arguments, or an empty string to accept it.
 
     Only jobs for the sandbox backend are accepted, because the teams' code is untrusted.
@@ -34,6 +34,6 @@ def refusal(args: list[Any], kwargs: dict[str, Any]) -> str:
     )
 
 
-def is_of_machine(error: Exception) -> bool:
+def is_host_error(error: Exception) -> bool:
     """Return True if the error was caused by this machine rather than by the job."""
     return isinstance(error, HostFault | BackendUnavailable)

@@ -15,39 +15,39 @@ from typing import Any
 from pacman_engine.check import check_in_turn
 from pacman_engine.comparison import Comparison, Plan, Result
 from pacman_engine.layout import Layout
-from pacman_engine.practice import play_unseen, practise
-from pacman_engine.replay import foreign_rules, verify
-from pacman_engine.rerun import first_difference, foreign_version, play_again
+from pacman_engine.practice import play_without_updates, practise
+from pacman_engine.replay import unsupported_rules_error, verify
+from pacman_engine.rerun import first_difference, rerun_match, unsupported_version_error
 from pacman_engine.runtime import find_image
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_upload
 from pacman_engine.teams.upload.canonical_zip import parse_archive
 
 Document = dict[str, Any]
-_AT_A_TIME = 10  # the page requests the next batch with fresh memory
+_PAIRS_PER_REQUEST = 10  # the page requests the next batch with fresh memory
 _NO_CODEC = "A source file uses an encoding that this page cannot read. Save the file as UTF-8."
 
 
 @dataclass(frozen=True)
-class Slot:
+class RequestIO:
     """Callbacks to read a request's files, send partial results and report progress."""
 
     read: Callable[[str], bytes]
-    tell: Callable[[Document], None]
+    send_update: Callable[[Document], None]
     progress: Callable[[float], None]
 
 
-def answer(question: Document, slot: Slot) -> Document:
+def handle_request(request: Document, slot: RequestIO) -> Document:
     """Handle a request from the page and return the response.
 
     Raises `HostFault` if this machine cannot run it.
     """
     try:
-        return _ANSWERS[question["do"]](question, slot)
+        return _HANDLERS[request["do"]](request, slot)
     except ArchiveError as error:
         return {"refused": error.sentence, "choices": error.choices}
 
 
-def _team(request: Document, slot: Slot, file: str = "upload") -> TeamArchive:
+def _team(request: Document, slot: RequestIO, file: str = "upload") -> TeamArchive:
     """Read a team from one of the request's files, validating it like an upload to the site."""
     name, main = request["name"], request["main"]
     try:
@@ -56,29 +56,31 @@ def _team(request: Document, slot: Slot, file: str = "upload") -> TeamArchive:
         raise ArchiveError("source_encoding", _NO_CODEC) from error
 
 
-def _open(request: Document, slot: Slot) -> Document:
+def _open(request: Document, slot: RequestIO) -> Document:
     team = _team(request, slot)
     files = [[name, base64.b64encode(data).decode()] for name, data in sorted(team.files.items())]
     return {"files": files, "main": team.main, "warnings": team.notes}
 
 
-def _play(request: Document, slot: Slot) -> Document:
+def _play(request: Document, slot: RequestIO) -> Document:
     stored = slot.read("opponent")
     team, opponent = _team(request, slot), parse_archive(stored) if stored else None
-    return practise(request["match"], team, opponent, find_image(request["image"]), slot.tell)
+    return practise(
+        request["match"], team, opponent, find_image(request["image"]), slot.send_update
+    )
 
 
-def _check(request: Document, slot: Slot) -> Document:
+def _check(request: Document, slot: RequestIO) -> Document:
     return check_in_turn(
         _team(request, slot),
         baseline=parse_archive(slot.read("opponent")),
         image=find_image(request["image"]),
         layouts=[Layout.stored(text, name) for name, text in request["layouts"]],
-        on_step=slot.tell,
+        on_step=slot.send_update,
     )
 
 
-def _compare(request: Document, slot: Slot) -> Document:
+def _compare(request: Document, slot: RequestIO) -> Document:
     """Continue a comparison of two team versions with a few more pairs of matches, sending an
     update before each pair.
 
@@ -90,28 +92,32 @@ def _compare(request: Document, slot: Slot) -> Document:
     comparison = Comparison(plan, request["names"], before)
     files = zip(request["versions"], ("old", "new"), strict=True)
     teams = [_team(version, slot, file) for version, file in files]
-    image, until = find_image(request["image"]), len(comparison.pairs) + _AT_A_TIME
+    image, until = find_image(request["image"]), len(comparison.pairs) + _PAIRS_PER_REQUEST
     found = {**comparison.document(), "pairs": comparison.pairs}
     while not comparison.is_over and len(comparison.pairs) < until:
-        slot.tell(found)
+        slot.send_update(found)
         setup = plan[len(comparison.pairs)]
         board, layout = request["layouts"][setup.board]
         match = {"board": board, "layout": layout, "side": setup.side, "seed": setup.seed}
         match |= request["conditions"]
         opponent = parse_archive(slot.read(f"opponent-{setup.opponent}"))
-        old, new = (play_unseen(match, team, opponent, image).replay for team in teams)
+        old, new = (play_without_updates(match, team, opponent, image).replay for team in teams)
         comparison.add((Result.of(old, setup.side), Result.of(new, setup.side)))
         found = {**comparison.document(), "pairs": comparison.pairs}
     return found
 
 
-def _prove(request: Document, slot: Slot) -> Document:
+def _verify(request: Document, slot: RequestIO) -> Document:
     """Verify a replay and return a dict with the first `difference` (None if it is valid).
 
     If the request's `agents` is true, the agents are re-run as well.
     """
     replay = request["replay"]
-    if foreign := foreign_version(replay) if request["agents"] else foreign_rules(replay):
+    if (
+        foreign := unsupported_version_error(replay)
+        if request["agents"]
+        else unsupported_rules_error(replay)
+    ):
         return {"refused": foreign}
     if problems := verify(replay):
         return {"difference": problems[0]}
@@ -125,8 +131,8 @@ def _prove(request: Document, slot: Slot) -> Document:
             )
         }
     image = find_image(replay["evidence"]["runtime"]["image"])
-    played = play_again(replay, teams, image, progress=slot.progress)
+    played = rerun_match(replay, teams, image, progress=slot.progress)
     return {"difference": first_difference(replay, played)}
 
 
-_ANSWERS = {"open": _open, "play": _play, "check": _check, "compare": _compare, "prove": _prove}
+_HANDLERS = {"open": _open, "play": _play, "check": _check, "compare": _compare, "prove": _verify}

@@ -15,7 +15,7 @@ from typing import Any
 
 import wit_world  # type: ignore[import-not-found]
 
-from pacman_engine.in_image import IMPORTED_LATE, browser_api, is_of_machine, refusal
+from pacman_engine.in_image import LAZY_IMPORTS, browser_api, is_host_error, rejection_reason
 from pacman_engine.job import play_job
 from pacman_engine.teams.runners import wasm_guest
 from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
@@ -24,7 +24,7 @@ from pymw_bridge.errors import CodecError
 from pymw_bridge.interpreter.errors import InterpreterError
 
 FUNCTION = "pacman_engine.job:play_job"
-QUESTION = "question"
+BROWSER_REQUEST = "question"
 """The request sent by a web page, and also the name of the file with the request's details."""
 _LIMITS = Limits(size=32_000_000)
 _files: list[Any] = []
@@ -34,7 +34,7 @@ rehearse = wasm_guest.rehearse
 
 def prepare(machine: Any) -> None:
     """Import everything that a job needs, and prepare this guest to run a team."""
-    for module in IMPORTED_LATE:
+    for module in LAZY_IMPORTS:
         import_module(module)
     wasm_guest.prepare(machine)
     _files.append(machine.files)
@@ -42,9 +42,9 @@ def prepare(machine: Any) -> None:
 
 def answer(request: str) -> str:
     """Handle a request to this guest: play the job, serve a web page, or act as a team."""
-    if request == QUESTION:
-        return _ending(_answered)
-    return _task() if request == TASK_NAME else wasm_guest.answer(request)
+    if request == BROWSER_REQUEST:
+        return _run_with_status(_handle_browser_request)
+    return _run_task() if request == TASK_NAME else wasm_guest.answer(request)
 
 
 class _Checkpoint:
@@ -61,7 +61,7 @@ class _Checkpoint:
         wit_world.checkpoint_save(json.dumps(value, separators=(",", ":")))
 
 
-def _task() -> str:
+def _run_task() -> str:
     """Play the job in the task file. Return a status word, a newline and the details.
 
     - "done": the details are the content of the output file.
@@ -75,28 +75,28 @@ def _task() -> str:
         return f"refused\nThe task cannot be read: {error}."
     if document.function != FUNCTION:
         return f"refused\nThis program does not support the function {document.function}."
-    refused = refusal(document.args, document.kwargs)
+    refused = rejection_reason(document.args, document.kwargs)
     if refused:
         return f"refused\n{refused}"
-    return _ending(lambda: _played(document).decode("latin-1"))
+    return _run_with_status(lambda: _play_workunit(document).decode("latin-1"))
 
 
-def _answered() -> str:
-    slot = browser_api.Slot(_read, _Checkpoint().save, wit_world.job_progress)
-    return json.dumps(browser_api.answer(json.loads(_read(QUESTION)), slot))
+def _handle_browser_request() -> str:
+    slot = browser_api.RequestIO(_read, _Checkpoint().save, wit_world.job_progress)
+    return json.dumps(browser_api.handle_request(json.loads(_read(BROWSER_REQUEST)), slot))
 
 
-def _ending(work: Callable[[], str]) -> str:
+def _run_with_status(work: Callable[[], str]) -> str:
     try:
         return f"done\n{work()}"
     except (InterpreterError, OSError, MemoryError) as error:
         return f"later\n{type(error).__name__}: {error}"
     except Exception as error:
-        word = "later" if is_of_machine(error) else "failed"
+        word = "later" if is_host_error(error) else "failed"
         return f"{word}\n{type(error).__name__}: {error}"
 
 
-def _played(document: WorkunitDocument) -> bytes:
+def _play_workunit(document: WorkunitDocument) -> bytes:
     for open_name, name in document.files.items():
         _files[0].mount(f"{wasm_guest.HOME}/{name}", _read(open_name))
     began = monotonic()

@@ -7,7 +7,15 @@ frame n.
 
 from __future__ import annotations
 
-from pacman_engine.playback.debug_log import NOTES_FORMAT, Notes, notes_of
-from pacman_engine.playback.document import FILM_FORMAT, Film, as_json, film_of
+from pacman_engine.playback.debug_log import DEBUG_LOG_FORMAT, DebugLog, build_debug_log
+from pacman_engine.playback.document import PLAYBACK_FORMAT, Playback, as_json, build_playback
 
-__all__ = ["FILM_FORMAT", "NOTES_FORMAT", "Film", "Notes", "as_json", "film_of", "notes_of"]
+__all__ = [
+    "DEBUG_LOG_FORMAT",
+    "PLAYBACK_FORMAT",
+    "DebugLog",
+    "Playback",
+    "as_json",
+    "build_debug_log",
+    "build_playback",
+]

@@ -15,48 +15,48 @@ from typing import Any
 
 from pacman_engine.debug_draw import read_drawing
 from pacman_engine.faults import BEFORE_THE_GAME, FaultKind, Side
-from pacman_engine.fuel import seconds_of
+from pacman_engine.fuel import fuel_to_seconds
 from pacman_engine.layout import Cell, Layout
-from pacman_engine.match_log import LogDoc, opened_log
+from pacman_engine.match_log import LogDoc, log_for_display
 from pacman_engine.observation import in_sight, match_noise, observe
-from pacman_engine.playback.escape import shown
-from pacman_engine.playback.rle import packed
+from pacman_engine.playback.escape import escape_controls
+from pacman_engine.playback.rle import encode_runs
 from pacman_engine.replay import faults_of, play_through
 from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trial_text import traceback_entries
 
-NOTES_FORMAT = "pacman-notes/1"
-Notes = dict[str, Any]
-SHOWN_TEXT = 8_000
+DEBUG_LOG_FORMAT = "pacman-notes/1"
+DebugLog = dict[str, Any]
+MAX_TEXT_LENGTH = 8_000
 """Maximum characters shown per stream and call. Longer output keeps its beginning and its end."""
-SLOW = 0.5
+SLOW_FRACTION = 0.5
 """A move is marked as slow if it takes more than this fraction of the time that earns a warning."""
-MOST_SLOW = 20
+MAX_SLOW_MOVES = 20
 _NOT_IN_A_MOVE = BEFORE_THE_GAME | {FaultKind.FINAL}
 
 
-def notes_of(replay: Mapping[str, Any], side: Side, log: LogDoc) -> Notes:
+def build_debug_log(replay: Mapping[str, Any], side: Side, log: LogDoc) -> DebugLog:
     """Build the debug log for one side from a replay and that side's match log.
 
     Move times and limits come from the replay's evidence. Raises `ReplayError` if the moves cannot
     be simulated.
     """
-    states, log = list(play_through(replay)), opened_log(log)
+    states, log = list(play_through(replay)), log_for_display(log)
     evidence = replay.get("evidence") or {}
     limits = TimeLimits.parse(evidence.get("limits", {}))
     times = _times(replay, evidence.get("fuel"), log)
     own, enemies = ((0, 2), (1, 3)) if side is Side.RED else ((1, 3), (0, 2))
     agents = {str(agent): _agent(replay, states, agent, enemies, times) for agent in own}
     return {
-        "format": NOTES_FORMAT,
+        "format": DEBUG_LOG_FORMAT,
         "side": str(side),
         "digest": replay["digest"],
         "limits": limits.document(),
         "agents": agents,
         "seen": {
-            str(enemy): packed(int(in_sight(state, own[0], enemy)) for state in states)
+            str(enemy): encode_runs(int(in_sight(state, own[0], enemy)) for state in states)
             for enemy in enemies
         },
         "calls": list(_calls(log, states[0].layout, own, len(states))),
@@ -72,7 +72,7 @@ def _times(
 
     This includes a last, unfinished move that timed out.
     """
-    known = {} if fuel is None else dict(enumerate(map(seconds_of, fuel["moves"])))
+    known = {} if fuel is None else dict(enumerate(map(fuel_to_seconds, fuel["moves"])))
     taken = log["seconds"]
     if taken["slowest_move"] == len(replay["moves"]) or fuel is None:
         known.setdefault(taken["slowest_move"], taken["slowest"])
@@ -115,7 +115,7 @@ def _calls(
     for call in sorted(calls, key=lambda call: call["move"]):
         if call["agent"] not in own or not 0 <= call["move"] < frames:
             continue
-        texts = {name: _cut(shown(call[name])) for name in ("stdout", "stderr")}
+        texts = {name: _shorten(escape_controls(call[name])) for name in ("stdout", "stderr")}
         yield {
             **{name: call[name] for name in ("call", "agent", "move")},
             **{name: text for name, (text, _) in texts.items() if text},
@@ -124,12 +124,12 @@ def _calls(
         }
 
 
-def _cut(text: str) -> tuple[str, bool]:
+def _shorten(text: str) -> tuple[str, bool]:
     """Remove the middle of a long text. Return the text and whether anything was removed."""
-    if len(text) <= SHOWN_TEXT:
+    if len(text) <= MAX_TEXT_LENGTH:
         return text, False
-    half = SHOWN_TEXT // 2
-    left_out = len(text) - SHOWN_TEXT
+    half = MAX_TEXT_LENGTH // 2
+    left_out = len(text) - MAX_TEXT_LENGTH
     return f"{text[:half]}\n… {left_out:,} characters omitted …\n{text[-half:]}", True
 
 
@@ -144,25 +144,25 @@ def _drawing(text: str, layout: Layout) -> dict[str, Any]:
         found["cleared"] = True
     coloured: dict[str, list[int]] = {}
     for cell, colour in drawing.colours.items():
-        if _is_on(layout, cell):
+        if _is_on_board(layout, cell):
             coloured.setdefault(colour, []).append(cell[0] * layout.height + cell[1])
     if coloured:
         found["coloured"] = coloured
     if drawing.distributions is not None:
-        found["maybe"] = [_places(layout, one) for one in drawing.distributions]
+        found["maybe"] = [_flatten_distribution(layout, one) for one in drawing.distributions]
     return found
 
 
-def _places(layout: Layout, distribution: Mapping[Cell, float]) -> list[int]:
+def _flatten_distribution(layout: Layout, distribution: Mapping[Cell, float]) -> list[int]:
     return [
         number
         for cell, share in distribution.items()
-        if _is_on(layout, cell)
+        if _is_on_board(layout, cell)
         for number in (cell[0] * layout.height + cell[1], max(1, round(share * 10_000)))
     ]
 
 
-def _is_on(layout: Layout, cell: Cell) -> bool:
+def _is_on_board(layout: Layout, cell: Cell) -> bool:
     return 0 <= cell[0] < layout.width and 0 <= cell[1] < layout.height
 
 
@@ -175,9 +175,9 @@ def _fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
     ]
     return {
         **{name: fault[name] for name in ("agent", "move")},
-        "message": shown(fault["message"]),
-        "where": [shown(line) for line in lines],
-        "hint": shown(parse_hint(fault["hint"]).text),
+        "message": escape_controls(fault["message"]),
+        "where": [escape_controls(line) for line in lines],
+        "hint": escape_controls(parse_hint(fault["hint"]).text),
     }
 
 
@@ -190,9 +190,9 @@ def _slow_moves(log: LogDoc, agents: Mapping[str, Any], limits: TimeLimits) -> I
         (seconds, turn, int(agent))
         for agent, details in agents.items()
         for turn, seconds in zip(details["turns"], details["seconds"], strict=True)
-        if seconds is not None and seconds > SLOW * limits.warning and turn not in warned
+        if seconds is not None and seconds > SLOW_FRACTION * limits.warning and turn not in warned
     ]
-    for seconds, turn, agent in sorted(taken, reverse=True)[:MOST_SLOW]:
+    for seconds, turn, agent in sorted(taken, reverse=True)[:MAX_SLOW_MOVES]:
         yield _slow(turn, "slow", agent, seconds)
 
 

@@ -15,38 +15,38 @@ from typing import Any
 
 from pacman_engine.digests import canonical_json
 from pacman_engine.layout import bit_numbers
-from pacman_engine.playback.highlights import moments, what_decided
-from pacman_engine.playback.result_text import ending
-from pacman_engine.playback.rle import packed
-from pacman_engine.replay import LETTERS, foreign_rules, play_through
+from pacman_engine.playback.highlights import deciding_move, find_highlights
+from pacman_engine.playback.result_text import describe_ending
+from pacman_engine.playback.rle import encode_runs
+from pacman_engine.replay import LETTERS, play_through, unsupported_rules_error
 from pacman_engine.state import AGENTS, State
 
-FILM_FORMAT = "pacman-film/1"
-Film = dict[str, Any]
-_TAKEN_OVER = ("red", "blue", "layout_name", "layout", "length", "digest")
+PLAYBACK_FORMAT = "pacman-film/1"
+Playback = dict[str, Any]
+_COPIED_FIELDS = ("red", "blue", "layout_name", "layout", "length", "digest")
 
 
-def film_of(replay: Mapping[str, Any]) -> Film:
+def build_playback(replay: Mapping[str, Any]) -> Playback:
     """Build the playback document for a replay that has passed `parse_replay`.
 
     Raises `ReplayError` if the moves cannot be simulated.
     """
     states = list(play_through(replay))
-    decided = what_decided(replay, states)
+    decided = deciding_move(replay, states)
     return {
-        "format": FILM_FORMAT,
-        **{name: replay[name] for name in _TAKEN_OVER},
+        "format": PLAYBACK_FORMAT,
+        **{name: replay[name] for name in _COPIED_FIELDS},
         "layout": states[0].layout.text,
         "moves": len(states) - 1,
         "order": [(replay["starter"] + turn) % AGENTS for turn in range(AGENTS)],
         "agents": [_agent(states, agent) for agent in range(AGENTS)],
-        "dots": list(_stays([state.food for state in states])),
-        "capsules": list(_stays([_capsules(state) for state in states])),
-        "score": packed(state.score for state in states),
-        "moments": [list(moment) for moment in moments(replay, states)],
+        "dots": list(_intervals([state.food for state in states])),
+        "capsules": list(_intervals([_capsules(state) for state in states])),
+        "score": encode_runs(state.score for state in states),
+        "moments": [list(moment) for moment in find_highlights(replay, states)],
         "decided": None if decided is None else {"move": decided[0], "text": list(decided[1])},
-        "end": ending(replay),
-        "remark": foreign_rules(replay) or "",
+        "end": describe_ending(replay),
+        "remark": unsupported_rules_error(replay) or "",
     }
 
 
@@ -58,11 +58,11 @@ def as_json(document: Mapping[str, Any]) -> bytes:
 def _agent(states: Sequence[State], agent: int) -> dict[str, Any]:
     height, seen = states[0].layout.height, [state.agents[agent] for state in states]
     return {
-        "cell": packed(one.x * height + one.y for one in seen),
-        "faces": packed(LETTERS[one.direction] for one in seen),
-        "pacman": packed(int(one.is_pacman) for one in seen),
-        "scared": packed(one.scared for one in seen),
-        "carrying": packed(one.carrying for one in seen),
+        "cell": encode_runs(one.x * height + one.y for one in seen),
+        "faces": encode_runs(LETTERS[one.direction] for one in seen),
+        "pacman": encode_runs(int(one.is_pacman) for one in seen),
+        "scared": encode_runs(one.scared for one in seen),
+        "carrying": encode_runs(one.carrying for one in seen),
     }
 
 
@@ -70,7 +70,7 @@ def _capsules(state: State) -> int:
     return sum(state.layout.bit(*cell) for cell in state.capsules)
 
 
-def _stays(boards: Sequence[int]) -> Iterator[list[int]]:
+def _intervals(boards: Sequence[int]) -> Iterator[list[int]]:
     """Yield `[cell, first frame, end frame]` for each period in which a cell is set, given one
     bitboard per frame.
     """

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from pacman_engine.layout import Cell, Layout
-from pacman_engine.playback.rle import unpacked
+from pacman_engine.playback.rle import decode_runs
 from pacman_engine.replay import ACTIONS
 from pacman_engine.state import AgentState
 
@@ -21,18 +21,22 @@ class Frame(NamedTuple):
     score: int
 
 
-def frames(film: Mapping[str, Any]) -> Iterator[Frame]:
+def frames(playback: Mapping[str, Any]) -> Iterator[Frame]:
     """Yield every frame of a playback document, starting with the frame before the first move."""
-    layout = Layout.parse(film["layout"], film["layout_name"])
-    agents = zip(*(_agents(layout, tracks) for tracks in film["agents"]), strict=True)
-    food, capsules = (_boards(film[name], film["moves"] + 1) for name in ("dots", "capsules"))
-    for parts in zip(food, capsules, agents, unpacked(film["score"]), strict=True):
+    layout = Layout.parse(playback["layout"], playback["layout_name"])
+    agents = zip(*(_agents(layout, tracks) for tracks in playback["agents"]), strict=True)
+    food, capsules = (
+        _boards(playback[name], playback["moves"] + 1) for name in ("dots", "capsules")
+    )
+    for parts in zip(food, capsules, agents, decode_runs(playback["score"]), strict=True):
         here, there, players, score = parts
         yield Frame(layout, here, tuple(layout.cells(there)), players, score)
 
 
 def _agents(layout: Layout, tracks: Mapping[str, Any]) -> Iterator[AgentState]:
-    columns = (unpacked(tracks[name]) for name in ("cell", "faces", "pacman", "scared", "carrying"))
+    columns = (
+        decode_runs(tracks[name]) for name in ("cell", "faces", "pacman", "scared", "carrying")
+    )
     for number, faces, pacman, scared, carrying in zip(*columns, strict=True):
         x, y = layout.cell(number)
         facing = ACTIONS[faces]

@@ -8,12 +8,12 @@ from typing import Any, NamedTuple
 
 from pacman_engine.faults import Side
 from pacman_engine.layout import STEPS
-from pacman_engine.playback.result_text import Sentence, what_failed
+from pacman_engine.playback.result_text import TeamText, describe_forfeit
 from pacman_engine.replay import ACTIONS, End, faults_of
 from pacman_engine.state import State
 
 
-class Moment(NamedTuple):
+class Highlight(NamedTuple):
     """A notable event in a match, with its first frame, the agent concerned and a description.
 
     `kind` is "home" (food brought home), "lead" (food that changes the lead), "death", "capsule" or
@@ -26,7 +26,7 @@ class Moment(NamedTuple):
     text: str
 
 
-def moments(replay: Mapping[str, Any], states: Sequence[State]) -> Iterator[Moment]:
+def find_highlights(replay: Mapping[str, Any], states: Sequence[State]) -> Iterator[Highlight]:
     """Yield the highlights of a match in order. `states` has the state of each frame."""
     for move, letter in enumerate(replay["moves"], start=1):
         before, after = states[move - 1], states[move]
@@ -34,45 +34,45 @@ def moments(replay: Mapping[str, Any], states: Sequence[State]) -> Iterator[Mome
             continue
         if after.capsule_eaten and after.agent_moved is not None:
             eater = after.agent_moved
-            yield Moment(move, "capsule", eater, f"{_who(eater)} eats a capsule")
+            yield Highlight(move, "capsule", eater, f"{_agent_label(eater)} eats a capsule")
         yield from _deaths(move, before, after, ACTIONS[letter])
         if after.score != before.score and after.agent_moved is not None:
-            yield _return(move, before.score, after.score, after.agent_moved)
+            yield _food_return(move, before.score, after.score, after.agent_moved)
     for fault in faults_of(replay):
-        text = f"{_who(fault.agent)}{what_failed(fault)[1]}"
-        yield Moment(fault.move, "fault", fault.agent, text)
+        text = f"{_agent_label(fault.agent)}{describe_forfeit(fault)[1]}"
+        yield Highlight(fault.move, "fault", fault.agent, text)
 
 
-def _who(agent: int) -> str:
+def _agent_label(agent: int) -> str:
     return f"Agent {agent} ({Side.of(agent)})"
 
 
-def _return(move: int, before: int, after: int, agent: int) -> Moment:
-    dots, leader = abs(after - before), lead_of(after)
-    turned = leader != lead_of(before)
-    text = f"{_who(agent)} brings {_dots(dots)} home and {_standing(after)}"
-    return Moment(move, "lead" if turned else "home", agent, text)
+def _food_return(move: int, before: int, after: int, agent: int) -> Highlight:
+    dots, leader = abs(after - before), leading_side(after)
+    turned = leader != leading_side(before)
+    text = f"{_agent_label(agent)} brings {_food_text(dots)} home and {_lead_text(after)}"
+    return Highlight(move, "lead" if turned else "home", agent, text)
 
 
-def _dots(number: int) -> str:
+def _food_text(number: int) -> str:
     return f"{number} food"
 
 
-def _standing(score: int) -> str:
-    return f"{lead_of(score)} leads by {abs(score)}" if score else "the score is tied"
+def _lead_text(score: int) -> str:
+    return f"{leading_side(score)} leads by {abs(score)}" if score else "the score is tied"
 
 
-def lead_of(score: int) -> str:
+def leading_side(score: int) -> str:
     """Return the leading side for a score from red's point of view, or "" for a tie."""
     return "" if score == 0 else str(Side.RED if score > 0 else Side.BLUE)
 
 
-def _deaths(move: int, before: State, after: State, action: str) -> Iterator[Moment]:
+def _deaths(move: int, before: State, after: State, action: str) -> Iterator[Highlight]:
     dead = [agent for agent in range(len(after.agents)) if _died(agent, before, after, action)]
     for agent in dead:
         lost = len(after.food_added) if len(dead) == 1 else before.agents[agent].carrying
-        loss = f" and loses {_dots(lost)}" if lost else ""
-        yield Moment(move, "death", agent, f"{_who(agent)} is eaten{loss}")
+        loss = f" and loses {_food_text(lost)}" if lost else ""
+        yield Highlight(move, "death", agent, f"{_agent_label(agent)} is eaten{loss}")
 
 
 def _died(agent: int, before: State, after: State, action: str) -> bool:
@@ -85,7 +85,9 @@ def _died(agent: int, before: State, after: State, action: str) -> bool:
     return not stepped or now.scared < then.scared - 1
 
 
-def what_decided(replay: Mapping[str, Any], states: Sequence[State]) -> tuple[int, Sentence] | None:
+def deciding_move(
+    replay: Mapping[str, Any], states: Sequence[State]
+) -> tuple[int, TeamText] | None:
     """Return the frame that decided the match and a description of it, or None if nobody won.
 
     This is the fault if there is one, and otherwise the move in which the winner brought the most
@@ -95,7 +97,7 @@ def what_decided(replay: Mapping[str, Any], states: Sequence[State]) -> tuple[in
     if replay["end"] == End.VOID or replay["score"] == 0:
         return None
     if faults:
-        return faults[0].move, what_failed(faults[0])
+        return faults[0].move, describe_forfeit(faults[0])
     sign = 1 if replay["score"] > 0 else -1
     gains = [
         (sign * (after.score - before.score), move)
@@ -106,5 +108,5 @@ def what_decided(replay: Mapping[str, Any], states: Sequence[State]) -> tuple[in
         return None
     lead = sign * states[move].score
     then = f"led by {lead}" if lead > 0 else f"trailed by {-lead}" if lead else "tied the score"
-    winner = lead_of(replay["score"])
-    return move, (winner, f" brought {_dots(dots)} home at move {move} and {then}")
+    winner = leading_side(replay["score"])
+    return move, (winner, f" brought {_food_text(dots)} home at move {move} and {then}")

@@ -15,14 +15,14 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
-from pacman_engine.playback.debug_log import Notes
-from pacman_engine.playback.document import Film
+from pacman_engine.playback.debug_log import DebugLog
+from pacman_engine.playback.document import Playback
 
 _IMPORT = re.compile(r'^import \{ (.+) \} from "\./([\w-]+\.js)";$', re.MULTILINE)
 _EXPORT = re.compile(r"^export ((?:async )?function|class|const) (\w+)", re.MULTILINE)
 
 
-def joined(entry: Path) -> str:
+def bundle_modules(entry: Path) -> str:
     """Bundle the JavaScript module `entry` and everything that it imports into one script."""
     parts: dict[str, str] = {}
     _add(entry, parts)
@@ -48,16 +48,18 @@ _IS_CHECKOUT = (_ROOT / "manage.py").is_file()
 STATIC = _ROOT / "static" if _IS_CHECKOUT else _ROOT / "tournament" / "static"
 """The folder with the site's scripts and style sheets."""
 _SHEETS = ("tokens", "base", "frame", "viewer")
-_NOTHING_ELSE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'"
+_CONTENT_SECURITY_POLICY = (
+    "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'"
+)
 
 
-def page(film: Film, notes: Iterable[Notes] = ()) -> str:
+def viewer_page(playback: Playback, debug_logs: Iterable[DebugLog] = ()) -> str:
     """Return a self-contained HTML page that shows one match, with any debug logs."""
-    element, documents = _match("", film, notes)
-    return _html(_title(film), element, documents)
+    element, documents = _match("", playback, debug_logs)
+    return _html(_title(playback), element, documents)
 
 
-def comparison(matches: Iterable[tuple[Film, Iterable[Notes]]]) -> str:
+def side_by_side_page(matches: Iterable[tuple[Playback, Iterable[DebugLog]]]) -> str:
     """Return a self-contained HTML page that shows synchronised matches side by side."""
     pairs = list(matches)
     elements = [_match(f"match{number}-", *match) for number, match in enumerate(pairs, start=1)]
@@ -66,11 +68,13 @@ def comparison(matches: Iterable[tuple[Film, Iterable[Notes]]]) -> str:
     return _html(title, f"<div data-compare>{''.join(p for p, _ in elements)}</div>", documents)
 
 
-def _title(playback: Film) -> str:
+def _title(playback: Playback) -> str:
     return f"{playback['red'] or 'Red'} vs {playback['blue'] or 'Blue'}"
 
 
-def _match(prefix: str, playback: Film, debug_logs: Iterable[Notes]) -> tuple[str, dict[str, Any]]:
+def _match(
+    prefix: str, playback: Playback, debug_logs: Iterable[DebugLog]
+) -> tuple[str, dict[str, Any]]:
     """Return the viewer's HTML element for a match, and the JSON documents that it needs, keyed by
     element ID.
     """
@@ -93,13 +97,13 @@ def _html(title: str, content: str, documents: Mapping[str, Mapping[str, Any]]) 
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="{_NOTHING_ELSE}">
+<meta http-equiv="Content-Security-Policy" content="{_CONTENT_SECURITY_POLICY}">
 <title>{title}</title>
 <style>{_styles()}</style>
 <main><div class="column"><h1 class="unseen">{title}</h1>
 {content}</div></main>
 {"".join(_inline(name, document) for name, document in documents.items())}
-<script type="module">{joined(STATIC / "js/viewer/main.js")}</script>
+<script type="module">{bundle_modules(STATIC / "js/viewer/main.js")}</script>
 </html>
 """
 

@@ -13,9 +13,9 @@ from typing import Any
 from pacman_engine.faults import Fault, FaultKind
 from pacman_engine.replay import End, Winner, faults_of
 
-Sentence = tuple[str, str]
+TeamText = tuple[str, str]
 
-_FAILED: dict[FaultKind, str] = {
+_FAULT_DESCRIPTIONS: dict[FaultKind, str] = {
     FaultKind.LOAD: "could not be loaded",
     FaultKind.CREATE_TEAM: "failed to create its agents",
     FaultKind.START: "failed during start-up",
@@ -31,7 +31,7 @@ _FAILED: dict[FaultKind, str] = {
 }
 
 
-def ending(replay: Mapping[str, Any]) -> dict[str, Any]:
+def describe_ending(replay: Mapping[str, Any]) -> dict[str, Any]:
     """Return the `score`, `winner` (empty if none), `headline` and `reason` for the end of a match.
 
     Raises `ReplayError` if a fault in the replay is malformed.
@@ -45,7 +45,7 @@ def ending(replay: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def _headline(replay: Mapping[str, Any], winner: str) -> Sentence:
+def _headline(replay: Mapping[str, Any], winner: str) -> TeamText:
     if replay["end"] == End.VOID:
         return "", "No result"
     if not winner:
@@ -54,19 +54,19 @@ def _headline(replay: Mapping[str, Any], winner: str) -> Sentence:
     return winner, f" wins by {by}"
 
 
-def _reason(replay: Mapping[str, Any]) -> Sentence:
+def _reason(replay: Mapping[str, Any]) -> TeamText:
     moves, faults = len(replay["moves"]), faults_of(replay)
     if replay["end"] == End.VOID:
         return "", "Neither team could start"
     if faults:
-        return what_failed(faults[0])
+        return describe_forfeit(faults[0])
     if replay["end"] == End.RETURNED:
         return "", f"Enough food brought home after {moves} moves"
     return "", f"Move limit of {moves} reached"
 
 
-def what_failed(fault: Fault) -> Sentence:
+def describe_forfeit(fault: Fault) -> TeamText:
     """Describe a forfeit as `(side, text)`, such as `("red", " crashed at move 12")`."""
     has_move = fault.move > 0 and fault.kind is not FaultKind.FINAL
     when = f" at move {fault.move}" if has_move else ""
-    return str(fault.team), f" {_FAILED[fault.kind]}{when}"
+    return str(fault.team), f" {_FAULT_DESCRIPTIONS[fault.kind]}{when}"

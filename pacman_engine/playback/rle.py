@@ -9,12 +9,12 @@ from typing import TypeVar
 V = TypeVar("V", int, str)
 
 
-def packed(values: Iterable[V]) -> list[V | int]:
+def encode_runs(values: Iterable[V]) -> list[V | int]:
     """Run-length encode `values` as `[value, count, value, count, …]`."""
     return [part for value, run in groupby(values) for part in (value, len(list(run)))]
 
 
-def unpacked(runs: Sequence[V | int]) -> Iterator[V]:
+def decode_runs(runs: Sequence[V | int]) -> Iterator[V]:
     """Expand `[value, count, value, count, …]` into one value per frame."""
     pairs = zip(runs[::2], runs[1::2], strict=True)
     return chain.from_iterable(repeat(value, frames) for value, frames in pairs)  # type: ignore[arg-type]

@@ -8,11 +8,11 @@ from typing import Any, NamedTuple
 from PIL import Image, ImageDraw
 
 from pacman_engine.faults import Side
-from pacman_engine.playback.result_text import Sentence
+from pacman_engine.playback.result_text import TeamText
 from pacman_engine.render.canvas import Patch
-from pacman_engine.render.header import GAP, MARGIN, MARK, mark_mask, name_of, side_ink
+from pacman_engine.render.header import GAP, MARGIN, MARK_SIZE, display_name, mark_mask, side_ink
 from pacman_engine.render.palette import Ink, ramp
-from pacman_engine.render.text import fitting, text_mask, text_width
+from pacman_engine.render.text import text_mask, text_width, truncate_to_width
 
 HEADLINE_SIZE, REASON_SIZE, PADDING = 20, 13, 18
 BANNER_HEIGHT = 76
@@ -24,15 +24,17 @@ class Line(NamedTuple):
     name: str
     rest: str
 
-    def fitted(self, size: int, room: int) -> str:
+    def fitted(self, size: int, max_width: int) -> str:
         """Return the line with the team name shortened to fit `max_width` pixels.
 
         The rest is never shortened.
         """
-        return fitting(self.name, size, room - text_width(self.rest, size)) + self.rest
+        return (
+            truncate_to_width(self.name, size, max_width - text_width(self.rest, size)) + self.rest
+        )
 
 
-class Verdict(NamedTuple):
+class BannerText(NamedTuple):
     """The content of the result banner: the winning side (or None), the headline and the reason."""
 
     winner: Side | None
@@ -40,38 +42,38 @@ class Verdict(NamedTuple):
     reason: Line
 
 
-def verdict(film: Mapping[str, Any]) -> Verdict:
+def banner_text(playback: Mapping[str, Any]) -> BannerText:
     """Return the banner text for the end of a playback document."""
-    end = film["end"]
+    end = playback["end"]
     winner = Side(end["winner"]) if end["winner"] else None
-    return Verdict(winner, _line(film, end["headline"]), _line(film, end["reason"]))
+    return BannerText(winner, _line(playback, end["headline"]), _line(playback, end["reason"]))
 
 
-def _line(playback: Mapping[str, Any], sentence: Sentence) -> Line:
+def _line(playback: Mapping[str, Any], sentence: TeamText) -> Line:
     side, rest = sentence
-    return Line(name_of(playback[side], Side(side)) if side else "", rest)
+    return Line(display_name(playback[side], Side(side)) if side else "", rest)
 
 
-def banner(words: Verdict, canvas_width: int, middle: tuple[int, int]) -> Patch:
+def banner(text: BannerText, canvas_width: int, middle: tuple[int, int]) -> Patch:
     """Render the result banner, centred on the pixel `middle` and no wider than the canvas."""
-    mark = MARK + GAP if words.winner else 0
+    mark = MARK_SIZE + GAP if text.winner else 0
     max_width = canvas_width - 2 * MARGIN - 2 * PADDING
-    headline = words.headline.fitted(HEADLINE_SIZE, max_width - mark)
-    reason = words.reason.fitted(REASON_SIZE, max_width)
+    headline = text.headline.fitted(HEADLINE_SIZE, max_width - mark)
+    reason = text.reason.fitted(REASON_SIZE, max_width)
     head_width = text_width(headline, HEADLINE_SIZE) + mark
     inner = min(max_width, max(head_width, text_width(reason, REASON_SIZE)))
-    plate = _plate(words.winner, inner + 2 * PADDING)
+    plate = _background(text.winner, inner + 2 * PADDING)
     left = (plate.width - head_width) // 2
     letters = text_mask(headline, HEADLINE_SIZE, head_width - mark, 30)
     _stamp(plate, letters, (left + mark, 11), Ink.TEXT)
     _stamp(plate, text_mask(reason, REASON_SIZE, inner, 20, "m"), (PADDING, 44), Ink.SOFT)
-    if words.winner:
-        _stamp(plate, mark_mask(words.winner, MARK), (left, 21), side_ink(words.winner))
+    if text.winner:
+        _stamp(plate, mark_mask(text.winner, MARK_SIZE), (left, 21), side_ink(text.winner))
     x, y = middle[0] - plate.width // 2, middle[1] - BANNER_HEIGHT // 2
     return Patch(x, y, plate.width, plate.height, plate.tobytes())
 
 
-def _plate(winner: Side | None, width: int) -> Image.Image:
+def _background(winner: Side | None, width: int) -> Image.Image:
     """Return the banner's background as palette indices, with transparent rounded corners."""
     plate = Image.new("L", (width, BANNER_HEIGHT), int(Ink.UNCHANGED))
     rim = side_ink(winner) if winner else Ink.SOFT

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from PIL import Image
 
-from pacman_engine.render.palette import Ink, table
+from pacman_engine.render.palette import Ink, colour_table
 
 
 class Patch(NamedTuple):
@@ -37,7 +37,7 @@ class Canvas:
             self._pixels[start : start + width] = pixels[row * width : (row + 1) * width]
             start += self.width
 
-    def lay(self, patch: Patch) -> None:
+    def overlay(self, patch: Patch) -> None:
         """Copy a patch onto the canvas, skipping its `UNCHANGED` pixels.
 
         The patch must be entirely inside the canvas.
@@ -48,14 +48,14 @@ class Canvas:
                 if index != Ink.UNCHANGED:
                     self._pixels[column] = index
 
-    def whole(self) -> Patch:
+    def as_patch(self) -> Patch:
         """Return the whole canvas as one patch."""
         return Patch(0, 0, self.width, self.height, bytes(self._pixels))
 
     def image(self) -> Image.Image:
         """Return the canvas as a Pillow image in palette mode."""
         image = Image.frombytes("P", (self.width, self.height), bytes(self._pixels))
-        image.putpalette(table())
+        image.putpalette(colour_table())
         return image
 
 
@@ -68,7 +68,7 @@ def join(patches: list[Patch]) -> Patch:
     canvas = Canvas(right - left, bottom - top, Ink.UNCHANGED)
     for patch in patches:
         canvas.put(patch._replace(left=patch.left - left, top=patch.top - top))
-    return canvas.whole()._replace(left=left, top=top)
+    return canvas.as_patch()._replace(left=left, top=top)
 
 
 def crop_to_change(before: Patch, after: Patch) -> Patch:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pacman_engine.layout import Cell, bit_numbers
 from pacman_engine.playback.frames import Frame
-from pacman_engine.render.sprites import Figure, Form, Item, Look
+from pacman_engine.render.sprites import Appearance, Figure, Form, Item
 from pacman_engine.state import AgentState, State, is_red_agent
 
 Position = Frame | State
@@ -16,11 +16,11 @@ Position = Frame | State
 CALMING_MOVES = 6
 """A scared ghost flickers when its scared timer is at most this many moves."""
 
-LOADS = (1, 3, 6)
+LOAD_THRESHOLDS = (1, 3, 6)
 """The amounts of carried food at which the food marker on a Pacman grows by one size."""
 
 
-def look_at(state: Position, cell: Cell) -> Look:
+def cell_appearance(state: Position, cell: Cell) -> Appearance:
     """Return the appearance of a floor cell, including the item and agents in it."""
     item = Item.NOTHING
     if state.food & state.layout.bit(*cell):
@@ -32,7 +32,7 @@ def look_at(state: Position, cell: Cell) -> Look:
         for index, agent in enumerate(state.agents)
         if agent.x == cell[0] and agent.y == cell[1] and agent.visible
     )
-    return Look(state.layout.is_red(cell[0]), item, here)
+    return Appearance(state.layout.is_red(cell[0]), item, here)
 
 
 def figure_of(agent: AgentState, index: int) -> Figure:
@@ -43,7 +43,7 @@ def figure_of(agent: AgentState, index: int) -> Figure:
     elif agent.scared > 0:
         form = Form.CALMING if agent.scared <= CALMING_MOVES else Form.SCARED
         stride = agent.scared & 1
-    load = sum(agent.carrying >= enough for enough in LOADS)
+    load = sum(agent.carrying >= enough for enough in LOAD_THRESHOLDS)
     return Figure(is_red_agent(index), index > 1, form, agent.direction, load, stride)
 
 
@@ -51,8 +51,8 @@ class Change(NamedTuple):
     """A floor cell with its appearance before and after a move."""
 
     cell: Cell
-    before: Look
-    after: Look
+    before: Appearance
+    after: Appearance
 
 
 def changes(before: Position, after: Position) -> list[Change]:
@@ -63,7 +63,10 @@ def changes(before: Position, after: Position) -> list[Change]:
     cells = {a.cell for a in (*before.agents, *after.agents) if a.visible}
     cells.update(_as_cells(after, before.food ^ after.food))
     cells.update(set(before.capsules) ^ set(after.capsules))
-    pairs = [Change(cell, look_at(before, cell), look_at(after, cell)) for cell in sorted(cells)]
+    pairs = [
+        Change(cell, cell_appearance(before, cell), cell_appearance(after, cell))
+        for cell in sorted(cells)
+    ]
     return [change for change in pairs if change.before != change.after]
 
 

@@ -6,20 +6,20 @@ from PIL import Image
 
 from pacman_engine.layout import Cell, Layout
 from pacman_engine.render.canvas import Canvas, Patch
-from pacman_engine.render.cells import Position, look_at
-from pacman_engine.render.header import HEADER, MARGIN, Header
+from pacman_engine.render.cells import Position, cell_appearance
+from pacman_engine.render.header import HEADER_HEIGHT, MARGIN, Header
 from pacman_engine.render.palette import Ink
-from pacman_engine.render.sprites import draw_look
+from pacman_engine.render.sprites import draw_cell
 from pacman_engine.render.walls import draw_wall, neighbours
 from pacman_engine.state import State
 
-BOARD_SIDE = 660
+MAX_BOARD_SIDE = 660
 """Maximum length of the board's longer side in pixels.
 
 Cells shrink to fit, but not below `MIN_CELL_SIZE`.
 """
-LEAST_CELL, LARGEST_CELL = 11, 21
-LEAST_WIDTH, LEAST_HEIGHT = 340, 80
+MIN_CELL_SIZE, MAX_CELL_SIZE = 11, 21
+MIN_WIDTH, MIN_HEIGHT = 340, 80
 """Minimum width of the image and minimum height of the board area, so that the team names and the
 banner fit.
 """
@@ -27,12 +27,12 @@ banner fit.
 
 def cell_size(layout: Layout) -> int:
     """Return the size of a cell in pixels, which is odd so that the cell has a centre pixel."""
-    fitting = BOARD_SIDE // max(layout.width, layout.height)
-    size = max(LEAST_CELL, min(LARGEST_CELL, fitting))
+    fitting = MAX_BOARD_SIDE // max(layout.width, layout.height)
+    size = max(MIN_CELL_SIZE, min(MAX_CELL_SIZE, fitting))
     return size if size % 2 else size - 1
 
 
-class Picture:
+class FrameRenderer:
     """Renders the states of one layout, with a header above the board and a margin around it."""
 
     def __init__(self, layout: Layout) -> None:
@@ -40,11 +40,11 @@ class Picture:
         self.cell = cell_size(layout)
         self.board_width = layout.width * self.cell
         self.board_height = layout.height * self.cell
-        self.width = max(self.board_width + 2 * MARGIN, LEAST_WIDTH)
-        area_height = max(self.board_height, LEAST_HEIGHT)
-        self.height = HEADER + area_height + MARGIN
+        self.width = max(self.board_width + 2 * MARGIN, MIN_WIDTH)
+        area_height = max(self.board_height, MIN_HEIGHT)
+        self.height = HEADER_HEIGHT + area_height + MARGIN
         self._left = (self.width - self.board_width) // 2
-        self._top = HEADER + (area_height - self.board_height) // 2
+        self._top = HEADER_HEIGHT + (area_height - self.board_height) // 2
 
     def corner(self, cell: Cell) -> tuple[int, int]:
         """Return the top-left pixel (x, y) of a cell."""
@@ -67,7 +67,7 @@ class Picture:
 
     def cell_patch(self, state: Position, cell: Cell) -> Patch:
         """Render one floor cell of a state as a patch."""
-        return self.patch(cell, draw_look(self.cell, look_at(state, cell)))
+        return self.patch(cell, draw_cell(self.cell, cell_appearance(state, cell)))
 
     def draw(self, state: Position, header: Header, move: int, score: int | None = None) -> Canvas:
         """Render a complete frame for a state.
@@ -98,6 +98,6 @@ def render_frame(
 
     `move` is the number of moves played so far.
     """
-    picture = Picture(state.layout)
+    picture = FrameRenderer(state.layout)
     header = Header(picture.width, red, blue, move + max(0, state.timeleft))
     return picture.draw(state, header, move).image()

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pacman_engine.render.canvas import Patch
 from pacman_engine.render.lzw import compress
 
-_LOOP_FOR_EVER = b"\x21\xff\x0bNETSCAPE2.0\x03\x01\x00\x00\x00"
+_LOOP_FOREVER = b"\x21\xff\x0bNETSCAPE2.0\x03\x01\x00\x00\x00"
 _TRAILER = b"\x3b"
-_KEEP_AND_SEE_THROUGH = 0b0000_0101
+_FRAME_FLAGS = 0b0000_0101
 """Graphic control flags: keep the previous frame, and treat index 0 as transparent."""
 
 
@@ -34,7 +34,7 @@ class GifWriter:
             height.to_bytes(2, "little"),
             bytes([0b1000_0000 | (depth - 1) << 4 | (depth - 1), 0, 0]),
             table,
-            _LOOP_FOR_EVER,
+            _LOOP_FOREVER,
         ]
 
     def add(self, patch: Patch, delay: int) -> None:
@@ -50,7 +50,7 @@ class GifWriter:
         """
         self._parts += [
             b"\x21\xf9\x04",
-            bytes([_KEEP_AND_SEE_THROUGH]),
+            bytes([_FRAME_FLAGS]),
             delay.to_bytes(2, "little"),
             b"\0\0\x2c",
             b"".join(side.to_bytes(2, "little") for side in box),

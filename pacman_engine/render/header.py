@@ -10,18 +10,20 @@ from PIL import Image, ImageDraw
 from pacman_engine.faults import Side
 from pacman_engine.render.canvas import Patch
 from pacman_engine.render.palette import Ink, ramp
-from pacman_engine.render.text import fitting, printable, text_mask, text_width
+from pacman_engine.render.text import printable, text_mask, text_width, truncate_to_width
 
-HEADER = 48
+HEADER_HEIGHT = 48
 MARGIN = 8
-MIDDLE = 112
+SCORE_AREA_WIDTH = 112
 """The width of the central area with the score and the move counter."""
 NAME_SIZE, SCORE_SIZE, CLOCK_SIZE = 15, 20, 11
-MARK = 11
+MARK_SIZE = 11
 GAP = 8
 
 
-def _inked(mask: Image.Image, ink: Ink, left: int, top: int, ground: Ink = Ink.GROUND) -> Patch:
+def _mask_to_patch(
+    mask: Image.Image, ink: Ink, left: int, top: int, ground: Ink = Ink.GROUND
+) -> Patch:
     pixels = mask.tobytes().translate(ramp(ink, ground))
     return Patch(left, top, mask.width, mask.height, pixels)
 
@@ -45,7 +47,7 @@ def mark_mask(side: Side, size: int) -> Image.Image:
     return mask.reduce(8)
 
 
-def name_of(text: str, side: Side) -> str:
+def display_name(text: str, side: Side) -> str:
     """Return a team's name in characters that the font supports, or "Red team" or "Blue team" if
     none remain.
     """
@@ -57,9 +59,12 @@ class Header:
 
     def __init__(self, width: int, red: str, blue: str, length: int) -> None:
         self._width = width
-        self._names = {Side.RED: name_of(red, Side.RED), Side.BLUE: name_of(blue, Side.BLUE)}
+        self._names = {
+            Side.RED: display_name(red, Side.RED),
+            Side.BLUE: display_name(blue, Side.BLUE),
+        }
         self._length = length
-        self._left = (width - MIDDLE) // 2
+        self._left = (width - SCORE_AREA_WIDTH) // 2
 
     def names(self) -> list[Patch]:
         """Render both team names with their symbols.
@@ -69,16 +74,20 @@ class Header:
         return [patch for side in Side for patch in self._name(side)]
 
     def _name(self, side: Side) -> list[Patch]:
-        max_width = (self._width - MIDDLE) // 2 - MARGIN - MARK - 2 * GAP
-        text = fitting(self._names[side], NAME_SIZE, max_width)
+        max_width = (self._width - SCORE_AREA_WIDTH) // 2 - MARGIN - MARK_SIZE - 2 * GAP
+        text = truncate_to_width(self._names[side], NAME_SIZE, max_width)
         is_red = side is Side.RED
-        mask = text_mask(text, NAME_SIZE, max_width, HEADER - 12, "l" if is_red else "r")
-        left = MARGIN + MARK + GAP if is_red else self._width - MARGIN - MARK - GAP - max_width
-        mark = MARGIN if is_red else self._width - MARGIN - MARK
-        mark_top = (HEADER - 12 - MARK) // 2 + 6
+        mask = text_mask(text, NAME_SIZE, max_width, HEADER_HEIGHT - 12, "l" if is_red else "r")
+        left = (
+            MARGIN + MARK_SIZE + GAP
+            if is_red
+            else self._width - MARGIN - MARK_SIZE - GAP - max_width
+        )
+        mark = MARGIN if is_red else self._width - MARGIN - MARK_SIZE
+        mark_top = (HEADER_HEIGHT - 12 - MARK_SIZE) // 2 + 6
         return [
-            _inked(mask, Ink.TEXT, left, 6),
-            _inked(mark_mask(side, MARK), side_ink(side), mark, mark_top),
+            _mask_to_patch(mask, Ink.TEXT, left, 6),
+            _mask_to_patch(mark_mask(side, MARK_SIZE), side_ink(side), mark, mark_top),
         ]
 
     def score(self, score: int) -> Patch:
@@ -86,25 +95,25 @@ class Header:
         height = 24
         ink = Ink.TEXT if score == 0 else side_ink(leader(score))
         text = f"+{abs(score)}" if score else "0"
-        shift = MARK + 5 if score else 0
+        shift = MARK_SIZE + 5 if score else 0
         wide = text_width(text, SCORE_SIZE) + shift
-        mask = Image.new("L", (MIDDLE, height), 0)
-        start = (MIDDLE - wide) // 2
+        mask = Image.new("L", (SCORE_AREA_WIDTH, height), 0)
+        start = (SCORE_AREA_WIDTH - wide) // 2
         letters = text_mask(text, SCORE_SIZE, wide - shift + 2, height)
         mask.paste(letters, (start + (shift if score > 0 else 0), 0))
         if score:
-            mark_left = start if score > 0 else start + wide - MARK
-            mask.paste(mark_mask(leader(score), MARK), (mark_left, (height - MARK) // 2))
-        return _inked(mask, ink, self._left, 3)
+            mark_left = start if score > 0 else start + wide - MARK_SIZE
+            mask.paste(mark_mask(leader(score), MARK_SIZE), (mark_left, (height - MARK_SIZE) // 2))
+        return _mask_to_patch(mask, ink, self._left, 3)
 
     def clock(self, move: int) -> list[Patch]:
         """Render the move counter as text and as a progress bar."""
-        text = text_mask(f"{move} / {self._length}", CLOCK_SIZE, MIDDLE, 12, "m")
-        bar_width = MIDDLE - 16
+        text = text_mask(f"{move} / {self._length}", CLOCK_SIZE, SCORE_AREA_WIDTH, 12, "m")
+        bar_width = SCORE_AREA_WIDTH - 16
         done = bar_width * min(move, self._length) // max(1, self._length)
         row = bytes([Ink.SOFT] * done + [Ink.LINE] * (bar_width - done))
         return [
-            _inked(text, Ink.SOFT, self._left, 27),
+            _mask_to_patch(text, Ink.SOFT, self._left, 27),
             Patch(self._left + 8, 42, bar_width, 2, row * 2),
         ]
 

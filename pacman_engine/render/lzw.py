@@ -13,13 +13,13 @@ def compress(pixels: bytes, bits: int) -> bytes:
 
     `bits` is from 2 to 8, and every pixel must be below 2**bits.
     """
-    packer = _Packer(bits)
+    packer = _Encoder(bits)
     for run in _RUNS.finditer(pixels):
         packer.take(run.group(1)[0], run.end() - run.start())
     return packer.finish()
 
 
-class _Packer:
+class _Encoder:
     """Incremental encoder for one LZW stream.
 
     Within a run of one colour, the table's strings are that colour repeated 1, 2, 3, … times.
@@ -52,10 +52,10 @@ class _Packer:
             if code is not None:
                 self._prefix, count = code, count - 1
                 continue
-            self._learn(pixel)
-            count = self._leap(pixel, count - 1)
+            self._emit_prefix(pixel)
+            count = self._skip_known_run(pixel, count - 1)
 
-    def _leap(self, pixel: int, count: int) -> int:
+    def _skip_known_run(self, pixel: int, count: int) -> int:
         """Consume the longest part of a run that is already in the code table.
 
         Return the number of pixels left.
@@ -68,20 +68,20 @@ class _Packer:
             self._prefix = chain[known - 1]
         return count - known
 
-    def _learn(self, pixel: int) -> None:
+    def _emit_prefix(self, pixel: int) -> None:
         """Emit the current prefix, add the prefix plus `pixel` to the code table, and make `pixel`
         the new prefix.
         """
         prefix = self._prefix
         self._emit(prefix)
         if self._next < MAX_CODES:
-            self._remember(prefix, pixel)
+            self._add_code(prefix, pixel)
         else:
             self._emit(self._clear)
             self._reset()
         self._prefix = pixel
 
-    def _remember(self, prefix: int, pixel: int) -> None:
+    def _add_code(self, prefix: int, pixel: int) -> None:
         code = self._next
         self._codes[prefix << 8 | pixel] = code
         chain = self._chains.setdefault(pixel, [])

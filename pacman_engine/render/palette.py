@@ -118,7 +118,7 @@ def rgb(ink: Ink) -> RGB:
 
 
 @cache
-def table() -> bytes:
+def colour_table() -> bytes:
     """Return the palette as the colour table of a GIF or PNG, with 64 RGB triples."""
     return b"".join(bytes(rgb(ink)) for ink in Ink).ljust(COLOURS * 3, b"\0")
 

@@ -18,10 +18,10 @@ from PIL import Image, ImageDraw
 
 from pacman_engine.render.palette import RGB, Ink, nearest, rgb
 
-FINE = 8
+SUPERSAMPLING = 8
 Point = tuple[float, float]
 
-AHEAD: dict[str, Point] = {
+DIRECTION_VECTORS: dict[str, Point] = {
     "North": (0.0, -1.0),
     "South": (0.0, 1.0),
     "East": (1.0, 0.0),
@@ -64,7 +64,7 @@ class Figure(NamedTuple):
     stride: int
 
 
-class Look(NamedTuple):
+class Appearance(NamedTuple):
     """Everything visible in a floor cell. The figures are drawn in order, so the last is on top."""
 
     on_red: bool
@@ -77,7 +77,7 @@ class Brush:
 
     def __init__(self, size: int, ground: Ink) -> None:
         self.ground = ground
-        self._unit = size * FINE
+        self._unit = size * SUPERSAMPLING
         self._image = Image.new("RGB", (self._unit, self._unit), rgb(ground))
         self._draw = ImageDraw.Draw(self._image)
         self.place((0.0, 0.0), 1.0)
@@ -111,7 +111,7 @@ class Brush:
         """Draw small, sharp squares at the given (column, row) offsets from the centre, on a grid
         of sixteenths of the cell.
         """
-        side = FINE * round(self._unit / FINE / 16 * self._scale) or FINE
+        side = SUPERSAMPLING * round(self._unit / SUPERSAMPLING / 16 * self._scale) or SUPERSAMPLING
         x, y = self._at((0.0, 0.0))
         for column, row in places:
             left, top = round(x + (column - 0.5) * side), round(y + (row - 0.5) * side)
@@ -119,7 +119,7 @@ class Brush:
 
     def pixels(self) -> bytes:
         """Scale the drawing down and return it as palette indices, row by row from the top."""
-        return indexed(self._image.reduce(FINE))
+        return indexed(self._image.reduce(SUPERSAMPLING))
 
 
 def indexed(image: Image.Image) -> bytes:
@@ -129,7 +129,7 @@ def indexed(image: Image.Image) -> bytes:
     return bytes(map(nearest, colours))
 
 
-_PLACES: dict[int, tuple[list[Point], float]] = {
+_FIGURE_POSITIONS: dict[int, tuple[list[Point], float]] = {
     1: ([(0.0, 0.0)], 1.0),
     2: ([(-0.15, -0.12), (0.15, 0.12)], 0.7),
     3: ([(-0.18, -0.16), (0.18, -0.16), (0.0, 0.17)], 0.62),
@@ -139,7 +139,7 @@ _PLACES: dict[int, tuple[list[Point], float]] = {
 
 
 @lru_cache(maxsize=4096)
-def draw_look(size: int, look: Look) -> bytes:
+def draw_cell(size: int, look: Appearance) -> bytes:
     """Render a floor cell as `size` x `size` palette indices.
 
     `size` must be odd, so that the cell has a centre pixel.
@@ -150,7 +150,7 @@ def draw_look(size: int, look: Look) -> bytes:
     brush = Brush(size, Ink.RED_FLOOR if look.on_red else Ink.BLUE_FLOOR)
     _draw_item(brush, look.item)
     if look.figures:
-        places, scale = _PLACES[len(look.figures)]
+        places, scale = _FIGURE_POSITIONS[len(look.figures)]
         for place, figure in zip(places, look.figures, strict=True):
             brush.place(place, scale)
             _draw_figure(brush, figure)
@@ -184,12 +184,12 @@ def team_ink(is_red: bool, second: bool = False) -> Ink:
     return Ink.RED if is_red else Ink.BLUE
 
 
-def fear_ink(is_red: bool) -> Ink:
+def scared_ink(is_red: bool) -> Ink:
     """Return the dimmed body colour of a team's scared ghosts."""
     return Ink.RED_FEAR if is_red else Ink.BLUE_FEAR
 
 
-def _turned(ahead: Point, forward: float, sideward: float) -> Point:
+def _rotate(ahead: Point, forward: float, sideward: float) -> Point:
     """Return the point `forward` ahead and `sideward` to the right of an agent that faces the
     direction `ahead`.
     """
@@ -199,20 +199,20 @@ def _turned(ahead: Point, forward: float, sideward: float) -> Point:
 
 def _draw_pacman(brush: Brush, figure: Figure) -> None:
     ink = team_ink(figure.is_red, figure.second)
-    ahead = AHEAD.get(figure.direction, AHEAD["East"])
+    ahead = DIRECTION_VECTORS.get(figure.direction, DIRECTION_VECTORS["East"])
     if figure.is_red:
         brush.ellipse((0, 0), 0.43, 0.43, ink)
     else:
         brush.block((0, 0), 0.385, 0.385, ink, corner=0.1)
     gape = 0.42 if figure.stride else 0.2
     throat, teeth = (0.08, 0.0), ((0.5, -gape), (0.5, gape))
-    brush.polygon([_turned(ahead, *point) for point in (throat, *teeth)], brush.ground)
+    brush.polygon([_rotate(ahead, *point) for point in (throat, *teeth)], brush.ground)
     side = 0.23 if ahead[0] < 0 else -0.23
-    x, y = (round(16 * side) for side in _turned(ahead, 0.0, side))
+    x, y = (round(16 * side) for side in _rotate(ahead, 0.0, side))
     brush.squares([(x, y), (x - 1, y), (x, y - 1), (x - 1, y - 1)], Ink.PUPIL)
     if figure.load:
         radius = (0.09, 0.13, 0.165)[figure.load - 1]
-        brush.ellipse(_turned(ahead, -0.235, 0.0), radius, radius, Ink.DOT)
+        brush.ellipse(_rotate(ahead, -0.235, 0.0), radius, radius, Ink.DOT)
 
 
 def _draw_body(brush: Brush, figure: Figure, ink: Ink, inset: float = 0.0) -> None:
@@ -234,7 +234,7 @@ def _draw_body(brush: Brush, figure: Figure, ink: Ink, inset: float = 0.0) -> No
 
 
 def _draw_eyes(brush: Brush, figure: Figure) -> None:
-    dx, dy = AHEAD.get(figure.direction, (0.0, 0.0))
+    dx, dy = DIRECTION_VECTORS.get(figure.direction, (0.0, 0.0))
     for side in (-0.17, 0.17):
         brush.ellipse((side + dx * 0.04, dy * 0.03 - 0.13), 0.125, 0.145, Ink.TEXT)
         brush.ellipse((side + dx * 0.1, dy * 0.1 - 0.13), 0.07, 0.075, Ink.PUPIL)
@@ -250,7 +250,7 @@ def _draw_scared(brush: Brush, figure: Figure) -> None:
     Near the end of its timer it flickers to its team colour.
     """
     flickers = figure.form is Form.CALMING and figure.stride == 1
-    rim, body = Ink.SOFT, fear_ink(figure.is_red)
+    rim, body = Ink.SOFT, scared_ink(figure.is_red)
     if flickers:
         rim, body = body, team_ink(figure.is_red)
     _draw_body(brush, figure, rim)

@@ -7,17 +7,17 @@ from functools import cache
 
 from PIL import Image, ImageDraw, ImageFont
 
-_RESPELLED = str.maketrans(
+_TRANSLITERATIONS = str.maketrans(
     {"ß": "ss", "æ": "ae", "Æ": "Ae", "ø": "o", "Ø": "O", "œ": "oe", "đ": "d", "ł": "l", "Ł": "L"}
 )
-MAX_LETTERS = 80
+MAX_TEXT_LENGTH = 80
 
 
 def printable(text: str) -> str:
     """Reduce text to the ASCII that the font supports, dropping accents and other scripts."""
-    words = " ".join(text[: 4 * MAX_LETTERS].translate(_RESPELLED).split())
+    words = " ".join(text[: 4 * MAX_TEXT_LENGTH].translate(_TRANSLITERATIONS).split())
     plain = unicodedata.normalize("NFKD", words)
-    return "".join(letter for letter in plain if " " <= letter <= "~").strip()[:MAX_LETTERS]
+    return "".join(letter for letter in plain if " " <= letter <= "~").strip()[:MAX_TEXT_LENGTH]
 
 
 @cache
@@ -30,7 +30,7 @@ def text_width(text: str, size: int) -> int:
     return round(_font(size).getlength(text))
 
 
-def fitting(text: str, size: int, width: int) -> str:
+def truncate_to_width(text: str, size: int, width: int) -> str:
     """Truncate the text with an ellipsis if it is wider than `width` pixels."""
     if text_width(text, size) <= width:
         return text

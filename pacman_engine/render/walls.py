@@ -14,7 +14,7 @@ from PIL import Image, ImageDraw
 
 from pacman_engine.layout import Layout
 from pacman_engine.render.palette import Ink, rgb
-from pacman_engine.render.sprites import FINE, indexed
+from pacman_engine.render.sprites import SUPERSAMPLING, indexed
 
 INSET, EDGE = 0.2, 0.085
 """The gap between a wall's edge and the floor, and the edge's thickness, in fractions of a cell."""
@@ -41,11 +41,11 @@ def draw_wall(size: int, on_red: bool, walls: Neighbours) -> bytes:
         if on_red
         else (Ink.BLUE_FLOOR, Ink.BLUE_EDGE, Ink.BLUE_WALL)
     )
-    unit = size * FINE
+    unit = size * SUPERSAMPLING
     image = Image.new("RGB", (unit, unit), rgb(floor))
     image.paste(rgb(edge), mask=_body(unit, walls, INSET))
     image.paste(rgb(body), mask=_body(unit, walls, INSET + EDGE))
-    return indexed(image.reduce(FINE))
+    return indexed(image.reduce(SUPERSAMPLING))
 
 
 def _body(unit: int, walls: Neighbours, inset: float) -> Image.Image:

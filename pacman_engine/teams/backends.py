@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 Opener = Callable[[TeamSetup], Team]
 BACKENDS = ("wasm", "native", "process", "none")
 DEFAULT = "wasm"
-PERMISSION = "ALLOW_LIGHT_ISOLATION"
+OPT_IN_VARIABLE = "ALLOW_LIGHT_ISOLATION"
 
 
 def require_backend(name: str) -> None:
@@ -34,19 +34,19 @@ def _require_nothing() -> None:
 
 
 def _require_wasm() -> None:
-    from pymw_bridge.interpreter.wasm import missing_part
+    from pymw_bridge.interpreter.wasm import unavailable_reason
 
-    missing = missing_part()
+    missing = unavailable_reason()
     if missing is not None:
         raise BackendUnavailable(f"The wasm backend is not available: {missing}")
 
 
 def _require_process() -> None:
     _require_system("process", "a Unix-like system", os.name == "posix")
-    if os.environ.get(PERMISSION) != "1":
+    if os.environ.get(OPT_IN_VARIABLE) != "1":
         raise BackendUnavailable(
             "The process backend gives only weak isolation, so it is disabled by default. If you "
-            f"trust the agents, set the environment variable {PERMISSION}=1."
+            f"trust the agents, set the environment variable {OPT_IN_VARIABLE}=1."
         )
 
 
@@ -88,16 +88,16 @@ def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
 
         return InProcessTeam
     from pacman_engine.teams.runners.native import JailedTeam
-    from pymw_bridge.interpreter.native.layers import LAYERS, layers_here
+    from pymw_bridge.interpreter.native.layers import LAYERS, available_layers
 
-    return partial(JailedTeam, layers=LAYERS if backend == "native" else layers_here())
+    return partial(JailedTeam, layers=LAYERS if backend == "native" else available_layers())
 
 
 def _wasm_opener(archive: TeamArchive, image: Image | None) -> Opener:
     from pacman_engine.runtime import ImageError, current_image
-    from pacman_engine.teams.runners.wasm import IsolatedOpener
+    from pacman_engine.teams.runners.wasm import WasmOpener
 
     try:
-        return IsolatedOpener(image or current_image(), archive)
+        return WasmOpener(image or current_image(), archive)
     except ImageError as error:
         raise BackendUnavailable(f"The wasm backend is not available: {error}") from error

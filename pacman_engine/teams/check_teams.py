@@ -8,16 +8,16 @@ from dataclasses import dataclass, field
 
 from pacman_engine.observation import Observation
 from pacman_engine.state import State
-from pacman_engine.teams.interface import Missing, Output, Team, TeamFault, TeamSetup
+from pacman_engine.teams.interface import MissingModule, Output, Team, TeamFault, TeamSetup
 
 
-class Bystander:
+class IdleTeam:
     """A `Team` whose agents never move. All its calls take zero seconds."""
 
     def __init__(self, setup: TeamSetup) -> None:
         self.setup = setup
 
-    spared: tuple[Missing, ...] = ()
+    spared: tuple[MissingModule, ...] = ()
 
     @property
     def fuel(self) -> None:
@@ -49,7 +49,7 @@ class Bystander:
 
 
 @dataclass
-class Account:
+class TimeUsage:
     """The time that a team has used during a check, in seconds as measured by its backend.
 
     - `startup` maps each agent to its start-up time. Loading and `createTeam` count for the first
@@ -64,7 +64,7 @@ class Account:
     moves: list[tuple[int, float]] = field(default_factory=list)
     calls: dict[str, float] = field(default_factory=dict)
     fault: TeamFault | None = None
-    spared: tuple[Missing, ...] = ()
+    spared: tuple[MissingModule, ...] = ()
     doubt: TeamFault | None = None
 
     def start(self, agent: int, seconds: float) -> None:
@@ -76,7 +76,7 @@ class Account:
         self.calls[name] = self.calls.get(name, 0.0) + seconds
 
 
-class Watched:
+class RecordingTeam:
     """A `Team` wrapper that records the duration and faults of each call in `account`.
 
     `reached(call, account)` is called after `load` and after `create` have finished.
@@ -86,8 +86,8 @@ class Watched:
         self,
         team: Team,
         setup: TeamSetup,
-        account: Account,
-        reached: Callable[[str, Account], None],
+        account: TimeUsage,
+        reached: Callable[[str, TimeUsage], None],
     ) -> None:
         self._team = team
         self._first = setup.agents[0]
@@ -100,7 +100,7 @@ class Watched:
         return self._team.fuel
 
     @property
-    def spared(self) -> tuple[Missing, ...]:
+    def spared(self) -> tuple[MissingModule, ...]:
         """The imports that failed while the team was loading and were tolerated."""
         return self._team.spared
 
@@ -110,16 +110,16 @@ class Watched:
 
     def load(self, seconds: float) -> float:
         """Import the team's main file and record the time taken."""
-        taken = self._begin("load", self._team.load, seconds)
+        taken = self._run_startup_step("load", self._team.load, seconds)
         self.account.spared = self._team.spared
         return taken
 
     def create(self, seconds: float) -> float:
         """Call the team's `createTeam` or `create_team` and record the time taken."""
-        return self._begin("create", self._team.create, seconds)
+        return self._run_startup_step("create", self._team.create, seconds)
 
-    def _begin(self, name: str, call: Callable[[float], float], seconds: float) -> float:
-        with self._noting(name):
+    def _run_startup_step(self, name: str, call: Callable[[float], float], seconds: float) -> float:
+        with self._recording_faults(name):
             taken = call(seconds)
         self.account.start(self._first, taken)
         self.account.call(name, taken)
@@ -128,7 +128,7 @@ class Watched:
 
     def start(self, agent: int, state: State, seconds: float) -> float:
         """Call the agent's `registerInitialState` and record the time taken."""
-        with self._noting("start"):
+        with self._recording_faults("start"):
             taken = self._team.start(agent, state, seconds)
         self.account.start(agent, taken)
         self.account.call("start", taken)
@@ -136,7 +136,7 @@ class Watched:
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
         """Return the agent's action and the seconds taken, and record the time."""
-        with self._noting("act"):
+        with self._recording_faults("act"):
             action, taken = self._team.act(agent, observation, seconds)
         self.account.moves.append((agent, taken))
         self.account.call("act", taken)
@@ -161,7 +161,7 @@ class Watched:
             raise
 
     @contextmanager
-    def _noting(self, name: str) -> Iterator[None]:
+    def _recording_faults(self, name: str) -> Iterator[None]:
         try:
             yield
         except TeamFault as fault:
@@ -178,7 +178,7 @@ class Watched:
         return self._team.output()
 
 
-class Watching:
+class RecordingOpener:
     """A team factory that wraps each team in a `RecordingTeam`.
 
     The times are collected in `account`.
@@ -187,11 +187,11 @@ class Watching:
     def __init__(
         self,
         open_team: Callable[[TeamSetup], Team],
-        reached: Callable[[str, Account], None] = lambda call, account: None,
+        reached: Callable[[str, TimeUsage], None] = lambda call, account: None,
     ) -> None:
         self._open_team = open_team
         self._reached = reached
-        self.account = Account()
+        self.account = TimeUsage()
 
     @property
     def needs_guest_thread(self) -> bool:
@@ -199,4 +199,4 @@ class Watching:
         return bool(getattr(self._open_team, "needs_guest_thread", False))
 
     def __call__(self, setup: TeamSetup) -> Team:
-        return Watched(self._open_team(setup), setup, self.account, self._reached)
+        return RecordingTeam(self._open_team(setup), setup, self.account, self._reached)

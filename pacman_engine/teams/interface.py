@@ -36,7 +36,7 @@ class Frame(TypedDict):
     own: bool
 
 
-class Missing(TypedDict):
+class MissingModule(TypedDict):
     """A module that the team imports but that is not available.
 
     `file` and `line` locate the import. `used_in` and `used_line` locate the first use of the
@@ -71,7 +71,7 @@ class TeamFault(Exception):
         error: str = "",
         module: str = "",
         traceback: tuple[Frame, ...] = (),
-        missing: tuple[Missing, ...] = (),
+        missing: tuple[MissingModule, ...] = (),
         seconds: float = 0.0,
     ) -> None:
         super().__init__(message)
@@ -159,7 +159,7 @@ class Team(Protocol):
         """The fuel that the team has used so far, or None if the backend does not measure fuel."""
 
     @property
-    def spared(self) -> tuple[Missing, ...]:
+    def spared(self) -> tuple[MissingModule, ...]:
         """The imports that failed during loading but were tolerated because no code uses them."""
 
     def ready(self) -> None:

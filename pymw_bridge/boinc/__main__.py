@@ -19,7 +19,7 @@ from pymw_bridge.boinc.standalone import commands
 from pymw_bridge.boinc.standalone.commands import folder, whole_number
 from pymw_bridge.boinc.standalone.project import ProjectError, default_folder
 from pymw_bridge.boinc.store import StoreUnavailable
-from pymw_bridge.boinc.worker_folder import ONE_FILE, UnusableFolder
+from pymw_bridge.boinc.worker_folder import DEFAULT_PLATFORM, UnusableFolder
 from pymw_bridge.errors import InterfaceException
 
 __all__ = ["main"]
@@ -170,7 +170,8 @@ def _add_release(parser: argparse.ArgumentParser) -> None:
         help="the folder created by `make worker`, or a single executable",
     )
     parser.add_argument(
-        "--platform", help=f"BOINC platform, if WORKER is a single executable (default: {ONE_FILE})"
+        "--platform",
+        help=f"BOINC platform, if WORKER is a single executable (default: {DEFAULT_PLATFORM})",
     )
     parser.add_argument(
         "--number",

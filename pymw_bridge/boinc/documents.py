@@ -150,16 +150,16 @@ def write_output(path: Path, result: ResultDocument) -> None:
     path.write_bytes(pack_output(result))
 
 
-def read_output(output: Path | bytes, most_bytes: int) -> ResultDocument:
+def read_output(output: Path | bytes, max_bytes: int) -> ResultDocument:
     """Parse an output file, given as a path or as bytes.
 
     Raises CodecError if the file is invalid. `max_bytes` limits both the compressed and the
     decompressed size.
     """
-    return ResultDocument.load(_unpacked(output, most_bytes), Limits(size=most_bytes))
+    return ResultDocument.load(_decompress(output, max_bytes), Limits(size=max_bytes))
 
 
-def _unpacked(output: Path | bytes, max_bytes: int) -> bytes:
+def _decompress(output: Path | bytes, max_bytes: int) -> bytes:
     data = output if isinstance(output, bytes) else _read(output, max_bytes)
     if len(data) > max_bytes:
         raise CodecError(f"the output file is larger than {max_bytes} bytes")

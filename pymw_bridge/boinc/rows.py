@@ -27,10 +27,10 @@ __all__ = [
     "Device",
     "Host",
     "InputFile",
+    "Recipient",
     "Result",
-    "Taker",
     "Workunit",
-    "number_text",
+    "format_version",
 ]
 
 _ABORTED_EXITS = frozenset({202, 203})
@@ -125,10 +125,10 @@ class AppVersion:
     deprecated: bool = False
 
     def __str__(self) -> str:
-        return f"{self.app_name} {number_text(self.number)} for {self.platform}"
+        return f"{self.app_name} {format_version(self.number)} for {self.platform}"
 
 
-def number_text(number: int) -> str:
+def format_version(number: int) -> str:
     """Format a version number for display, for example 102 as "1.02"."""
     return f"{number // 100}.{number % 100:02}"
 
@@ -240,7 +240,7 @@ class Result:
     credit: float = 0.0
 
     @property
-    def given_up(self) -> bool:
+    def abandoned(self) -> bool:
         """True if the result was aborted or its upload was abandoned. Neither counts as a failure.
 
         Clients sometimes abandon the upload when the workunit was completed without their result.
@@ -255,7 +255,7 @@ class Result:
 
 
 @dataclass(frozen=True, slots=True)
-class Taker:
+class Recipient:
     """The owner and host to which a result of a workunit was sent.
 
     `lost` is the time at which the result ended without a usable output (see `LOST_OUTCOMES`). It

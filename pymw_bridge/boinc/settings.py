@@ -77,7 +77,7 @@ class ProjectSettings:
     purge_delay: float = 30 * 86_400.0
 
     @property
-    def addresses(self) -> tuple[str, str, str]:
+    def urls(self) -> tuple[str, str, str]:
         """The scheduler URL, the upload URL prefix and the download URL prefix."""
         return (
             self.scheduler_url or f"{self.master_url}scheduler",

@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.asymmetric.padding import PKCS1v15
 from cryptography.hazmat.primitives.asymmetric.utils import NoDigestInfo
 
-__all__ = ["KEY_BITS", "SigningKey", "UnusableKey", "verify", "verify_file", "verify_introduction"]
+__all__ = ["KEY_BITS", "SigningKey", "UnusableKey", "verify", "verify_file", "verify_successor"]
 
 KEY_BITS = 1024
 _NBYTES = KEY_BITS // 8
@@ -80,7 +80,7 @@ class SigningKey:
         """Return the signature of the file's MD5 digest, in BOINC's text format."""
         return self.sign(_md5_of_file(path))
 
-    def introduce(self, public_text: str) -> str:
+    def sign_successor(self, public_text: str) -> str:
         """Sign a new public key, so that clients which trust the current key accept the new key."""
         return self.sign(_md5_of_key(public_text))
 
@@ -105,7 +105,7 @@ def verify_file(public_text: str, path: Path, signature: str) -> bool:
     return verify(public_text, _md5_of_file(path), signature)
 
 
-def verify_introduction(former_text: str, public_text: str, signature: str) -> bool:
+def verify_successor(former_text: str, public_text: str, signature: str) -> bool:
     """Return True if `signature` makes clients that trust the key `former_text` accept the key
     `public_text`.
     """

@@ -14,13 +14,13 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path, PurePosixPath
 from typing import Any, Final
 
-from pymw_bridge.atomic_file import PUBLIC, write_whole
+from pymw_bridge.atomic_file import PUBLIC, write_atomically
 
-__all__ = ["LIST", "ONE_FILE", "UnusableFolder", "WorkerFile", "WorkerFolder"]
+__all__ = ["DEFAULT_PLATFORM", "MANIFEST_NAME", "UnusableFolder", "WorkerFile", "WorkerFolder"]
 
-LIST: Final = "worker.json"
+MANIFEST_NAME: Final = "worker.json"
 FORMAT: Final = "pymw-worker/1"
-ONE_FILE: Final = "x86_64-pc-linux-gnu"
+DEFAULT_PLATFORM: Final = "x86_64-pc-linux-gnu"
 """The platform assumed for a single executable that has no manifest."""
 _PLATFORM = re.compile(r"(?=.{1,80}$)[a-z0-9_]+(-[a-z0-9_]+)*", re.ASCII)
 
@@ -64,44 +64,46 @@ class WorkerFolder:
         Raises UnusableFolder if the manifest is invalid or a file has changed since the build.
         """
         try:
-            content = json.loads((folder / LIST).read_text("utf-8"))
+            content = json.loads((folder / MANIFEST_NAME).read_text("utf-8"))
             if content["format"] != FORMAT:
                 raise UnusableFolder(
-                    f"{folder / LIST} was written by another version of this software. Run `make"
-                    " worker` again."
+                    f"{folder / MANIFEST_NAME} was written by another version of this software. "
+                    "Run `make worker` again."
                 )
             found = {name: tuple(map(_file, files)) for name, files in content["files"].items()}
             worker = cls(folder, str(content["wasmtime"]), found)
         except FileNotFoundError as error:
             raise UnusableFolder(
-                f"There is no {LIST} in {folder}. Specify the folder created by `make worker`. If"
-                " that command was interrupted, run it again to resume the build."
+                f"There is no {MANIFEST_NAME} in {folder}. Specify the folder created by `make "
+                "worker`. If that command was interrupted, run it again to resume the build."
             ) from error
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
-            raise UnusableFolder(f"{folder / LIST} is damaged. Run `make worker` again.") from error
+            raise UnusableFolder(
+                f"{folder / MANIFEST_NAME} is damaged. Run `make worker` again."
+            ) from error
         worker._check()
         return worker
 
     @classmethod
-    def at(cls, place: Path, platform: str | None = None) -> WorkerFolder:
+    def at(cls, path: Path, platform: str | None = None) -> WorkerFolder:
         """Load a build folder, or treat a single executable as a build for one platform.
 
         The platform of an executable defaults to `DEFAULT_PLATFORM`. Raises UnusableFolder or
         OSError if the path is not usable.
         """
-        if place.is_dir():
+        if path.is_dir():
             if platform is not None:
                 raise UnusableFolder(
                     "Do not use --platform with a folder. When you publish a folder, the apps "
                     "for all the platforms in it are published."
                 )
-            return cls.read(place)
-        platform = platform or ONE_FILE
+            return cls.read(path)
+        platform = platform or DEFAULT_PLATFORM
         if not _PLATFORM.fullmatch(platform):
             raise UnusableFolder(
-                f"{platform!r} is not a valid BOINC platform name (example: {ONE_FILE})."
+                f"{platform!r} is not a valid BOINC platform name (example: {DEFAULT_PLATFORM})."
             )
-        return cls(place.parent, "", {platform: (WorkerFile(place.name, "", _sha256_of(place)),)})
+        return cls(path.parent, "", {platform: (WorkerFile(path.name, "", _sha256_of(path)),)})
 
     def signed(self, sign: Callable[[Path], str]) -> WorkerFolder:
         """Return a copy of this build in which every file has the signature computed by `sign`."""
@@ -121,7 +123,7 @@ class WorkerFolder:
         }
         content = {"format": FORMAT, "wasmtime": self.wasmtime, "files": files}
         text = json.dumps(content, indent=2, sort_keys=True) + "\n"
-        write_whole(self.folder / LIST, text.encode(), PUBLIC)
+        write_atomically(self.folder / MANIFEST_NAME, text.encode(), PUBLIC)
 
     def _check(self) -> None:
         for platform, platform_files in self.files.items():
@@ -129,7 +131,9 @@ class WorkerFolder:
                 not _PLATFORM.fullmatch(platform)
                 or [one.open_name for one in platform_files].count("") != 1
             ):
-                raise UnusableFolder(f"{self.folder / LIST} is damaged. Run `make worker` again.")
+                raise UnusableFolder(
+                    f"{self.folder / MANIFEST_NAME} is damaged. Run `make worker` again."
+                )
             for one in platform_files:
                 self._check_file(one)
 

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from pymw_bridge.boinc.functions.image import users_folder
+from pymw_bridge.boinc.functions.image import user_images_folder
 from pymw_bridge.errors import InterfaceException
 
 __all__ = ["main"]
@@ -27,10 +27,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s", datefmt="%H:%M:%S")
     logging.getLogger("celery").setLevel(logging.WARNING)
     try:
-        from pymw_bridge.celery.broker import broker_at
+        from pymw_bridge.celery.broker import get_broker
         from pymw_bridge.celery.worker import run_worker
 
-        broker = broker_at(options.broker, options.program)
+        broker = get_broker(options.broker, options.program)
     except InterfaceException as error:
         print(f"pymw_bridge.celery: {error}", file=sys.stderr)
         return BAD_INPUT
@@ -78,7 +78,7 @@ def _parser() -> argparse.ArgumentParser:
     worker.add_argument(
         "--images",
         type=Path,
-        default=users_folder(),
+        default=user_images_folder(),
         metavar="FOLDER",
         help="folder for runtime images (default: %(default)s)",
     )

@@ -23,18 +23,18 @@ except ImportError as error:
         f" broker ({error}). Run `pip install celery redis`"
     ) from error
 
-__all__ = ["WORK", "Broker", "broker_at", "drop"]
+__all__ = ["WAKEUP_TASK", "Broker", "abort_connection", "get_broker"]
 
 _log = logging.getLogger(__name__)
 
-WORK = "pymw.work"
+WAKEUP_TASK = "pymw.work"
 """Name of the Celery task that notifies a worker that a master has tasks waiting.
 
 The only argument is the name of the master's inbox queue.
 """
-VARIABLE = "CELERY_BROKER_URL"
+BROKER_URL_VARIABLE = "CELERY_BROKER_URL"
 _SCHEMES = ("redis", "rediss", "amqp", "amqps", "memory")
-_PROGRAM = re.compile(r"[\w.+-]{1,60}")
+_PROGRAM_NAME = re.compile(r"[\w.+-]{1,60}")
 
 
 @dataclass(frozen=True)
@@ -63,10 +63,10 @@ class Broker:
         # File chunks can be slow to transfer, and `Transport` checks the connection with echo
         # messages.
         if "socket_timeout" in options:
-            options |= {"socket_timeout": connections.SILENCE, "health_check_interval": 0}
+            options |= {"socket_timeout": connections.READ_TIMEOUT, "health_check_interval": 0}
         return Connection(
             self.url,
-            connect_timeout=connections.CONNECT,
+            connect_timeout=connections.CONNECT_TIMEOUT,
             heartbeat=0,
             transport_options=options,
         )
@@ -90,25 +90,25 @@ class Broker:
         return app
 
     def _options(self) -> dict[str, Any]:
-        return connections.options(self.url) or {"polling_interval": 0.01}
+        return connections.transport_options(self.url) or {"polling_interval": 0.01}
 
 
-def broker_at(url: str | None, program: str) -> Broker:
+def get_broker(url: str | None, program: str) -> Broker:
     """Validate the URL and return a `Broker` for it, without connecting.
 
     `url` defaults to `$CELERY_BROKER_URL`. Workers only receive tasks from masters with the same
     `program` name. Raises `InterfaceException` if an argument is invalid or a required package is
     missing.
     """
-    url = url or os.environ.get(VARIABLE, "")
+    url = url or os.environ.get(BROKER_URL_VARIABLE, "")
     if not url:
         raise InterfaceException(
             "no broker URL was given; pass one, such as redis://:password@host:6379/0 or"
-            f" amqp://user:password@host:5672//, or set {VARIABLE}"
+            f" amqp://user:password@host:5672//, or set {BROKER_URL_VARIABLE}"
         )
-    if not _PROGRAM.fullmatch(program):
+    if not _PROGRAM_NAME.fullmatch(program):
         raise InterfaceException(f"the program name must be a single word, not {program!r}")
-    broker = Broker(connections.verified(url), f"pymw-1-{program}-{WASMTIME}")
+    broker = Broker(connections.with_tls_verification(url), f"pymw-1-{program}-{WASMTIME}")
     scheme = url.partition("://")[0]
     if scheme not in _SCHEMES:
         raise InterfaceException(
@@ -128,7 +128,7 @@ def broker_at(url: str | None, program: str) -> Broker:
     return broker
 
 
-def drop(connection: Connection) -> None:
+def abort_connection(connection: Connection) -> None:
     """Close the connection without a handshake, because the broker may never respond."""
     try:
         for channel in getattr(connection.transport, "channels", ()):

@@ -11,24 +11,30 @@ from typing import Any
 
 from kombu.transport import TRANSPORT_ALIASES, pyamqp
 
-__all__ = ["CONNECT", "SILENCE", "options", "verified", "worker_settings"]
+__all__ = [
+    "CONNECT_TIMEOUT",
+    "READ_TIMEOUT",
+    "transport_options",
+    "with_tls_verification",
+    "worker_settings",
+]
 
-CONNECT = 5.0
-SILENCE = 10
+CONNECT_TIMEOUT = 5.0
+READ_TIMEOUT = 10
 """Seconds without a response after which a connection is considered dead."""
 
 
-def options(url: str) -> dict[str, Any]:
+def transport_options(url: str) -> dict[str, Any]:
     """Return Kombu's transport options for a Redis or RabbitMQ URL, or `{}` for other brokers."""
     if url.startswith(("redis", "sentinel")):
         return {
-            "socket_connect_timeout": CONNECT,
-            "socket_timeout": SILENCE / 2,  # The client tries twice.
+            "socket_connect_timeout": CONNECT_TIMEOUT,
+            "socket_timeout": READ_TIMEOUT / 2,  # The client tries twice.
             "socket_keepalive": True,
-            "health_check_interval": SILENCE // 2,
+            "health_check_interval": READ_TIMEOUT // 2,
         }
     if url.startswith(("amqp", "pyamqp")):
-        return {"read_timeout": SILENCE, "write_timeout": 2 * SILENCE}
+        return {"read_timeout": READ_TIMEOUT, "write_timeout": 2 * READ_TIMEOUT}
     return {}
 
 
@@ -38,8 +44,8 @@ def worker_settings() -> dict[str, Any]:
         "broker_channel_error_retry": True,  # RabbitMQ closes the channel during a long task.
         "broker_connection_max_retries": None,  # A broker may be down all night.
         "broker_connection_retry_on_startup": True,
-        "broker_connection_timeout": CONNECT,
-        "broker_heartbeat": SILENCE,
+        "broker_connection_timeout": CONNECT_TIMEOUT,
+        "broker_heartbeat": READ_TIMEOUT,
         # After a reconnect, an exclusive queue would still belong to the lost connection.
         "control_queue_durable": True,
         "control_queue_exclusive": False,
@@ -52,7 +58,7 @@ def worker_settings() -> dict[str, Any]:
     }
 
 
-def verified(url: str) -> str:
+def with_tls_verification(url: str) -> str:
     """Add `ssl_cert_reqs=required` to a TLS broker URL, unless the URL already sets that option.
 
     By default, Kombu accepts a certificate for any host name.

@@ -15,11 +15,17 @@ from typing import Any
 from celery import Celery
 
 from pymw_bridge.boinc.documents import pack_output
-from pymw_bridge.celery.broker import WORK, Broker
+from pymw_bridge.celery.broker import WAKEUP_TASK, Broker
 from pymw_bridge.celery.file_cache import FileCache, Gone
-from pymw_bridge.celery.jobs import Job, failure, result_of, too_large
-from pymw_bridge.celery.messages import LARGEST, PIECE, Message, packed, unpacked
-from pymw_bridge.celery.rpc import Leaving, Questions, Silence
+from pymw_bridge.celery.jobs import Job, error_result, result_of, too_large_message
+from pymw_bridge.celery.messages import (
+    CHUNK_SIZE,
+    MAX_RESULT_SIZE,
+    Message,
+    decode_bytes,
+    encode_bytes,
+)
+from pymw_bridge.celery.rpc import MasterUnavailable, RpcClient, ShuttingDown
 from pymw_bridge.celery.transport import Transport
 from pymw_bridge.errors import CodecError
 from pymw_bridge.master import Master
@@ -30,10 +36,10 @@ __all__ = ["COMPUTE", "Executor"]
 _log = logging.getLogger(__name__)
 
 COMPUTE = "pymw_bridge.boinc.tasks.server_task:compute"
-BEAT = 2.0
+HEARTBEAT_INTERVAL = 2.0
 """Seconds between the heartbeats that a worker sends while it runs a task."""
-_FIRST_PATIENCE = 10.0  # Short, because the master that sent a wake-up may have exited.
-_IGNORED = 10.0  # How long to discard wake-ups from an unresponsive master.
+_FIRST_REQUEST_TIMEOUT = 10.0  # Short, because the master that sent a wake-up may have exited.
+_IGNORE_SECONDS = 10.0  # How long to discard wake-ups from an unresponsive master.
 
 
 class Executor:
@@ -59,15 +65,15 @@ class Executor:
         self._files = cache
         self._entries = dict(entries)
         self._compute = compute
-        self._transport = Transport(broker, f"pymw-worker-{secrets.token_hex(8)}", self._read)
-        self._questions = Questions(self._transport)
+        self._transport = Transport(broker, f"pymw-worker-{secrets.token_hex(8)}", self._on_message)
+        self._rpc = RpcClient(self._transport)
         self._tasks: dict[str, Task] = {}
-        self._silent: dict[str, float] = {}
+        self._unresponsive: dict[str, float] = {}
 
     def app(self) -> Celery:
         """Create a Celery application that passes wake-up messages to `work`."""
         app = self._broker.app()
-        app.task(name=WORK, shared=False)(self.work)
+        app.task(name=WAKEUP_TASK, shared=False)(self.work)
         return app
 
     def open(self) -> None:
@@ -79,7 +85,7 @@ class Executor:
 
         Each task's thread then returns the task to its master and exits.
         """
-        self._questions.leave()
+        self._rpc.leave()
         for task in list(self._tasks.values()):
             task.cancel()
 
@@ -89,61 +95,63 @@ class Executor:
 
     def work(self, master: str) -> None:
         """Request one task from the master and, if there is a task, run it and send the result."""
-        silent = time.monotonic() - self._silent.get(master, -_IGNORED) < _IGNORED
-        if silent or self._questions.has_ended(master):
+        silent = (
+            time.monotonic() - self._unresponsive.get(master, -_IGNORE_SECONDS) < _IGNORE_SECONDS
+        )
+        if silent or self._rpc.has_ended(master):
             return
         attempt = secrets.token_hex(16)
         try:
-            content = self._questions.ask(
-                master, "work", attempt, patience=_FIRST_PATIENCE, host=self.host
+            content = self._rpc.send_request(
+                master, "work", attempt, timeout=_FIRST_REQUEST_TIMEOUT, host=self.host
             )
             if content:
-                self._carry_out(master, attempt, content)
-        except Silence:
-            if not self._questions.has_ended(master):
+                self._run_attempt(master, attempt, content)
+        except MasterUnavailable:
+            if not self._rpc.has_ended(master):
                 _log.warning("a master has stopped responding; abandoning its task")
-                self._silent[master] = time.monotonic()
-        except Leaving:
+                self._unresponsive[master] = time.monotonic()
+        except ShuttingDown:
             self._transport.send(master, Message("back", self._transport.inbox, "", attempt))
 
-    def _read(self, message: Message) -> None:
+    def _on_message(self, message: Message) -> None:
         if message.kind == "answer":
-            self._questions.answered(message)
+            self._rpc.answered(message)
         elif message.kind == "gone":
-            self._questions.ended(message.sender)
+            self._rpc.mark_ended(message.sender)
         elif message.kind == "stop" and (task := self._tasks.get(message.attempt)):
             task.cancel()
 
-    def _carry_out(self, master: str, attempt: str, content: dict[str, Any]) -> None:
+    def _run_attempt(self, master: str, attempt: str, content: dict[str, Any]) -> None:
         began, name = time.monotonic(), "a task"
         try:
             job = Job.read(content, partial(self._fetch, master, attempt))
             name = job.document.function
-            task = self._begin(master, attempt, job)
+            task = self._start_task(master, attempt, job)
         except (CodecError, Gone, OSError) as error:
-            result = failure(type(error).__name__, f"{error} (on {self.host})")
+            result = error_result(type(error).__name__, f"{error} (on {self.host})")
         else:
-            if not self._accompany(master, attempt, task):
+            if not self._monitor(master, attempt, task):
                 return
             result = result_of(task)
-        self._deliver(master, attempt, pack_output(result))
+        self._send_result(master, attempt, pack_output(result))
         outcome = "computed" if result.ok else "failed"
         _log.info("%s %s in %.1f s", name, outcome, time.monotonic() - began)
 
-    def _deliver(self, master: str, attempt: str, output: bytes) -> None:
-        if len(output) > LARGEST:
-            reason = too_large("the result", len(output), LARGEST)
-            output = pack_output(failure("CodecError", reason))
-        *parts, last = range(0, len(output), PIECE)
+    def _send_result(self, master: str, attempt: str, output: bytes) -> None:
+        if len(output) > MAX_RESULT_SIZE:
+            reason = too_large_message("the result", len(output), MAX_RESULT_SIZE)
+            output = pack_output(error_result("CodecError", reason))
+        *parts, last = range(0, len(output), CHUNK_SIZE)
         for offset in parts:
-            data = packed(output[offset : offset + PIECE])
-            if not self._questions.ask(master, "part", attempt, offset=offset, data=data).get(
+            data = encode_bytes(output[offset : offset + CHUNK_SIZE])
+            if not self._rpc.send_request(master, "part", attempt, offset=offset, data=data).get(
                 "wanted"
             ):
                 return
-        self._questions.ask(master, "end", attempt, result=packed(output[last:]))
+        self._rpc.send_request(master, "end", attempt, result=encode_bytes(output[last:]))
 
-    def _begin(self, master: str, attempt: str, job: Job) -> Task:
+    def _start_task(self, master: str, attempt: str, job: Job) -> Task:
         document = job.document
         if not document.source:
             if document.function not in self._entries:
@@ -155,7 +163,7 @@ class Executor:
         fetch = partial(self._fetch, master, attempt)
 
         def alive() -> None:
-            self._questions.ask(master, "beat", attempt)
+            self._rpc.send_request(master, "beat", attempt)
 
         image = self._files.image(document.image, fetch, alive).path if document.image else ""
         files = [
@@ -171,19 +179,19 @@ class Executor:
     def _fetch(self, master: str, attempt: str, sha256: str) -> bytes:
         content = bytearray()
         while True:
-            answer = self._questions.ask(
+            answer = self._rpc.send_request(
                 master, "piece", attempt, sha256=sha256, offset=len(content)
             )
             if not answer:
                 raise Gone(
                     f"one of the task's files no longer exists on the master's machine: {sha256}"
                 )
-            piece = unpacked(answer["data"], PIECE)
+            piece = decode_bytes(answer["data"], CHUNK_SIZE)
             if not piece:
                 return bytes(content)
             content += piece
 
-    def _accompany(self, master: str, attempt: str, task: Task) -> bool:
+    def _monitor(self, master: str, attempt: str, task: Task) -> bool:
         """Send heartbeats with the task's progress until the task ends.
 
         Return False if the task was cancelled or the master does not need the result any more.
@@ -192,13 +200,13 @@ class Executor:
         task.add_done_callback(lambda _: done.set())
         self._tasks[attempt] = task
         try:
-            while not done.wait(BEAT):
-                answer = self._questions.ask(master, "beat", attempt, progress=task.progress)
+            while not done.wait(HEARTBEAT_INTERVAL):
+                answer = self._rpc.send_request(master, "beat", attempt, progress=task.progress)
                 if not answer.get("wanted"):
                     return False
         finally:
             del self._tasks[attempt]
             task.cancel()
         if task.cancelled():
-            self._questions.check()
+            self._rpc.raise_if_leaving()
         return not task.cancelled()

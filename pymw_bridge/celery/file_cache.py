@@ -11,16 +11,16 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from pymw_bridge.atomic_file import write_whole
+from pymw_bridge.atomic_file import write_atomically
 from pymw_bridge.interpreter.images import Image, ImageStore
 
 __all__ = ["FileCache", "Gone"]
 
 Fetch = Callable[[str], bytes]
 Alive = Callable[[], None]
-_TURN = 2.0  # Seconds between heartbeats while waiting for another thread's download.
-_ATTEMPTS = 2
-_KEPT = 3600.0  # Seconds after its last use at which a data file is deleted.
+_HEARTBEAT_INTERVAL = 2.0  # Seconds between heartbeats while waiting for another thread's download.
+_MAX_ATTEMPTS = 2
+_MAX_IDLE_SECONDS = 3600.0  # Seconds after its last use at which a data file is deleted.
 
 
 class Gone(Exception):
@@ -43,35 +43,35 @@ class FileCache:
     def file(self, sha256: str, fetch: Fetch, alive: Alive) -> Path:
         """Return the local path of the data file with this hash, downloading it if necessary."""
         path = self._folder / sha256
-        with self._turn(sha256, alive):
+        with self._locked(sha256, alive):
             if path.is_file():
                 os.utime(path)
                 return path
             self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            write_whole(path, _fetched(sha256, fetch))
-        self._tidy()
+            write_atomically(path, _fetch_verified(sha256, fetch))
+        self._evict_unused()
         return path
 
     def image(self, sha256: str, fetch: Fetch, alive: Alive) -> Image:
         """Return the runtime image with this hash, downloading it if necessary."""
-        with self._turn(sha256, alive):
-            return self._images.get(sha256) or self._images.keep(_fetched(sha256, fetch))
+        with self._locked(sha256, alive):
+            return self._images.get(sha256) or self._images.keep(_fetch_verified(sha256, fetch))
 
-    def _tidy(self) -> None:
+    def _evict_unused(self) -> None:
         """Delete data files that have not been used for `_MAX_IDLE_SECONDS`."""
         for path in self._folder.iterdir():
             lock = self._locks.get(path.name)  # A partially written file has no lock.
             if lock is not None and lock.acquire(blocking=False):
                 try:
-                    if path.is_file() and path.stat().st_mtime < time.time() - _KEPT:
+                    if path.is_file() and path.stat().st_mtime < time.time() - _MAX_IDLE_SECONDS:
                         path.unlink()
                 finally:
                     lock.release()
 
     @contextmanager
-    def _turn(self, sha256: str, alive: Alive) -> Iterator[None]:
+    def _locked(self, sha256: str, alive: Alive) -> Iterator[None]:
         lock = self._locks[sha256]
-        while not lock.acquire(timeout=_TURN):
+        while not lock.acquire(timeout=_HEARTBEAT_INTERVAL):
             alive()
         try:
             yield
@@ -79,8 +79,8 @@ class FileCache:
             lock.release()
 
 
-def _fetched(sha256: str, fetch: Fetch) -> bytes:
-    for _ in range(_ATTEMPTS):
+def _fetch_verified(sha256: str, fetch: Fetch) -> bytes:
+    for _ in range(_MAX_ATTEMPTS):
         data = fetch(sha256)
         if hashlib.sha256(data).hexdigest() == sha256:
             return data

@@ -9,14 +9,14 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.celery.messages import PIECE, packed, unpacked
+from pymw_bridge.celery.messages import CHUNK_SIZE, decode_bytes, encode_bytes
 from pymw_bridge.codec import Limits, ResultDocument
 from pymw_bridge.errors import CodecError, TaskError
 from pymw_bridge.task import Task
 
-__all__ = ["Job", "failure", "result_of", "too_large"]
+__all__ = ["Job", "error_result", "result_of", "too_large_message"]
 
-_MOST_DOCUMENT = Limits().size
+_MAX_DOCUMENT_SIZE = Limits().size
 _SHA256 = re.compile(r"[0-9a-f]{64}")
 
 
@@ -36,10 +36,12 @@ class Job:
         document separately.
         """
         text, rest = self.document.dump(), {"files": self.files, "timeout": self.timeout}
-        if len(text) <= PIECE:
-            return {"document": packed(text), **rest}, b""
-        if len(text) > _MOST_DOCUMENT:
-            raise CodecError(too_large("the function and its arguments", len(text), _MOST_DOCUMENT))
+        if len(text) <= CHUNK_SIZE:
+            return {"document": encode_bytes(text), **rest}, b""
+        if len(text) > _MAX_DOCUMENT_SIZE:
+            raise CodecError(
+                too_large_message("the function and its arguments", len(text), _MAX_DOCUMENT_SIZE)
+            )
         return {"sha256": hashlib.sha256(text).hexdigest(), **rest}, text
 
     @classmethod
@@ -49,7 +51,9 @@ class Job:
         `fetch(sha256)` downloads a task document that was too large for the message.
         """
         sha256 = content.get("sha256")
-        text = fetch(sha256) if sha256 else unpacked(content.get("document"), _MOST_DOCUMENT)
+        text = (
+            fetch(sha256) if sha256 else decode_bytes(content.get("document"), _MAX_DOCUMENT_SIZE)
+        )
         document = WorkunitDocument.load(text)
         files, timeout = content.get("files"), content.get("timeout")
         if not isinstance(files, dict) or set(files) != set(document.files.values()):
@@ -69,21 +73,21 @@ def result_of(task: Task) -> ResultDocument:
         printed = document.stdout or document.stderr
         return document if printed else replace(document, stdout=task.stdout, stderr=task.stderr)
     if not isinstance(error, TaskError):
-        return failure(type(error).__name__, str(error))
-    failed = failure(error.exc_type, error.message, error.traceback)
+        return error_result(type(error).__name__, str(error))
+    failed = error_result(error.exc_type, error.message, error.traceback)
     return replace(failed, stdout=task.stdout, stderr=task.stderr)
 
 
-def failure(kind: str, message: str, traceback: str = "") -> ResultDocument:
+def error_result(kind: str, message: str, traceback: str = "") -> ResultDocument:
     """Return a result document that reports an error of the exception type named `kind`."""
     return ResultDocument(
         ok=False, error={"type": kind, "message": message, "traceback": traceback}
     )
 
 
-def too_large(what: str, size: int, most: int) -> str:
+def too_large_message(what: str, size: int, limit: int) -> str:
     """Return the error message for data that is too large to send through the broker."""
     return (
-        f"cannot send {what} through the broker: the size is {size} bytes and the limit is {most}"
+        f"cannot send {what} through the broker: the size is {size} bytes and the limit is {limit}"
         " bytes"
     )

@@ -34,14 +34,14 @@ from typing import Any
 from pymw_bridge.codec import Limits, canonical, read_document
 from pymw_bridge.errors import CodecError
 
-__all__ = ["LARGEST", "PIECE", "Message", "packed", "unpacked"]
+__all__ = ["CHUNK_SIZE", "MAX_RESULT_SIZE", "Message", "decode_bytes", "encode_bytes"]
 
-PIECE = 1 << 20
+CHUNK_SIZE = 1 << 20
 """Maximum bytes of a file, task document or result that one message carries."""
-LARGEST = 128 << 20
+MAX_RESULT_SIZE = 128 << 20
 """Maximum size of a complete result, in bytes."""
 _FORMAT = "pymw-celery/1"
-_LIMITS = Limits(size=LARGEST)
+_LIMITS = Limits(size=MAX_RESULT_SIZE)
 _SCHEMA: dict[str, Any] = {
     "kind": str,
     "sender": str,
@@ -75,12 +75,12 @@ class Message:
         return cls(**read_document(text, _FORMAT, _SCHEMA, _LIMITS))
 
 
-def packed(data: bytes) -> str:
+def encode_bytes(data: bytes) -> str:
     """Compress the bytes and encode them as Base64 for use in a JSON message."""
     return base64.b64encode(zlib.compress(data, 1)).decode("ascii")
 
 
-def unpacked(text: object, most: int) -> bytes:
+def decode_bytes(text: object, max_size: int) -> bytes:
     """Decode and decompress the output of `encode_bytes`.
 
     Raises `CodecError` if the text is invalid or expands to more than `max_size` bytes.
@@ -89,9 +89,9 @@ def unpacked(text: object, most: int) -> bytes:
         raise CodecError("data: must be a string")
     unpacker = zlib.decompressobj()
     try:
-        data = unpacker.decompress(base64.b64decode(text, validate=True), most + 1)
+        data = unpacker.decompress(base64.b64decode(text, validate=True), max_size + 1)
     except (binascii.Error, ValueError, zlib.error) as error:
         raise CodecError(f"data: cannot be decompressed: {error}") from error
-    if len(data) > most or not unpacker.eof:
-        raise CodecError(f"data: truncated, or larger than {most} bytes")
+    if len(data) > max_size or not unpacker.eof:
+        raise CodecError(f"data: truncated, or larger than {max_size} bytes")
     return data

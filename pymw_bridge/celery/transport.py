@@ -14,7 +14,7 @@ from typing import Any
 
 from kombu import Connection, Queue
 
-from pymw_bridge.celery.broker import Broker, drop
+from pymw_bridge.celery.broker import Broker, abort_connection
 from pymw_bridge.celery.messages import Message
 from pymw_bridge.errors import CodecError
 
@@ -24,11 +24,11 @@ _log = logging.getLogger(__name__)
 
 # Seconds between echo messages to our own inbox, which distinguish a dead connection from an idle
 # one.
-_ECHO = 3.0
-_DEAF = 15.0
-_PAUSES = (0.5, 1.0, 2.0, 5.0)  # Seconds between attempts to reconnect to the broker.
-_FORGOTTEN = 3600.0  # Seconds after which RabbitMQ deletes an inbox that has no consumer.
-_LAST_WORDS = 15.0
+_ECHO_INTERVAL = 3.0
+_RECEIVE_TIMEOUT = 15.0
+_RECONNECT_DELAYS = (0.5, 1.0, 2.0, 5.0)  # Seconds between attempts to reconnect to the broker.
+_INBOX_EXPIRY = 3600.0  # Seconds after which RabbitMQ deletes an inbox that has no consumer.
+_SHUTDOWN_TIMEOUT = 15.0
 
 
 class Transport:
@@ -42,15 +42,15 @@ class Transport:
 
     def __init__(self, broker: Broker, inbox: str, receive: Callable[[Message], None]) -> None:
         self.inbox = inbox
-        self.trouble = "not connected yet"
+        self.error = "not connected yet"
         self.up_since = 0.0
         self._broker = broker
         self._receive = receive
         self._closed = threading.Event()
-        self._sending = threading.Lock()
-        self._line: Connection | None = None
+        self._send_lock = threading.Lock()
+        self._connection: Connection | None = None
         self._producer: Any = None
-        self.heard = 0.0
+        self.last_received = 0.0
         self._thread = threading.Thread(target=self._run, name="pymw-transport", daemon=True)
 
     def open(self) -> None:
@@ -63,11 +63,11 @@ class Transport:
         True does not guarantee that the message is delivered.
         """
         text = message.dump()
-        with self._sending:
+        with self._send_lock:
             try:
                 if self._producer is None:
-                    self._line = self._broker.connect()
-                    self._producer = self._line.Producer()
+                    self._connection = self._broker.connect()
+                    self._producer = self._connection.Producer()
                 self._producer.publish(
                     text,
                     exchange="",
@@ -78,20 +78,20 @@ class Transport:
                 )
             except Exception as error:  # Each broker library has its own exception types.
                 _log.debug("could not send a message to %s: %s", to, error)
-                self._hang_up()
+                self._disconnect()
                 return False
         return True
 
-    def forget(self, inbox: str) -> None:
+    def purge_inbox(self, inbox: str) -> None:
         """Empty the inbox of a peer that is gone. Redis would otherwise keep it permanently."""
-        with self._sending:
-            if self._line is None or self._line.transport.driver_type == "amqp":
+        with self._send_lock:
+            if self._connection is None or self._connection.transport.driver_type == "amqp":
                 return
             try:
-                self._line.default_channel.queue_purge(inbox)
+                self._connection.default_channel.queue_purge(inbox)
             except Exception as error:
                 _log.debug("could not empty the queue %s: %s", inbox, error)
-                self._hang_up()
+                self._disconnect()
 
     def close(self) -> None:
         """Stop receiving messages and delete this transport's inbox."""
@@ -99,14 +99,14 @@ class Transport:
         if self.up_since:
             self.send(self.inbox, Message("echo"))  # Wakes the receiving thread.
         if self._thread.is_alive():
-            self._thread.join(_LAST_WORDS)
-        with self._sending:
-            self._hang_up()
+            self._thread.join(_SHUTDOWN_TIMEOUT)
+        with self._send_lock:
+            self._disconnect()
 
-    def _hang_up(self) -> None:
-        if self._line is not None:
-            drop(self._line)
-        self._line = self._producer = None
+    def _disconnect(self) -> None:
+        if self._connection is not None:
+            abort_connection(self._connection)
+        self._connection = self._producer = None
 
     # The following methods run in the receiving thread.
 
@@ -117,41 +117,43 @@ class Transport:
             try:
                 connection.connect()
                 self._listen(connection)
-                self._leave(connection)
+                self._delete_inbox(connection)
             except Exception as error:  # Each broker library has its own exception types.
                 failures = 0 if self.up_since else failures + 1
-                self._lost(error)
-                self._closed.wait(_PAUSES[min(failures, len(_PAUSES) - 1)])
+                self._on_disconnected(error)
+                self._closed.wait(_RECONNECT_DELAYS[min(failures, len(_RECONNECT_DELAYS) - 1)])
             finally:
-                drop(connection)
+                abort_connection(connection)
 
     def _listen(self, connection: Connection) -> None:
         if connection.transport.driver_type == "amqp":
             # RabbitMQ may not have noticed that the previous connection was lost, and would deliver
             # every second message to that connection.
             connection.default_channel.queue_delete(self.inbox)
-        queue = Queue(self.inbox, durable=True, expires=_FORGOTTEN)
-        connection.Consumer([queue], on_message=self._opened, no_ack=True).consume()
-        self._found()
+        queue = Queue(self.inbox, durable=True, expires=_INBOX_EXPIRY)
+        connection.Consumer([queue], on_message=self._on_message, no_ack=True).consume()
+        self._on_connected()
         echo = 0.0
         while not self._closed.is_set():
             now = time.monotonic()
             if now >= echo:
                 if not self.send(self.inbox, Message("echo")):
                     raise ConnectionError("the broker is not accepting messages")
-                echo = now + _ECHO
+                echo = now + _ECHO_INTERVAL
             try:
                 connection.drain_events(timeout=1)
             except TimeoutError:
-                if now - self.heard > _DEAF:
-                    raise ConnectionError(f"no messages received for {_DEAF:g} seconds") from None
+                if now - self.last_received > _RECEIVE_TIMEOUT:
+                    raise ConnectionError(
+                        f"no messages received for {_RECEIVE_TIMEOUT:g} seconds"
+                    ) from None
 
-    def _leave(self, connection: Connection) -> None:
+    def _delete_inbox(self, connection: Connection) -> None:
         connection.default_channel.queue_delete(self.inbox)
         self.up_since = 0.0
 
-    def _opened(self, raw: Any) -> None:
-        self.heard = time.monotonic()
+    def _on_message(self, raw: Any) -> None:
+        self.last_received = time.monotonic()
         try:
             message = Message.load(raw.body)
             if message.kind != "echo":
@@ -161,16 +163,16 @@ class Transport:
         except Exception:
             _log.exception("error while handling a message")
 
-    def _found(self) -> None:
-        if self.trouble and self.up_since == 0.0:
+    def _on_connected(self) -> None:
+        if self.error and self.up_since == 0.0:
             _log.info("connected to the broker %s", self._broker)
-        self.trouble, self.up_since = "", time.monotonic()
-        self.heard = self.up_since
+        self.error, self.up_since = "", time.monotonic()
+        self.last_received = self.up_since
 
-    def _lost(self, error: Exception) -> None:
+    def _on_disconnected(self, error: Exception) -> None:
         reason = str(error) or type(error).__name__
-        if reason != self.trouble:
+        if reason != self.error:
             _log.warning("cannot reach the broker %s: %s; retrying", self._broker, reason)
-        self.trouble, self.up_since = reason, 0.0
-        with self._sending:
-            self._hang_up()
+        self.error, self.up_since = reason, 0.0
+        with self._send_lock:
+            self._disconnect()

@@ -11,68 +11,74 @@ from typing import Any
 
 from kombu import Connection
 
-from pymw_bridge.celery.broker import WORK, Broker, drop
+from pymw_bridge.celery.broker import WAKEUP_TASK, Broker, abort_connection
 
-__all__ = ["Wakes"]
+__all__ = ["WakeupSender"]
 
-_MOST = 1000  # Maximum number of wake-up messages in the queue at once.
-_LOOK = 2.0  # Seconds between checks of the queue's length.
-_PING = 1.0
+_MAX_QUEUED = 1000  # Maximum number of wake-up messages in the queue at once.
+_POLL_INTERVAL = 2.0  # Seconds between checks of the queue's length.
+_PING_TIMEOUT = 1.0
 
 
-class Wakes:
+class WakeupSender:
     """Keeps one wake-up message in the broker's queue for each waiting task. Not thread-safe."""
 
     def __init__(self, broker: Broker, inbox: str) -> None:
         self._broker = broker
         self._app = broker.app()
         self._inbox = inbox
-        self._line: Connection | None = None
+        self._open_connection: Connection | None = None
         self._sent = 0
-        self._next_look = 0.0
+        self._next_poll = 0.0
 
-    def see_to(self, waiting: int, heard: int) -> None:
+    def replenish(self, waiting: int, answered: int) -> None:
         """Send wake-up messages until there is one for each of the `waiting` tasks.
 
         `answered` is the total number of wake-up messages that have led to a worker's request so
         far. Errors from the broker's client library propagate.
         """
-        self._sent = max(self._sent, heard)
+        self._sent = max(self._sent, answered)
         if not waiting:
             return
-        connection = self._connection()
+        connection = self._connect()
         now = time.monotonic()
-        if now >= self._next_look:
-            self._next_look = now + _LOOK
-            if not self._in_queue(connection):
-                self._sent = heard  # The remaining messages were lost or are held by a busy worker.
+        if now >= self._next_poll:
+            self._next_poll = now + _POLL_INTERVAL
+            if not self._queue_length(connection):
+                self._sent = (
+                    answered  # The remaining messages were lost or are held by a busy worker.
+                )
         with self._app.amqp.Producer(connection) as producer:
-            while self._sent - heard < min(waiting, _MOST):
+            while self._sent - answered < min(waiting, _MAX_QUEUED):
                 self._app.send_task(
-                    WORK, (self._inbox,), queue=self._broker.queue, producer=producer, retry=False
+                    WAKEUP_TASK,
+                    (self._inbox,),
+                    queue=self._broker.queue,
+                    producer=producer,
+                    retry=False,
                 )
                 self._sent += 1
 
-    def others(self) -> list[str]:
+    def other_workers(self) -> list[str]:
         """Return the names of connected workers that serve a different program or release."""
         replies: list[dict[str, Any]] = self._app.control.ping(
-            timeout=_PING, connection=self._connection()
+            timeout=_PING_TIMEOUT, connection=self._connect()
         )
         names = sorted(name for reply in replies or () for name in reply)
         return [name for name in names if not name.startswith(f"{self._broker.queue}@")]
 
-    def hang_up(self) -> None:
+    def disconnect(self) -> None:
         """Close the broker connection. Call this after an error and at shutdown."""
-        if self._line is not None:
-            drop(self._line)
-        self._line = None
+        if self._open_connection is not None:
+            abort_connection(self._open_connection)
+        self._open_connection = None
 
-    def _connection(self) -> Connection:
-        if self._line is None:
-            self._line = self._broker.connect()
-        return self._line
+    def _connect(self) -> Connection:
+        if self._open_connection is None:
+            self._open_connection = self._broker.connect()
+        return self._open_connection
 
-    def _in_queue(self, connection: Connection) -> int:
+    def _queue_length(self, connection: Connection) -> int:
         channel = connection.default_channel
         found = channel.queue_declare(self._broker.queue, durable=True, auto_delete=False)
         return int(found.message_count)

@@ -18,7 +18,9 @@ if TYPE_CHECKING:
 
     from pymw_bridge.child.progress import Report
 
-_MOST = 64  # Limits a worker's cache, because a program may send a new bundle with every task.
+_MAX_CACHED_BUNDLES = (
+    64  # Limits a worker's cache, because a program may send a new bundle with every task.
+)
 
 
 class Bundle:
@@ -55,19 +57,19 @@ class Bundle:
         is a statement that seeds the bundle's random number generators.
         """
         if "\0" not in target:
-            return cls._kept(target)
+            return cls._cached(target)
         path, fresh, seeding = target.split("\0")
-        bundle = cls(path) if fresh else cls._kept(path)
+        bundle = cls(path) if fresh else cls._cached(path)
         exec(seeding, vars(bundle._module))  # noqa: S102 - sent by this worker's master
         return bundle
 
     @classmethod
-    def _kept(cls, path: str) -> Bundle:
+    def _cached(cls, path: str) -> Bundle:
         """Load the bundle once per process. This is safe because the file name contains
         its hash.
         """
         if path not in cls._loaded:
-            if len(cls._loaded) >= _MOST:
+            if len(cls._loaded) >= _MAX_CACHED_BUNDLES:
                 del cls._loaded[next(iter(cls._loaded))]
             cls._loaded[path] = cls(path)
         return cls._loaded[path]
@@ -78,7 +80,7 @@ class Bundle:
         The result is the first value passed to `pymw_emit_result`, or else the return value.
         """
         self._emitted, self._report = [], report
-        with _Standing(self._module_name, self._module):
+        with _ModuleOverride(self._module_name, self._module):
             *function, args, kwargs = loads(body)
             value = call_with_progress(self._function or function[0], args, kwargs, report)
             return dump_result(self._emitted[0] if self._emitted else value)
@@ -93,7 +95,7 @@ class Bundle:
         )
         # Run the imports before this module replaces the program's own in `sys.modules`.
         exec(imports, vars(module))  # noqa: S102
-        with _Standing(self._module_name, module):
+        with _ModuleOverride(self._module_name, module):
             # The source is the user's program, sent by this worker's master. It deliberately
             # inherits this file's `from __future__ import annotations`, so that annotations may
             # refer to names that were not sent.
@@ -101,7 +103,7 @@ class Bundle:
         return module
 
 
-class _Standing:
+class _ModuleOverride:
     """Context manager that temporarily puts a module in `sys.modules` under the given name.
 
     This lets pickle find the classes that the module defines.

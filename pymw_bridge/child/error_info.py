@@ -24,9 +24,9 @@ def describe(error: BaseException, own: str = _OWN_FRAMES) -> tuple[str, str, st
         message = str(error)
     except Exception as second:  # The exception's own __str__ failed.
         text, message = "", f"(message unavailable: str() raised {type(second).__name__})"
-    return ("error", type(error).__qualname__, message[:_MESSAGE_LIMIT], _end_of(text))
+    return ("error", type(error).__qualname__, message[:_MESSAGE_LIMIT], _truncate_start(text))
 
 
-def _end_of(text: str) -> str:
+def _truncate_start(text: str) -> str:
     cut = len(text) - _TRACEBACK_LIMIT
     return text if cut <= 0 else f"[{cut} earlier characters omitted]\n{text[cut:]}"

@@ -21,7 +21,9 @@ from pymw_bridge.child.preloaded import Preloaded
 from pymw_bridge.child.wire import dumps, loads
 
 _MAX_REQUEST = 4096
-_ENDS = 6  # The number of descriptors that a worker receives, not counting stdout and stderr.
+_WORKER_DESCRIPTORS = (
+    6  # The number of descriptors that a worker receives, not counting stdout and stderr.
+)
 
 
 def main() -> None:
@@ -33,7 +35,9 @@ def main() -> None:
     gc.freeze()  # Stop the garbage collector from writing to pages shared with forked workers.
     with contextlib.suppress(OSError):  # The master may exit before it reads a reply.
         while True:
-            request, descriptors, _, _ = socket.recv_fds(master, _MAX_REQUEST, _ENDS + 2)
+            request, descriptors, _, _ = socket.recv_fds(
+                master, _MAX_REQUEST, _WORKER_DESCRIPTORS + 2
+            )
             if not request:
                 break
             kind, pid = loads(request)
@@ -42,7 +46,7 @@ def main() -> None:
             else:
                 answer = _fork(master, descriptors, directory, preloaded)
             master.send(dumps(answer))
-            preloaded.load_if_told()
+            preloaded.load_if_requested()
     shutil.rmtree(directory, ignore_errors=True)  # A killed master cannot clean up.
     os._exit(0)
 
@@ -71,7 +75,7 @@ def _fork(
 
 def _become_a_worker(descriptors: list[int], directory: str, preloaded: Preloaded) -> None:
     os.setsid()
-    for source, target in zip(descriptors[_ENDS:], (1, 2), strict=True):
+    for source, target in zip(descriptors[_WORKER_DESCRIPTORS:], (1, 2), strict=True):
         os.dup2(source, target)
         os.close(source)
-    work(descriptors[:_ENDS], directory, preloaded)
+    work(descriptors[:_WORKER_DESCRIPTORS], directory, preloaded)

@@ -13,8 +13,8 @@ from mmap import mmap
 from time import perf_counter
 
 from pymw_bridge.child.error_info import describe
-from pymw_bridge.child.parent_watch import end_family, hold
-from pymw_bridge.child.ring_buffer import OVERHEAD, Tail
+from pymw_bridge.child.parent_watch import kill_process_tree, start_watchdog
+from pymw_bridge.child.ring_buffer import HEADER_SIZE, RingBuffer
 from pymw_bridge.child.run import perform
 from pymw_bridge.child.streams import Capture
 from pymw_bridge.child.wire import (
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from typing import Any
 
     from pymw_bridge.child.preloaded import Preloaded
-    from pymw_bridge.child.wire import Order
+    from pymw_bridge.child.wire import TaskMessage
 
 _PROGRESS_INTERVAL = 0.05  # Minimum seconds between two progress messages of a task.
 _SUBREAPER = 36  # PR_SET_CHILD_SUBREAPER
@@ -54,41 +54,43 @@ def work(descriptors: list[int], directory: str, preloaded: Preloaded | None = N
     for descriptor in descriptors:
         os.set_inheritable(descriptor, False)
     capture = _capture(tails, (out_pipe, err_pipe))
-    hold(lifeline, capture, (out_pipe, err_pipe), directory)
+    start_watchdog(lifeline, capture, (out_pipe, err_pipe), directory)
     config = loads(os.read(inbox, MAX_DATAGRAM))
-    _settle_in(config)
+    _configure(config)
     if preloaded is not None:
-        preloaded.take()
+        preloaded.unload_if_shadowed()
     try:
         more = _Worker(inbox, outbox, capture, config).serve(config["tasks"])
     except (BrokenPipeError, ConnectionResetError):
         more = False  # The master has stopped reading replies.
     if preloaded is not None:
-        preloaded.tell()
+        preloaded.report_usage()
     if not more:
         # The master has dismissed this worker, or has exited and cannot clean up.
-        end_family(directory)
+        kill_process_tree(directory)
     os._exit(0)  # Exit immediately, so that threads left by a task cannot keep the worker alive.
 
 
 def _capture(tails: int, pipes: tuple[int, int]) -> Capture:
     size = os.fstat(tails).st_size
     memory = mmap(tails, size)
-    capacity = size // 2 - OVERHEAD
-    capture = Capture(Tail(memory, 0, capacity), Tail(memory, size // 2, capacity), pipes)
+    capacity = size // 2 - HEADER_SIZE
+    capture = Capture(
+        RingBuffer(memory, 0, capacity), RingBuffer(memory, size // 2, capacity), pipes
+    )
     capture.begin()  # Also captures errors during the worker's own start-up.
     return capture
 
 
-def _settle_in(config: dict[str, Any]) -> None:
-    sys.path[:] = _own_library(config["sys_path"], config["standard_library"])
+def _configure(config: dict[str, Any]) -> None:
+    sys.path[:] = _with_own_stdlib(config["sys_path"], config["standard_library"])
     sys.argv = [""]
     if config["nice"]:
         os.nice(config["nice"])
     _adopt_orphans()
 
 
-def _own_library(path: list[str], master_library: str) -> list[str]:
+def _with_own_stdlib(path: list[str], master_library: str) -> list[str]:
     """Return the master's `sys.path` with its standard library replaced by this interpreter's.
 
     The worker may run on a different Python interpreter than the master.
@@ -133,7 +135,7 @@ class _Worker:
             completed += 1
         return True
 
-    def _serve_one(self, order: Order) -> None:
+    def _serve_one(self, order: TaskMessage) -> None:
         number, code, body, files, directory = order
         report = _Reporter(self._outbox, number)
         self._capture.begin()
@@ -149,11 +151,11 @@ class _Worker:
         report.close()
         out, err = self._capture.end()
         if result[0] == "ok":
-            result = self._fit(result[1], number)
+            result = self._check_and_spill(result[1], number)
         reply = (number, result, out, err, seconds)
         os.write(self._outbox, pack(reply, f"{self._spill_prefix}{number}.reply"))
 
-    def _fit(self, value: bytes, number: int) -> tuple[Any, ...]:
+    def _check_and_spill(self, value: bytes, number: int) -> tuple[Any, ...]:
         if len(value) > self._max_result:
             text = (
                 f"the pickled result is {len(value)} bytes; the limit is {self._max_result} bytes"

@@ -12,10 +12,10 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import NoReturn
 
-_LOOK_MS = 1000
+_POLL_INTERVAL_MS = 1000
 
 
-def hold(lifeline: int, capture: Capture, pipes: tuple[int, int], directory: str) -> None:
+def start_watchdog(lifeline: int, capture: Capture, pipes: tuple[int, int], directory: str) -> None:
     """Start a thread that watches the master and copies output from `pipes` into `capture`.
 
     `lifeline` is the read end of a pipe whose only writer is the master, so the pipe closes however
@@ -32,23 +32,23 @@ def _watch(
     for descriptor in (lifeline, *pipes):
         poll.register(descriptor, select.POLLIN)
     while True:
-        for descriptor, _event in poll.poll(_LOOK_MS):
+        for descriptor, _event in poll.poll(_POLL_INTERVAL_MS):
             if descriptor == lifeline:
-                end_family(directory)
+                kill_process_tree(directory)
             elif not capture.drain(descriptor):
                 poll.unregister(descriptor)
         if os.getppid() != parent:
-            end_family(directory)
+            kill_process_tree(directory)
 
 
-def end_family(directory: str) -> NoReturn:
+def kill_process_tree(directory: str) -> NoReturn:
     """Kill this worker and all its descendants, and delete the workers' temporary directory."""
     # Imported here so that a worker that exits normally does not spend time on these imports.
     import shutil
 
-    from pymw_bridge.local.process_tree import end_descendants, end_group
+    from pymw_bridge.local.process_tree import kill_descendants, kill_group
 
-    end_descendants(os.getpid())
+    kill_descendants(os.getpid())
     shutil.rmtree(directory, ignore_errors=True)
-    end_group(os.getpid())
+    kill_group(os.getpid())
     os._exit(1)

@@ -12,8 +12,8 @@ import sys
 from mmap import mmap
 
 # Only tasks import these modules. The worker itself does not.
-_PARTS = {"pymw_bridge.master", "pymw_bridge.options"}
-_WHOLE = "pymw_bridge.compat"  # Imports every part of PyMW that programs use.
+_TASK_ONLY_MODULES = {"pymw_bridge.master", "pymw_bridge.options"}
+_PRELOAD_MODULE = "pymw_bridge.compat"  # Imports every part of PyMW that programs use.
 
 
 class Preloaded:
@@ -21,49 +21,49 @@ class Preloaded:
 
     def __init__(self) -> None:
         # Shared with all workers. Non-zero once a worker has imported PyMW.
-        self._told = mmap(-1, 1)
+        self._requested = mmap(-1, 1)
         self._tried = False
         self._modules: list[str] = []
 
-    def load_if_told(self) -> None:
+    def load_if_requested(self) -> None:
         """Import PyMW if a worker has reported using it. Called in the fork server."""
-        if self._tried or not self._told[0]:
+        if self._tried or not self._requested[0]:
             return
         self._tried = True
         before, succeeded = set(sys.modules), True
         try:
-            __import__(_WHOLE)
+            __import__(_PRELOAD_MODULE)
         except Exception:  # A dependency is missing. Tasks that need it will report the error.
             succeeded = False
         self._modules = [name for name in sys.modules if name not in before]
         if not succeeded:
-            self._forget()
+            self._unload()
         gc.freeze()
 
-    def take(self) -> None:
+    def unload_if_shadowed(self) -> None:
         """Unload the preloaded modules if a module of the user's program shadows one of them.
 
         A worker calls this after setting `sys.path`. For example, if the program has its own
         `statistics.py`, its tasks must import that file too.
         """
-        if self._modules and self._hidden():
-            self._forget()
+        if self._modules and self._is_shadowed():
+            self._unload()
 
-    def tell(self) -> None:
+    def report_usage(self) -> None:
         """Notify the fork server if this worker has imported PyMW. Called when the worker exits."""
-        if _PARTS & sys.modules.keys():
-            self._told[0] = 1
+        if _TASK_ONLY_MODULES & sys.modules.keys():
+            self._requested[0] = 1
 
-    def _hidden(self) -> bool:
+    def _is_shadowed(self) -> bool:
         """Return True if a `sys.path` entry before the standard library shadows a
         preloaded module.
         """
         library = os.path.dirname(os.__file__)
         before = sys.path[: sys.path.index(library)] if library in sys.path else sys.path
         names = {name.partition(".")[0] for name in self._modules} - {__name__.partition(".")[0]}
-        return any(_holds(entry, names) for entry in before)
+        return any(_contains_module(entry, names) for entry in before)
 
-    def _forget(self) -> None:
+    def _unload(self) -> None:
         for name in self._modules:
             del sys.modules[name]
             package, _, part = name.rpartition(".")
@@ -72,7 +72,7 @@ class Preloaded:
         self._modules = []
 
 
-def _holds(entry: str, names: set[str]) -> bool:
+def _contains_module(entry: str, names: set[str]) -> bool:
     """Return True if the `sys.path` entry contains a module with one of these names."""
     try:
         candidates = names & {file.partition(".")[0] for file in os.listdir(entry)}

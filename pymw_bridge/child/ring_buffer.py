@@ -10,10 +10,10 @@ if TYPE_CHECKING:
     from mmap import mmap
 
 _TOTAL = Struct("<Q")
-OVERHEAD = _TOTAL.size
+HEADER_SIZE = _TOTAL.size
 
 
-class Tail:
+class RingBuffer:
     """A ring buffer of `capacity` bytes, stored at `offset` in `memory`.
 
     `memory` is either a plain bytearray or an mmap that a worker shares with its master, so that
@@ -24,7 +24,7 @@ class Tail:
     def __init__(self, memory: mmap | bytearray, offset: int, capacity: int) -> None:
         self._memory = memory
         self._header = offset
-        self._base = offset + OVERHEAD
+        self._base = offset + HEADER_SIZE
         self._capacity = capacity
         self._lock = allocate_lock()
 
@@ -59,12 +59,12 @@ class Tail:
         if cut <= 0:
             return kept.decode("utf-8", "replace")
         position = total % self._capacity
-        return f"[{cut} earlier bytes omitted]\n" + _whole_characters(
+        return f"[{cut} earlier bytes omitted]\n" + _decode_from_boundary(
             kept[position:] + kept[:position]
         )
 
 
-def _whole_characters(data: bytes) -> str:
+def _decode_from_boundary(data: bytes) -> str:
     start = 0
     while start < 3 and start < len(data) and data[start] & 0xC0 == 0x80:
         start += 1

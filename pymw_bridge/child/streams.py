@@ -6,19 +6,19 @@ import io
 import os
 import sys
 
-from pymw_bridge.child.ring_buffer import Tail
+from pymw_bridge.child.ring_buffer import RingBuffer
 
 _CHUNK = 1 << 16
 _DRAIN_LIMIT = 64  # In chunks. Endless output must not delay the end of a task.
 
 
-class _TailFile(io.RawIOBase):
+class _RingBufferFile(io.RawIOBase):
     """Raw file under `sys.stdout` or `sys.stderr` that writes to a ring buffer.
 
     `fileno` returns the real descriptor, so that the stream can be passed to subprocesses.
     """
 
-    def __init__(self, tail: Tail, descriptor: int) -> None:
+    def __init__(self, tail: RingBuffer, descriptor: int) -> None:
         self._tail = tail
         self._descriptor = descriptor
 
@@ -34,9 +34,9 @@ class _TailFile(io.RawIOBase):
         return len(raw)
 
 
-def text_stream(tail: Tail, descriptor: int) -> io.TextIOWrapper:
+def text_stream(tail: RingBuffer, descriptor: int) -> io.TextIOWrapper:
     """Return an unbuffered UTF-8 text stream that writes to the ring buffer `tail`."""
-    raw = _TailFile(tail, descriptor)
+    raw = _RingBufferFile(tail, descriptor)
     return io.TextIOWrapper(
         raw,  # type: ignore[arg-type]
         encoding="utf-8",
@@ -53,7 +53,7 @@ class Capture:
     ends of the pipes whose write ends are descriptors 1 and 2.
     """
 
-    def __init__(self, out: Tail, err: Tail, pipes: tuple[int, int]) -> None:
+    def __init__(self, out: RingBuffer, err: RingBuffer, pipes: tuple[int, int]) -> None:
         self._tails = (out, err)
         self._pipes = dict(zip(pipes, self._tails, strict=True))
         self._streams = (text_stream(out, 1), text_stream(err, 2))

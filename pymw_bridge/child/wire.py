@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     Code: TypeAlias = tuple[str, str]
     # (task number, code, pickled (args, kwargs), data files as (path, name), directory to copy the
     # data files to)
-    Order: TypeAlias = tuple[int, Code, "bytes | str", tuple[tuple[str, str], ...], str]
+    TaskMessage: TypeAlias = tuple[int, Code, "bytes | str", tuple[tuple[str, str], ...], str]
     # (task number, ("ok", body) | ("error", type, message, traceback), stdout, stderr, seconds)
     Reply: TypeAlias = tuple[int, tuple[Any, ...], str, str, float]
 

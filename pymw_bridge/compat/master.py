@@ -104,7 +104,7 @@ class PyMW_Master:
         task = self._master.submit_task(
             executable, input_data, modules, dep_funcs, data_files, input_from_file
         )
-        self._adopt(task)
+        self._track(task)
         return task
 
     def get_result(
@@ -123,9 +123,9 @@ class PyMW_Master:
             chosen: list[_Result] = self._checked([task])
             ended = self._first_ended(chosen, blocking)
         elif task is None or task == [] or task == ():
-            ended = self._any(blocking)
+            ended = self._claim_next(blocking)
         elif isinstance(task, Sequence) and not isinstance(task, str):
-            ended = self._of_list(self._checked(task), blocking)
+            ended = self._next_from(self._checked(task), blocking)
         else:
             raise TaskException(f"expected a task or a list of tasks, not {task!r}")
         if ended is None:
@@ -147,7 +147,7 @@ class PyMW_Master:
         """Return the interface's status, plus a "tasks" key that lists all submitted tasks."""
         return {**self._master.status()["interface"], "tasks": list(self._submitted)}
 
-    def _adopt(self, task: _Result) -> None:
+    def _track(self, task: _Result) -> None:
         with self._lock:
             if task in self._submitted:
                 return
@@ -171,7 +171,7 @@ class PyMW_Master:
                 raise TaskException(f"{task!r} was not submitted to this master")
         return list(tasks)
 
-    def _any(self, blocking: bool) -> _Result | None:
+    def _claim_next(self, blocking: bool) -> _Result | None:
         with self._lock:
             if not self._submitted:
                 raise TaskException("No tasks have been submitted")
@@ -192,7 +192,7 @@ class PyMW_Master:
     def _all_claimed(self) -> bool:
         return len(self._claimed) == len(self._submitted)
 
-    def _of_list(self, tasks: list[_Result], blocking: bool) -> _Result | None:
+    def _next_from(self, tasks: list[_Result], blocking: bool) -> _Result | None:
         with self._lock:
             wanted = set(tasks)
             for ended in self._unclaimed:
@@ -242,7 +242,7 @@ class PyMW_MapReduce:
             red_worker,
             file_input,
         )
-        self._master._adopt(task)
+        self._master._track(task)
         return task
 
 

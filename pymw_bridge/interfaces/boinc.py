@@ -10,23 +10,23 @@ from typing import Any
 
 from pymw_bridge.boinc.store import StoreUnavailable
 from pymw_bridge.boinc.tasks.assimilation import Assimilator
-from pymw_bridge.boinc.tasks.bulk_submit import Enlister, TermsOf, default_terms
-from pymw_bridge.boinc.tasks.monitor import Watch
+from pymw_bridge.boinc.tasks.bulk_submit import BulkSubmitter, TermsOf, default_terms
+from pymw_bridge.boinc.tasks.monitor import Monitor
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.project import Resources, stand_alone
+from pymw_bridge.boinc.tasks.project import Resources, open_standalone
 from pymw_bridge.boinc.tasks.server_host import ServerHost
 from pymw_bridge.boinc.validation.purge import Purger
 from pymw_bridge.interfaces.multicore import MulticoreInterface
-from pymw_bridge.interfaces.remote_base import SendingInterface
+from pymw_bridge.interfaces.remote_base import RemoteInterface
 from pymw_bridge.task import Task
 
 __all__ = ["BoincInterface"]
 
-_REST = 5.0  # Seconds to wait after a background step fails.
+_RETRY_DELAY = 5.0  # Seconds to wait after a background step fails.
 _NICE = 10  # Niceness of the processes in which the server computes results itself.
 
 
-class BoincInterface(SendingInterface):
+class BoincInterface(RemoteInterface):
     """Sends tasks to a BOINC project's hosts as workunits, and completes them with the results.
 
     - `project`: the folder of a standalone project, or the `Resources` of any other project. The
@@ -48,7 +48,7 @@ class BoincInterface(SendingInterface):
     """
 
     durable = True
-    last_words = None
+    shutdown_timeout = None
     _tasks: OpenTasks
 
     def __init__(
@@ -60,30 +60,37 @@ class BoincInterface(SendingInterface):
         clock: Callable[[], float] = time.time,
         patience: float | None = None,
     ) -> None:
-        self._resources = project if isinstance(project, Resources) else stand_alone(project)
+        self._resources = project if isinstance(project, Resources) else open_standalone(project)
         self._clock = clock
-        self._tasks = OpenTasks(None if patience is None else self._run_here)
+        self._tasks = OpenTasks(None if patience is None else self._run_on_server)
         resources = self._resources
         submitter, daemon = resources.submitter(), resources.daemon()
-        batch_submitter = Enlister(resources.store, submitter, self._tasks, terms, resources.output)
+        batch_submitter = BulkSubmitter(
+            resources.store, submitter, self._tasks, terms, resources.output
+        )
         self._assimilator = Assimilator(
-            resources.store, self._tasks, resources.output, patience=resources.settings.delete_delay
+            resources.store,
+            self._tasks,
+            resources.output,
+            retention=resources.settings.delete_delay,
         )
         self._server_host = _server_host(resources, self._tasks, workers)
-        self._watch = Watch(resources.store, self._tasks, patience)
+        self._watch = Monitor(resources.store, self._tasks, patience)
         steps = (
             self._assimilator.end_dropped,
-            batch_submitter.enlist,
+            batch_submitter.submit_new,
             # Runs before the daemon, so that the server starts its next task before the previous
             # result is validated.
             self._server_host.step,
             lambda now: daemon.step(now).more,
             self._assimilator.settle,
-            self._watch.look,
+            self._watch.check,
             Purger(resources.store, resources.settings).step,
         )
         timed = [partial(_call_with_time, clock, step) for step in steps]
-        super().__init__("boinc", self._tasks, submitter, timed, min_delay=_REST, max_delay=_REST)
+        super().__init__(
+            "boinc", self._tasks, submitter, timed, min_delay=_RETRY_DELAY, max_delay=_RETRY_DELAY
+        )
 
     def kill_task(self, task: Task) -> bool:
         """Cancel the task's workunit. Hosts that have started it stop at their next contact."""
@@ -101,16 +108,16 @@ class BoincInterface(SendingInterface):
             "server": self._server_host.get_status(),
         }
 
-    def _run_here(self, task: Task) -> None:
+    def _run_on_server(self, task: Task) -> None:
         self._server_host.run(task)
 
-    def _stops_all(self, error: Exception) -> bool:
+    def _blocks_all_steps(self, error: Exception) -> bool:
         return isinstance(error, StoreUnavailable)
 
     def _finish(self) -> None:
-        self._assimilator.write_down(self._clock())
+        self._assimilator.flush(self._clock())
 
-    def _hang_up(self) -> None:
+    def _disconnect(self) -> None:
         self._server_host.close()
         self._resources.close()
 

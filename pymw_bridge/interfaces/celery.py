@@ -8,23 +8,23 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 from pymw_bridge.boinc.tasks.payload import Packer
-from pymw_bridge.celery.broker import broker_at
+from pymw_bridge.celery.broker import get_broker
 from pymw_bridge.celery.messages import Message
 from pymw_bridge.celery.server import TaskServer
 from pymw_bridge.celery.transport import Transport
-from pymw_bridge.celery.wakeups import Wakes
-from pymw_bridge.interfaces.remote_base import SendingInterface
+from pymw_bridge.celery.wakeups import WakeupSender
+from pymw_bridge.interfaces.remote_base import RemoteInterface
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.task import Task
 
 __all__ = ["CeleryInterface"]
 
-_REST = 1.0  # Seconds to wait after a background step fails.
+_RETRY_DELAY = 1.0  # Seconds to wait after a background step fails.
 # Seconds without a request from any worker before the master checks which workers are connected.
-_LONELY = 15.0
+_NO_WORKER_TIMEOUT = 15.0
 
 
-class CeleryInterface(SendingInterface):
+class CeleryInterface(RemoteInterface):
     """Sends tasks to workers that were started with `python -m pymw_bridge.celery worker`.
 
     - `broker`: the broker's URL. The default is CELERY_BROKER_URL.
@@ -53,14 +53,18 @@ class CeleryInterface(SendingInterface):
         image_of: Callable[[Task], Image | None] = lambda task: None,
         function_image: Callable[[], Image] | None = None,
     ) -> None:
-        self._broker = broker_at(broker, program)
+        self._broker = get_broker(broker, program)
         packer = Packer(entries, function_image)
         self._tasks = TaskServer(packer, image_of)
-        self._transport = Transport(self._broker, f"pymw-master-{secrets.token_hex(8)}", self._read)
-        self._wakes = Wakes(self._broker, self._transport.inbox)
-        self._lonely_since = time.monotonic()
-        steps = (self._tell_unwanted, self._call_workers, self._look_for_others)
-        super().__init__("celery", self._tasks, packer, steps, min_delay=_REST, max_delay=_REST)
+        self._transport = Transport(
+            self._broker, f"pymw-master-{secrets.token_hex(8)}", self._handle_message
+        )
+        self._wakes = WakeupSender(self._broker, self._transport.inbox)
+        self._no_workers_since = time.monotonic()
+        steps = (self._send_stop_messages, self._wake_workers, self._check_for_workers)
+        super().__init__(
+            "celery", self._tasks, packer, steps, min_delay=_RETRY_DELAY, max_delay=_RETRY_DELAY
+        )
 
     def attach(self, wake: Callable[[], None]) -> None:
         """Connect to the broker and start the background thread."""
@@ -80,12 +84,12 @@ class CeleryInterface(SendingInterface):
     def get_status(self) -> dict[str, Any]:
         """Return the broker, the tasks per worker machine, and any error that is blocking tasks."""
         status = {"broker": str(self._broker), "hosts": self._tasks.hosts, **super().get_status()}
-        error = self._transport.trouble
+        error = self._transport.error
         if error:
             status["trouble"] = f"cannot reach the broker {self._broker}: {error}"
         return status
 
-    def _read(self, message: Message) -> None:
+    def _handle_message(self, message: Message) -> None:
         answer = self._tasks.answer(message)
         if answer is not None:
             reply = Message(
@@ -94,28 +98,30 @@ class CeleryInterface(SendingInterface):
             self._transport.send(message.sender, reply)
 
     def _idle_since(self) -> float:
-        return max(self._lonely_since, self._tasks.last_asked, self._transport.up_since)
+        return max(self._no_workers_since, self._tasks.last_request_time, self._transport.up_since)
 
     # The background thread.
 
-    def _turn(self) -> float:
-        return super()._turn() if self._transport.up_since else self._idle()
+    def _run_once(self) -> float:
+        return super()._run_once() if self._transport.up_since else self._idle_delay()
 
-    def _tell_unwanted(self) -> None:
-        for inbox, attempt in self._tasks.unwanted():
+    def _send_stop_messages(self) -> None:
+        for inbox, attempt in self._tasks.pop_cancelled():
             self._transport.send(inbox, Message("stop", self._transport.inbox, "", attempt))
 
-    def _call_workers(self) -> None:
-        for inbox in self._tasks.take_back(self._transport.up_since, self._transport.heard):
-            self._transport.forget(inbox)
-        self._wakes.see_to(self._tasks.waiting, self._tasks.asked)
+    def _wake_workers(self) -> None:
+        for inbox in self._tasks.requeue_expired(
+            self._transport.up_since, self._transport.last_received
+        ):
+            self._transport.purge_inbox(inbox)
+        self._wakes.replenish(self._tasks.waiting, self._tasks.request_count)
 
-    def _look_for_others(self) -> None:
+    def _check_for_workers(self) -> None:
         """Raise `_NoWorkers` if tasks have waited too long without a request from any worker."""
         if not self._tasks.waiting or self._tasks.hosts:
-            self._lonely_since = time.monotonic()
-        elif time.monotonic() - self._idle_since() > _LONELY:
-            others = self._wakes.others()
+            self._no_workers_since = time.monotonic()
+        elif time.monotonic() - self._idle_since() > _NO_WORKER_TIMEOUT:
+            others = self._wakes.other_workers()
             advice = f"no worker for the queue {self._broker.queue} is connected to the broker"
             if others:
                 advice += (
@@ -124,19 +130,19 @@ class CeleryInterface(SendingInterface):
                 )
             raise _NoWorkers(advice)
 
-    def _explained(self, error: Exception) -> str:
+    def _describe_error(self, error: Exception) -> str:
         if isinstance(error, _NoWorkers):
             return str(error)
-        self._wakes.hang_up()
+        self._wakes.disconnect()
         reason = str(error) or "no response"
         return f"broker error: {reason}"  # Exception types differ between brokers.
 
     def _finish(self) -> None:
         for inbox in self._tasks.workers() if self._transport.up_since else ():
             self._transport.send(inbox, Message("gone", self._transport.inbox))
-        self._wakes.hang_up()
+        self._wakes.disconnect()
 
-    def _hang_up(self) -> None:
+    def _disconnect(self) -> None:
         self._transport.close()
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from pymw_bridge.errors import WorkunitFailed
-from pymw_bridge.interfaces.proxy_tasks import Leg, LegMaster, Legs
+from pymw_bridge.interfaces.proxy_tasks import ProxyMaster, ProxyTask, ProxyTasks
 from pymw_bridge.options import get_interface
 from pymw_bridge.task import Task
 
@@ -55,12 +55,12 @@ class FallbackInterface:
             for inner in (first, second)
         ]
         self.durable = bool(getattr(self._inner[0], "durable", False))
-        self._first, self._second = (LegMaster(inner, remember=0) for inner in self._inner)
+        self._first, self._second = (ProxyMaster(inner, remember=0) for inner in self._inner)
         self._lock = threading.Lock()
-        self._legs = Legs(self._moves)
+        self._proxies = ProxyTasks(self._move_if_failed)
         self._moved = 0
         self._with_second: set[Task] = set()
-        self._news = threading.Event()
+        self._wake_watcher = threading.Event()
         self._closed = threading.Event()
         self._watcher: threading.Thread | None = None
 
@@ -85,10 +85,10 @@ class FallbackInterface:
 
     def execute_task(self, task: Task, worker: Any) -> None:
         """Send a task to the first interface, or to the second if the task was already moved."""
-        self._legs.begin(task, self._second if task.moved else self._first)
+        self._proxies.begin(task, self._second if task.moved else self._first)
 
     def kill_task(self, task: Task) -> bool:
-        return self._legs.kill(task)
+        return self._proxies.kill(task)
 
     def get_status(self) -> dict[str, Any]:
         """Return the status of both interfaces and the number of tasks that were moved."""
@@ -97,7 +97,7 @@ class FallbackInterface:
 
     def close(self, force: bool = False) -> None:
         self._closed.set()
-        self._news.set()
+        self._wake_watcher.set()
         if self._watcher is not None and self._watcher is not threading.current_thread():
             self._watcher.join()
         for master in (self._first, self._second):
@@ -106,27 +106,27 @@ class FallbackInterface:
             else:
                 master.shutdown(wait=True)
 
-    def _moves(self, task: Task, proxy: Leg, error: BaseException) -> bool:
+    def _move_if_failed(self, task: Task, proxy: ProxyTask, error: BaseException) -> bool:
         """Move a task to the second interface after `WorkunitFailed`. Return True if it moved."""
         if not isinstance(error, WorkunitFailed) or task.moved:
             return False
-        self._turn_to_second(task, proxy, error.message)
+        self._move_to_second(task, proxy, error.message)
         return True
 
     def _watch(self) -> None:
         pause = min(_MAX_CHECK_INTERVAL, self._patience / _CHECKS_PER_TIMEOUT)
         # Sorted so that the next task to check is last.
-        candidates: list[tuple[Task, Leg]] = []
+        candidates: list[tuple[Task, ProxyTask]] = []
         next_round, capacity = time.monotonic() + pause, 0.0
         while not self._closed.is_set():
-            self._news.wait(max(0.0, next_round - time.monotonic()))
-            self._news.clear()
+            self._wake_watcher.wait(max(0.0, next_round - time.monotonic()))
+            self._wake_watcher.clear()
             if time.monotonic() >= next_round:
                 next_round = time.monotonic() + pause
                 candidates = sorted(
-                    self._legs.under_way(), key=lambda x: (x[0].priority, -x[0].order)
+                    self._proxies.active(), key=lambda x: (x[0].priority, -x[0].order)
                 )
-                capacity = self._room()
+                capacity = self._second_capacity()
             while candidates and len(self._with_second) < capacity and not self._closed.is_set():
                 task, proxy = candidates.pop()
                 try:
@@ -135,7 +135,7 @@ class FallbackInterface:
                 except Exception:
                     _log.exception("could not check whether %s is stuck; continuing", task.name)
 
-    def _room(self) -> float:
+    def _second_capacity(self) -> float:
         """Return how many tasks the second interface should hold at a time.
 
         There is no limit if that interface does not report its number of workers.
@@ -143,16 +143,16 @@ class FallbackInterface:
         workers: float = self._second.status()["interface"].get("num_total_workers") or math.inf
         return _TASKS_PER_WORKER * workers
 
-    def _make_room(self, task: Any) -> None:
+    def _release_slot(self, task: Any) -> None:
         self._with_second.discard(task)
-        self._news.set()
+        self._wake_watcher.set()
 
-    def _move_if_stalled(self, task: Task, proxy: Leg) -> None:
+    def _move_if_stalled(self, task: Task, proxy: ProxyTask) -> None:
         reason = self._inner[0].stalled(proxy, self._patience)
-        if reason and proxy.cancel() and self._legs.end(task, proxy):
-            self._turn_to_second(task, proxy, reason)
+        if reason and proxy.cancel() and self._proxies.end(task, proxy):
+            self._move_to_second(task, proxy, reason)
 
-    def _turn_to_second(self, task: Task, proxy: Leg, reason: str) -> None:
+    def _move_to_second(self, task: Task, proxy: ProxyTask, reason: str) -> None:
         _log.info("moving %s to the second interface: %s", task.name, reason)
         proxy.outer = None
         task.moved = reason
@@ -160,5 +160,5 @@ class FallbackInterface:
         with self._lock:
             self._moved += 1
         self._with_second.add(task)
-        task.add_done_callback(self._make_room)
+        task.add_done_callback(self._release_slot)
         self.execute_task(task, None)

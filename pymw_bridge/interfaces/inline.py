@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pymw_bridge.in_process import Here
+from pymw_bridge.in_process import InProcessRunner
 from pymw_bridge.task import Task
 
 __all__ = ["InlineInterface"]
@@ -22,13 +22,13 @@ class InlineInterface:
     """
 
     def __init__(self, workers: int = 1, *, output_limit: int = 64 << 10) -> None:
-        self._here = Here(output_limit)
+        self._runner = InProcessRunner(output_limit)
         self._busy = False
 
     def check_task(self, task: Task) -> None:
         """Snapshot the main program's globals that the task uses, as they are at submission."""
         if task.call.shipment is not None:
-            task.call.shipment.take_down()
+            task.call.shipment.take_snapshot()
 
     def get_available_workers(self) -> list[Any]:
         """Return a list with the only worker, or an empty list while that worker is busy."""
@@ -42,7 +42,7 @@ class InlineInterface:
 
     def execute_task(self, task: Task, worker: Any) -> None:
         """Run the task in the current thread, and block until it has finished."""
-        self._here.run(task).tell()
+        self._runner.run(task).deliver()
 
     def get_status(self) -> dict[str, Any]:
         """Return the total number of workers and the number of busy workers."""

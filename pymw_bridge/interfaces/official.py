@@ -7,18 +7,18 @@ from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from pymw_bridge.boinc.official.access import advice, client_of, enter
+from pymw_bridge.boinc.official.access import advice, check_access, create_client
 from pymw_bridge.boinc.official.collecting import Collector
 from pymw_bridge.boinc.official.ledger import Ledger
-from pymw_bridge.boinc.official.polling import Follower, Pace
-from pymw_bridge.boinc.official.quorum import Examine, Opinions, Votes, examine
-from pymw_bridge.boinc.official.replies import BrokenReply, Refused, ServerAway
-from pymw_bridge.boinc.official.stalled import Stranded
-from pymw_bridge.boinc.official.submit import Enlister
+from pymw_bridge.boinc.official.polling import Poller, PollInterval
+from pymw_bridge.boinc.official.quorum import Examine, Quorum, QuorumSettings, examine
+from pymw_bridge.boinc.official.replies import BrokenReply, RequestRejected, ServerAway
+from pymw_bridge.boinc.official.stalled import StalledJobCanceller
+from pymw_bridge.boinc.official.submit import BatchSubmitter
 from pymw_bridge.boinc.tasks.bulk_submit import TermsOf, default_terms
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 from pymw_bridge.boinc.tasks.payload import Packer
-from pymw_bridge.interfaces.remote_base import SendingInterface
+from pymw_bridge.interfaces.remote_base import RemoteInterface
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.task import Task
 
@@ -32,7 +32,7 @@ _MIN_STALLED_POLLS = 10
 _MAX_BATCH_DELAY = 0.05
 
 
-class OfficialInterface(SendingInterface):
+class OfficialInterface(RemoteInterface):
     """Submits tasks as jobs of one account to a project that runs the official BOINC server.
 
     - `project`: the project's URL. The default is PYMW_OFFICIAL_PROJECT.
@@ -71,31 +71,33 @@ class OfficialInterface(SendingInterface):
         quorum: int = 1,
         examine: Examine = examine,
     ) -> None:
-        self._votes = Votes(quorum)
+        self._votes = QuorumSettings(quorum)
         self._app = app
-        self._client = client_of(project, account_key)
-        enter(self._client, app)
+        self._client = create_client(project, account_key)
+        check_access(self._client, app)
         packer = Packer(entries, function_image)
         self._tasks = OpenTasks()
         self._ledger = Ledger()
-        self._helpers = ThreadPoolExecutor(_REQUEST_THREADS, thread_name_prefix="pymw-official")
-        tracking = self._ledger, self._tasks
-        batch_submitter = Enlister(
-            self._client, app, packer, *tracking, terms, self._helpers, self._votes
+        self._request_pool = ThreadPoolExecutor(
+            _REQUEST_THREADS, thread_name_prefix="pymw-official"
         )
-        self._follower = Follower(self._client, *tracking)
-        quorum_check = Opinions(self._client, self._votes, examine)
-        self._collector = Collector(self._client, *tracking, quorum_check, self._helpers)
-        self._pace = Pace(poll)
+        tracking = self._ledger, self._tasks
+        batch_submitter = BatchSubmitter(
+            self._client, app, packer, *tracking, terms, self._request_pool, self._votes
+        )
+        self._follower = Poller(self._client, *tracking)
+        quorum_check = Quorum(self._client, self._votes, examine)
+        self._collector = Collector(self._client, *tracking, quorum_check, self._request_pool)
+        self._pace = PollInterval(poll)
         steps = (
             self._collector.end_dropped,
-            batch_submitter.enlist,
+            batch_submitter.submit_new,
             self._follow,
-            Stranded(self._client, self._ledger, _MIN_STALLED_POLLS * poll).cancel,
+            StalledJobCanceller(self._client, self._ledger, _MIN_STALLED_POLLS * poll).cancel,
             self._collector.collect,
             self._collector.retire,
         )
-        self.gather = min(_MAX_BATCH_DELAY, poll / 40)
+        self.batch_delay = min(_MAX_BATCH_DELAY, poll / 40)
         super().__init__(
             "official", self._tasks, packer, steps, min_delay=poll, max_delay=_MAX_RETRY_DELAY
         )
@@ -107,19 +109,19 @@ class OfficialInterface(SendingInterface):
     def stalled(self, task: Task, patience: float) -> str:
         """Return the reason why the task is stuck, or "", based on the latest poll of its job."""
         now = time.monotonic()
-        backoff = self._trouble()
+        backoff = self._oldest_failure()
         if backoff is not None and now - backoff.since >= patience:
             return f"the project has been unavailable for {patience:g} seconds: {backoff.reason}"
-        attempt = self._ledger.numbered(self._tasks.workunit_of(task))
+        attempt = self._ledger.by_id(self._tasks.workunit_of(task))
         if attempt is None or attempt.state != "UNSENT":
             return ""
-        if now - max(attempt.since, self._follower.last_begun) < patience:
+        if now - max(attempt.since, self._follower.last_started) < patience:
             return ""
         return f"no host has picked up a task from the project for {patience:g} seconds"
 
     def copies(self, task: Task) -> list[str]:
         """Return the server's status text for each copy of the task's job, or [] without a job."""
-        attempt = self._ledger.numbered(self._tasks.workunit_of(task))
+        attempt = self._ledger.by_id(self._tasks.workunit_of(task))
         if attempt is None or attempt.batch is None:
             return []
         return self._client.copies(attempt.batch.id, attempt.name)
@@ -133,26 +135,29 @@ class OfficialInterface(SendingInterface):
         self._pace.hurry()
         super().look()
 
-    def _idle(self) -> float:
-        return self._pace.rest
+    def _idle_delay(self) -> float:
+        return self._pace.remaining
 
-    def _stops_all(self, error: Exception) -> bool:
+    def _blocks_all_steps(self, error: Exception) -> bool:
         return isinstance(error, ServerAway) and not isinstance(error, BrokenReply)
 
-    def _explained(self, error: Exception) -> str:
-        if isinstance(error, Refused):
+    def _describe_error(self, error: Exception) -> str:
+        if isinstance(error, RequestRejected):
             return advice(error, self._app)
-        return str(error) if isinstance(error, BrokenReply) else super()._explained(error)
+        return str(error) if isinstance(error, BrokenReply) else super()._describe_error(error)
 
     def _follow(self) -> None:
-        if not self._pace.rest:
-            self._pace.look(self._follower.follow)
+        if not self._pace.remaining:
+            self._pace.look(self._follower.poll)
 
     def _finish(self) -> None:
         """Cancel the jobs of all dropped tasks and retire all delivered jobs before shutdown."""
-        while not self._all.reason and self._collector.end_dropped() | self._collector.retire():
+        while (
+            not self._global_backoff.reason
+            and self._collector.end_dropped() | self._collector.retire()
+        ):
             pass
 
-    def _hang_up(self) -> None:
-        self._helpers.shutdown(wait=False, cancel_futures=True)
+    def _disconnect(self) -> None:
+        self._request_pool.shutdown(wait=False, cancel_futures=True)
         self._client.close()

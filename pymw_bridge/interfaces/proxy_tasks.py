@@ -11,10 +11,10 @@ from typing import Any
 from pymw_bridge.master import Master
 from pymw_bridge.task import Task, TaskState
 
-__all__ = ["Leg", "LegMaster", "Legs"]
+__all__ = ["ProxyMaster", "ProxyTask", "ProxyTasks"]
 
 
-class Leg(Task):
+class ProxyTask(Task):
     """A task on the inner master that forwards its start and progress to the `outer` task."""
 
     outer: Task | None = None
@@ -30,13 +30,13 @@ class Leg(Task):
             self.outer.set_progress(ratio)
 
 
-class LegMaster(Master):
+class ProxyMaster(Master):
     """A `Master` that creates `ProxyTask` objects."""
 
-    task_class = Leg
+    task_class = ProxyTask
 
 
-class Legs:
+class ProxyTasks:
     """Registry of the proxy tasks that are running on behalf of outer tasks. Thread-safe.
 
     `handle_error(task, proxy, error)` is called when a proxy task fails. If it returns True, the
@@ -44,16 +44,17 @@ class Legs:
     """
 
     def __init__(
-        self, sees_to: Callable[[Task, Leg, BaseException], bool] = lambda *failure: False
+        self,
+        handle_error: Callable[[Task, ProxyTask, BaseException], bool] = lambda *failure: False,
     ) -> None:
-        self._sees_to = sees_to
+        self._handle_error = handle_error
         self._lock = threading.Lock()
-        self._legs: dict[Task, Leg] = {}
+        self._proxies: dict[Task, ProxyTask] = {}
 
-    def begin(self, task: Task, master: LegMaster) -> None:
+    def begin(self, task: Task, master: ProxyMaster) -> None:
         """Run a task on `master` through a proxy task. The task fails if `master` rejects it."""
         try:
-            proxy = self._begun(task, master)
+            proxy = self._create_proxy(task, master)
         except Exception as error:
             task.task_finished(error)
             return
@@ -65,29 +66,29 @@ class Legs:
     def kill(self, task: Task) -> bool:
         """Cancel the task's proxy and copy its output. Return False if there is none to cancel."""
         with self._lock:
-            proxy = self._legs.pop(task, None)
+            proxy = self._proxies.pop(task, None)
         if proxy is None or not proxy.cancel():
             return False
         task.set_output(proxy.stdout, proxy.stderr)
         return True
 
-    def end(self, task: Task, leg: Leg) -> bool:
+    def end(self, task: Task, proxy: ProxyTask) -> bool:
         """Unregister the task's proxy, and return True if it was still registered.
 
         Only the caller that gets True may go on to complete or move the task.
         """
         with self._lock:
-            if self._legs.get(task) is not leg:
+            if self._proxies.get(task) is not proxy:
                 return False
-            del self._legs[task]
+            del self._proxies[task]
             return True
 
-    def under_way(self) -> list[tuple[Task, Leg]]:
+    def active(self) -> list[tuple[Task, ProxyTask]]:
         """Return a `(task, proxy)` pair for every task that currently has a proxy."""
         with self._lock:
-            return list(self._legs.items())
+            return list(self._proxies.items())
 
-    def _begun(self, task: Task, master: LegMaster) -> Leg | None:
+    def _create_proxy(self, task: Task, master: ProxyMaster) -> ProxyTask | None:
         """Submit and register a proxy for the task.
 
         Return None if the task was cancelled so early that `kill` did not find the proxy.
@@ -98,14 +99,14 @@ class Legs:
             proxy = _submit(task, master)
         proxy.outer = task
         with self._lock:
-            self._legs[task] = proxy
+            self._proxies[task] = proxy
             cancelled = task.state is TaskState.CANCELLED
         if not cancelled or not self.end(task, proxy):
             return proxy
         proxy.cancel()
         return None
 
-    def _follow(self, task: Task, proxy: Leg) -> None:
+    def _follow(self, task: Task, proxy: ProxyTask) -> None:
         """Forward the proxy's state to the task, now and when the proxy ends.
 
         The proxy may already have started, ended or been detached from the task.
@@ -113,22 +114,22 @@ class Legs:
         if proxy.outer is not None and proxy.state not in (TaskState.QUEUED, TaskState.SENT):
             task.task_started()
             task.set_progress(proxy.progress)
-        proxy.add_done_callback(partial(self._ended, task))
+        proxy.add_done_callback(partial(self._on_proxy_done, task))
 
-    def _ended(self, task: Task, proxy: Future[Any]) -> None:
-        if proxy.cancelled() or not isinstance(proxy, Leg) or not self.end(task, proxy):
+    def _on_proxy_done(self, task: Task, proxy: Future[Any]) -> None:
+        if proxy.cancelled() or not isinstance(proxy, ProxyTask) or not self.end(task, proxy):
             return
         error = proxy.exception()
-        if error is not None and self._sees_to(task, proxy, error):
+        if error is not None and self._handle_error(task, proxy, error):
             return
         task.set_output(proxy.stdout, proxy.stderr)
         task.task_finished(error, None if error else proxy.result())
 
 
-def _submit(task: Task, master: LegMaster) -> Leg:
+def _submit(task: Task, master: ProxyMaster) -> ProxyTask:
     proxy = master.submit_call(
         task.call, priority=task.priority, timeout=task.timeout, key=task.key
     )
-    if not isinstance(proxy, Leg):
+    if not isinstance(proxy, ProxyTask):
         raise TypeError("the inner master must return Leg tasks")
     return proxy

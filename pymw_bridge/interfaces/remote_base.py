@@ -11,16 +11,16 @@ from typing import Any, Protocol
 from pymw_bridge.boinc.tasks.payload import Packer
 from pymw_bridge.task import Task
 
-__all__ = ["SendingInterface", "Sent", "Trouble"]
+__all__ = ["Backoff", "RemoteInterface", "TasksInFlight"]
 
 _log = logging.getLogger(__name__)
 
 # Effectively unlimited, because tasks queue at their destination rather than in the master.
 _FREE_SLOTS = 1 << 20
-_LOOK = 1.0  # Seconds between polls for changes that trigger no notification.
+_POLL_INTERVAL = 1.0  # Seconds between polls for changes that trigger no notification.
 
 
-class Sent(Protocol):
+class TasksInFlight(Protocol):
     """The collection of tasks in flight. The `news` event is set whenever they need attention."""
 
     news: threading.Event
@@ -32,7 +32,7 @@ class Sent(Protocol):
     def drop(self, task: Task) -> bool: ...
 
 
-class Trouble:
+class Backoff:
     """Exponential backoff for a failing background step, along with the reason for the failure."""
 
     def __init__(self, min_delay: float, max_delay: float) -> None:
@@ -44,15 +44,15 @@ class Trouble:
         self.since = 0.0
 
     @property
-    def rest(self) -> float:
+    def remaining(self) -> float:
         """Seconds until the next retry."""
         return max(0.0, self._until - time.monotonic())
 
-    def hurry(self) -> None:
+    def retry_now(self) -> None:
         """Allow the next retry immediately."""
         self._until = 0.0
 
-    def begin(self, reason: str) -> None:
+    def record_failure(self, reason: str) -> None:
         """Record a failure and double the delay, within its limits. Log the reason if it is new."""
         now = time.monotonic()
         self.since = self.since or now
@@ -62,14 +62,14 @@ class Trouble:
             _log.warning("tasks are on hold: %s", reason)
         self.reason = reason
 
-    def end(self) -> None:
+    def reset(self) -> None:
         """Reset the backoff after a successful attempt."""
         if self.reason:
             _log.warning("tasks have resumed")
         self.reason, self._pause, self.since = "", 0.0, 0.0
 
 
-class SendingInterface:
+class RemoteInterface:
     """Base class for interfaces that do their work in a single background thread.
 
     The thread calls each of the `steps` in a loop. A step does a bounded amount of work and returns
@@ -79,25 +79,25 @@ class SendingInterface:
 
     returns_at_once = True
     own_deadlines = True
-    gather = 0.0
+    batch_delay = 0.0
     """Maximum seconds to wait so that separately submitted tasks form one batch."""
-    last_words: float | None = 30.0
+    shutdown_timeout: float | None = 30.0
     """Seconds that `close` waits for the background thread. None means no limit."""
 
     def __init__(
         self,
         name: str,
-        tasks: Sent,
+        tasks: TasksInFlight,
         packer: Packer,
-        parts: Sequence[Callable[[], object]],
+        steps: Sequence[Callable[[], object]],
         *,
         min_delay: float,
         max_delay: float,
     ) -> None:
         self._tasks = tasks
         self._packer = packer
-        self._parts = {step: Trouble(min_delay, max_delay) for step in parts}
-        self._all = Trouble(min_delay, max_delay)
+        self._steps = {step: Backoff(min_delay, max_delay) for step in steps}
+        self._global_backoff = Backoff(min_delay, max_delay)
         self._closed = False
         self._thread = threading.Thread(target=self._run, name=f"pymw-{name}", daemon=True)
 
@@ -127,7 +127,7 @@ class SendingInterface:
 
     def get_status(self) -> dict[str, Any]:
         """Return the number of tasks in flight and any error that is blocking them."""
-        backoff = self._trouble()
+        backoff = self._oldest_failure()
         return {
             "tasks_in_flight": len(self._tasks),
             "trouble": backoff.reason if backoff is not None else "",
@@ -135,8 +135,8 @@ class SendingInterface:
 
     def look(self) -> None:
         """Make the background thread check for changes now, skipping any backoff. Thread-safe."""
-        for backoff in (self._all, *self._parts.values()):
-            backoff.hurry()
+        for backoff in (self._global_backoff, *self._steps.values()):
+            backoff.retry_now()
         self._tasks.news.set()
 
     def close(self, force: bool = False) -> None:
@@ -146,20 +146,20 @@ class SendingInterface:
         self._closed = True
         self._tasks.news.set()
         if self._thread.is_alive():
-            self._thread.join(self.last_words)
-        self._hang_up()
+            self._thread.join(self.shutdown_timeout)
+        self._disconnect()
 
     # Hooks for subclasses.
 
-    def _idle(self) -> float:
+    def _idle_delay(self) -> float:
         """Return the seconds to wait between iterations when there is no work."""
-        return _LOOK
+        return _POLL_INTERVAL
 
-    def _stops_all(self, error: Exception) -> bool:
+    def _blocks_all_steps(self, error: Exception) -> bool:
         """Return True if this error in one step means that all other steps would fail too."""
         return False
 
-    def _explained(self, error: Exception) -> str:
+    def _describe_error(self, error: Exception) -> str:
         """Log a step's error and return a readable description of it."""
         _log.error("a background step failed; continuing with the other steps", exc_info=error)
         return f"{type(error).__name__}: {error}"
@@ -167,21 +167,23 @@ class SendingInterface:
     def _finish(self) -> None:
         """Do any final work in the background thread, just before the thread exits."""
 
-    def _hang_up(self) -> None:
+    def _disconnect(self) -> None:
         """Release connections and other resources after the background thread has stopped."""
 
     # The background thread.
 
-    def _trouble(self) -> Trouble | None:
+    def _oldest_failure(self) -> Backoff | None:
         """Return the backoff that has been failing for longest, or None if nothing is failing."""
-        failing = [backoff for backoff in (self._all, *self._parts.values()) if backoff.reason]
+        failing = [
+            backoff for backoff in (self._global_backoff, *self._steps.values()) if backoff.reason
+        ]
         return min(failing, key=lambda backoff: backoff.since, default=None)
 
     def _run(self) -> None:
         while not self._closed:
-            pause = self._turn()
+            pause = self._run_once()
             if pause and self._tasks.news.wait(pause) and not self._closed:
-                time.sleep(self.gather)
+                time.sleep(self.batch_delay)
             # Clearing is safe: the next iteration handles everything signalled so far, including
             # shutdown.
             self._tasks.news.clear()
@@ -189,26 +191,27 @@ class SendingInterface:
             self._finish()
         except Exception as error:
             _log.warning(
-                "could not send all pending updates during shutdown: %s", self._explained(error)
+                "could not send all pending updates during shutdown: %s",
+                self._describe_error(error),
             )
 
-    def _turn(self) -> float:
+    def _run_once(self) -> float:
         """Run each step once, and return the seconds to wait for a notification afterwards."""
-        if self._all.rest:
-            return self._all.rest
+        if self._global_backoff.remaining:
+            return self._global_backoff.remaining
         busy = False
-        for step, backoff in self._parts.items():
-            if backoff.rest:
+        for step, backoff in self._steps.items():
+            if backoff.remaining:
                 continue
             try:
                 busy |= bool(step())
             except Exception as error:
-                if self._stops_all(error):
-                    self._all.begin(str(error))
-                    return self._all.rest
-                backoff.begin(self._explained(error))
+                if self._blocks_all_steps(error):
+                    self._global_backoff.record_failure(str(error))
+                    return self._global_backoff.remaining
+                backoff.record_failure(self._describe_error(error))
             else:
-                backoff.end()
-        self._all.end()
-        delays = [backoff.rest for backoff in self._parts.values() if backoff.rest]
-        return 0.0 if busy else min([self._idle(), *delays])
+                backoff.reset()
+        self._global_backoff.reset()
+        delays = [backoff.remaining for backoff in self._steps.values() if backoff.remaining]
+        return 0.0 if busy else min([self._idle_delay(), *delays])

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from pymw_bridge.errors import InterfaceException, TaskTimeout, WorkerDied
-from pymw_bridge.in_process import Here
+from pymw_bridge.in_process import InProcessRunner
 from pymw_bridge.task import Task
 from pymw_bridge.virtual import VirtualHost, make_hosts
 
@@ -62,7 +62,7 @@ class SimulatorInterface:
         self.now = 0.0
         self._cost = cost
         self._lost_after = lost_after
-        self._here = Here(output_limit)
+        self._runner = InProcessRunner(output_limit)
         self._lock = threading.Lock()
         self._busy: set[VirtualHost] = set()
         self._events: list[_Event] = []
@@ -90,7 +90,7 @@ class SimulatorInterface:
     def check_task(self, task: Task) -> None:
         """Snapshot the main program's globals that the task uses, as they are at submission."""
         if task.call.shipment is not None:
-            task.call.shipment.take_down()
+            task.call.shipment.take_snapshot()
 
     def get_available_workers(self) -> list[Any]:
         """Return the hosts that are online and idle, in their original order."""
@@ -117,7 +117,7 @@ class SimulatorInterface:
         with self._lock:
             work = cost / host.speed
             kind, moment = "done", host.timeline.finish(self.now, work)
-            roll = host.lots.random()
+            roll = host.rng.random()
             if roll < host.loss_rate:
                 kind, moment = "lost", self.now + self._lost_after
             elif roll < host.loss_rate + host.error_rate:
@@ -184,7 +184,7 @@ class SimulatorInterface:
     def _settle(self, event: _Event) -> None:
         task, name = event.task, event.host.name
         if event.kind == "done":
-            self._here.run(task).tell()
+            self._runner.run(task).deliver()
         elif event.kind == "timeout":
             text = (
                 f"the task ran longer than its timeout of {task.timeout:g} virtual seconds"

@@ -13,13 +13,13 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from pymw_bridge.interpreter.errors import ImageError
-from pymw_bridge.interpreter.fastpaths import quickened
+from pymw_bridge.interpreter.fastpaths import add_fast_paths
 from pymw_bridge.interpreter.images import Image, ImageStore
-from pymw_bridge.interpreter.labels import labelled
+from pymw_bridge.interpreter.labels import with_label
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION, Recipe
 
 Progress = Callable[[str], None]
-LONGEST_BUILD = 3600.0
+BUILD_TIMEOUT = 3600.0
 _PROGRAM = "from componentize_py import script; script()"
 
 
@@ -49,7 +49,7 @@ def ensure(
 
 
 @contextlib.contextmanager
-def _lock(folder: Path, tell: Progress) -> Iterator[None]:
+def _lock(folder: Path, report: Progress) -> Iterator[None]:
     try:
         import fcntl
     except ImportError:  # Not Unix. If two processes build at once, the last image is kept.
@@ -68,7 +68,7 @@ def _lock(folder: Path, tell: Progress) -> Iterator[None]:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
-            tell("Waiting for another process to finish building the runtime image")
+            report("Waiting for another process to finish building the runtime image")
             fcntl.flock(file, fcntl.LOCK_EX)
         yield
 
@@ -81,7 +81,7 @@ def _build(recipe: Recipe, packages: Path | None) -> bytes:
             shutil.copytree(packages, folder / "guest")
         _write_sources(recipe, folder)
         _run(folder)
-        return labelled(quickened((folder / "image.wasm").read_bytes()), recipe.label)
+        return with_label(add_fast_paths((folder / "image.wasm").read_bytes()), recipe.label)
 
 
 def _require_builder() -> None:
@@ -120,7 +120,7 @@ def _run(folder: Path) -> None:
             capture_output=True,
             text=True,
             errors="replace",
-            timeout=LONGEST_BUILD,
+            timeout=BUILD_TIMEOUT,
         )
     except subprocess.TimeoutExpired as error:
         raise ImageError("Building the runtime image timed out.") from error

@@ -12,11 +12,11 @@ from pathlib import Path
 from time import sleep
 from typing import IO
 
-from pymw_bridge.atomic_file import PUBLIC, write_whole
+from pymw_bridge.atomic_file import PUBLIC, write_atomically
 from pymw_bridge.interpreter.build import Progress
 
-_LOOK_EVERY = 0.5
-_SOON = "about to start"
+_POLL_INTERVAL = 0.5
+_STARTING_TEXT = "about to start"
 
 
 class Phase(StrEnum):
@@ -30,14 +30,14 @@ class Phase(StrEnum):
 
 
 @dataclass(frozen=True)
-class Standing:
+class BuildStatus:
     """A build's phase, with `text` giving the current step or the reason for a failure."""
 
     phase: Phase
     text: str = ""
 
 
-class Announced:
+class SharedBuild:
     """A build that one process runs and that other processes can request and monitor.
 
     The status and lock files are stored in `folder` and named after `name`. `key` identifies the
@@ -46,11 +46,11 @@ class Announced:
 
     def __init__(self, folder: Path, name: str, key: str) -> None:
         self._lock = folder / f"{name}.lock"
-        self._said = folder / f"{name}.json"
+        self._status_file = folder / f"{name}.json"
         self._key = key
 
     @contextmanager
-    def working(self, progress: Progress | None) -> Iterator[Progress]:
+    def building(self, progress: Progress | None) -> Iterator[Progress]:
         """Lock the build for the duration of the block, and yield a callback that reports progress.
 
         If another process is building, wait for it first and pass its progress to `progress`. An
@@ -58,23 +58,23 @@ class Announced:
         """
 
         def report(text: str) -> None:
-            self._say(Standing(Phase.BUILDING, text))
+            self._write(BuildStatus(Phase.BUILDING, text))
             if progress is not None:
                 progress(text)
 
-        with self._alone(progress or (lambda text: None)):
-            self._say(Standing(Phase.BUILDING, _SOON))
-            end = Standing(Phase.MISSING)
+        with self._exclusive(progress or (lambda text: None)):
+            self._write(BuildStatus(Phase.BUILDING, _STARTING_TEXT))
+            end = BuildStatus(Phase.MISSING)
             try:
                 yield report
             except Exception as error:
-                end = Standing(Phase.FAILED, str(error) or type(error).__name__)
+                end = BuildStatus(Phase.FAILED, str(error) or type(error).__name__)
                 raise
             finally:
-                self._say(end)
+                self._write(end)
 
     @contextmanager
-    def _alone(self, progress: Progress) -> Iterator[None]:
+    def _exclusive(self, progress: Progress) -> Iterator[None]:
         with ExitStack() as stack:
             # Without file locks, a second process simply repeats the build.
             with suppress(ImportError, OSError):
@@ -96,30 +96,31 @@ class Announced:
             if attempt and step != last_step:
                 last_step = step
                 progress(f"Waiting for another process to finish the build: {step or 'started'}")
-            sleep(_LOOK_EVERY)
+            sleep(_POLL_INTERVAL)
 
-    def want(self) -> None:
+    def request(self) -> None:
         """Mark the build as wanted, so that a process that polls `status` starts it.
 
         Does nothing if the build is already wanted, is running or has failed. The building process
         may be killed, so callers that keep waiting should repeat the request periodically.
         """
-        if self.standing().phase == Phase.MISSING:
-            self._say(Standing(Phase.WANTED, _SOON))
+        if self.status().phase == Phase.MISSING:
+            self._write(BuildStatus(Phase.WANTED, _STARTING_TEXT))
 
-    def forget(self) -> None:
+    def reset(self) -> None:
         """Clear a recorded request or failure. Does nothing while the build is running."""
         if not self._is_locked():
-            self._say(Standing(Phase.MISSING))
+            self._write(BuildStatus(Phase.MISSING))
 
-    def standing(self) -> Standing:
+    def status(self) -> BuildStatus:
         """Return the current status. A build whose process was killed counts as missing."""
         recorded = self._read()
         if self._is_locked():
-            return Standing(
-                Phase.BUILDING, recorded.text if recorded.phase == Phase.BUILDING else _SOON
+            return BuildStatus(
+                Phase.BUILDING,
+                recorded.text if recorded.phase == Phase.BUILDING else _STARTING_TEXT,
             )
-        return Standing(Phase.MISSING) if recorded.phase == Phase.BUILDING else recorded
+        return BuildStatus(Phase.MISSING) if recorded.phase == Phase.BUILDING else recorded
 
     def _is_locked(self) -> bool:
         try:
@@ -133,16 +134,16 @@ class Announced:
             pass
         return False
 
-    def _say(self, status: Standing) -> None:
+    def _write(self, status: BuildStatus) -> None:
         document = {"key": self._key, "phase": status.phase, "text": status.text}
         with suppress(OSError):  # A full disk makes the build fail with its own error.
-            write_whole(self._said, json.dumps(document).encode(), PUBLIC)
+            write_atomically(self._status_file, json.dumps(document).encode(), PUBLIC)
 
-    def _read(self) -> Standing:
+    def _read(self) -> BuildStatus:
         try:
-            document = json.loads(self._said.read_text("utf-8"))
+            document = json.loads(self._status_file.read_text("utf-8"))
             if document["key"] == self._key:
-                return Standing(Phase(document["phase"]), str(document["text"]))
+                return BuildStatus(Phase(document["phase"]), str(document["text"]))
         except (OSError, ValueError, KeyError, TypeError):
             pass
-        return Standing(Phase.MISSING)
+        return BuildStatus(Phase.MISSING)

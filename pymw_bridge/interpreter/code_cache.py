@@ -13,7 +13,7 @@ import stat
 from collections.abc import Callable
 from pathlib import Path
 
-from pymw_bridge.atomic_file import write_whole
+from pymw_bridge.atomic_file import write_atomically
 from pymw_bridge.interpreter.images import Image
 
 _MACHINE_ID = Path("/etc/machine-id")
@@ -36,10 +36,10 @@ def load_or_make(path: Path, make: Callable[[], bytes]) -> bool:
     """
     if is_private(path):
         return True
-    if not _private_folder(path.parent):
+    if not _ensure_private_folder(path.parent):
         return False
     try:
-        write_whole(path, make())
+        write_atomically(path, make())
     except OSError:
         return False
     return True
@@ -47,18 +47,18 @@ def load_or_make(path: Path, make: Callable[[], bytes]) -> bool:
 
 def is_private(path: Path) -> bool:
     """Return True if the file exists and only the current user can write to it and its folder."""
-    return _ours(path.parent, stat.S_ISDIR) and _ours(path, stat.S_ISREG)
+    return _is_owned(path.parent, stat.S_ISDIR) and _is_owned(path, stat.S_ISREG)
 
 
-def _private_folder(folder: Path) -> bool:
+def _ensure_private_folder(folder: Path) -> bool:
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     except OSError:
         return False
-    return _ours(folder, stat.S_ISDIR)
+    return _is_owned(folder, stat.S_ISDIR)
 
 
-def _ours(path: Path, kind: Callable[[int], bool]) -> bool:
+def _is_owned(path: Path, kind: Callable[[int], bool]) -> bool:
     try:
         status = path.lstat()
     except OSError:

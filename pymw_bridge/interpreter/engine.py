@@ -13,7 +13,7 @@ from pymw_bridge.interpreter.constants import WASM_STACK
 if TYPE_CHECKING:
     from wasmtime import Engine
 
-MOST = {"table_elements": 50_000, "instances": 200, "tables": 50, "memories": 10}
+STORE_LIMITS = {"table_elements": 50_000, "instances": 200, "tables": 50, "memories": 10}
 """Limits on a guest's resources other than memory. They are higher than any image needs."""
 
 

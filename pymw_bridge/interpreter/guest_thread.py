@@ -23,10 +23,10 @@ from pymw_bridge.interpreter.errors import WallClock
 
 T = TypeVar("T")
 _local = threading.local()
-_starting = threading.Lock()
+_start_lock = threading.Lock()
 _NAME = "guest"
-_WAKE = 2.0  # In seconds. A new deadline is always further away than this.
-_LATE = 1.0  # In seconds. A machine that is merely busy delays a thread by less.
+_POLL_INTERVAL = 2.0  # In seconds. A new deadline is always further away than this.
+_MIN_SUSPENSION = 1.0  # In seconds. A machine that is merely busy delays a thread by less.
 
 
 class _GuestThread:
@@ -36,20 +36,20 @@ class _GuestThread:
         self.messages: SimpleQueue[tuple[str, Any]] = SimpleQueue()
         self.answers: SimpleQueue[tuple[Any, BaseException | None]] = SimpleQueue()
         self.deadline: float | None = None
-        self.given_up = False
+        self.abandoned = False
         self.stopped = 0.0  # Total seconds for which the process was suspended.
 
     def now(self) -> float:
         """Return the monotonic time in seconds, excluding time when the process was suspended."""
         return monotonic() - self.stopped
 
-    def overslept(self, seconds: float) -> None:
+    def record_delay(self, seconds: float) -> None:
         """Record that the calling thread woke up `seconds` late. A long delay is a suspension."""
-        if seconds > _LATE:
+        if seconds > _MIN_SUSPENSION:
             self.stopped += seconds
 
-    def ask_outside(self, function: Callable[[], T]) -> T:
-        if self.given_up:
+    def call_in_caller(self, function: Callable[[], T]) -> T:
+        if self.abandoned:
             raise WallClock("the caller has stopped waiting for this call")
         self.messages.put(("call", function))
         result, error = self.answers.get()
@@ -70,21 +70,21 @@ def in_guest_thread(function: Callable[[], T]) -> T:
     thread = _GuestThread()
     _start(thread, function)
     try:
-        result: T = _attend(thread)
+        result: T = _serve_until_done(thread)
         return result
     except BaseException:
-        thread.given_up = True
+        thread.abandoned = True
         thread.answers.put((None, WallClock("the caller has stopped waiting for this call")))
         raise
 
 
-def outside(function: Callable[[], T]) -> T:
+def in_calling_thread(function: Callable[[], T]) -> T:
     """Run `function` on the thread that is waiting for the current guest thread.
 
     Outside a guest thread, call `function` directly.
     """
     thread = current()
-    return function() if thread is None else thread.ask_outside(function)
+    return function() if thread is None else thread.call_in_caller(function)
 
 
 def current() -> _GuestThread | None:
@@ -92,22 +92,22 @@ def current() -> _GuestThread | None:
     return getattr(_local, "thread", None)
 
 
-def left_alone() -> bool:
+def has_abandoned_guest() -> bool:
     """Return True if an abandoned guest thread is still running and would block process exit."""
     guests = [thread for thread in threading.enumerate() if thread.name == _NAME]
     return any(not thread.daemon for thread in guests)
 
 
-def watched(seconds: float) -> None:
+def start_deadline(seconds: float) -> None:
     """Start the wall-clock deadline for a guest call that must finish within `seconds`."""
     thread = current()
     if thread is not None:
-        if thread.given_up:
+        if thread.abandoned:
             raise WallClock("the caller has stopped waiting for this call")
         thread.deadline = thread.now() + seconds
 
 
-def unwatched() -> None:
+def clear_deadline() -> None:
     """Clear the wall-clock deadline after a guest call has finished."""
     thread = current()
     if thread is not None:
@@ -116,7 +116,7 @@ def unwatched() -> None:
 
 def _start(thread: _GuestThread, function: Callable[[], Any]) -> None:
     started = threading.Thread(target=_perform, args=(thread, function), name=_NAME)
-    with _starting:  # The thread stack size is a process-wide setting.
+    with _start_lock:  # The thread stack size is a process-wide setting.
         before = threading.stack_size(THREAD_STACK)
         try:
             started.start()
@@ -134,13 +134,13 @@ def _perform(thread: _GuestThread, function: Callable[[], Any]) -> None:
         thread.messages.put(("result", result))
 
 
-def _attend(thread: _GuestThread) -> Any:
+def _serve_until_done(thread: _GuestThread) -> Any:
     while True:
-        began, timeout = monotonic(), _patience(thread)
+        began, timeout = monotonic(), _wait_timeout(thread)
         try:
             kind, content = thread.messages.get(timeout=timeout)
         except Empty:
-            thread.overslept(monotonic() - began - timeout)
+            thread.record_delay(monotonic() - began - timeout)
             # Read it once, because the guest thread may clear it at any moment.
             deadline = thread.deadline
             if deadline is not None and thread.now() >= deadline:
@@ -154,15 +154,19 @@ def _attend(thread: _GuestThread) -> Any:
             return content
         if kind == "error":
             raise content
-        thread.answers.put(_called(content))
+        thread.answers.put(_call_catching(content))
 
 
-def _patience(thread: _GuestThread) -> float:
+def _wait_timeout(thread: _GuestThread) -> float:
     deadline = thread.deadline
-    return _WAKE if deadline is None else min(max(deadline - thread.now(), 0.0), _WAKE)
+    return (
+        _POLL_INTERVAL
+        if deadline is None
+        else min(max(deadline - thread.now(), 0.0), _POLL_INTERVAL)
+    )
 
 
-def _called(function: Callable[[], Any]) -> tuple[Any, BaseException | None]:
+def _call_catching(function: Callable[[], Any]) -> tuple[Any, BaseException | None]:
     try:
         return function(), None
     except BaseException as error:

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from pymw_bridge.interpreter.constants import ENVIRONMENT, EPOCH, TICK
-from pymw_bridge.interpreter.metering import TODAY, Metering
+from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
 
 if TYPE_CHECKING:
     from wasmtime.component import Linker, LinkerInstance
@@ -29,7 +29,7 @@ class Refused(Exception):
     """The guest requested something that the sandbox does not allow, and is terminated."""
 
 
-class Imports:
+class HostFunctions:
     """The host functions for one guest.
 
     `used()` returns the guest's total fuel over all calls. `charge(fuel)` deducts fuel, at the
@@ -45,21 +45,21 @@ class Imports:
         used: Callable[[], int],
         charge: Callable[[int], None],
         write: Write,
-        metering: Metering = TODAY,
+        metering: Metering = DEFAULT_METERING,
     ) -> None:
         self._seed = seed
         self._costs = metering
         self._used = used
         self._charge = charge
         self._write = write
-        self._draws = 0
+        self._random_calls = 0
         self.failure: Exception | None = None
 
     def link(self, linker: Linker) -> None:
         """Register all host functions with the wasmtime linker."""
         with linker.root() as root:
-            self._add(root, self._own())
-            for name, functions in self._of_the_system().items():
+            self._add(root, self._sandbox_functions())
+            for name, functions in self._wasi_functions().items():
                 with root.add_instance(f"wasi:{name}@{WASI}") as instance:
                     self._add(instance, functions)
 
@@ -84,7 +84,7 @@ class Imports:
 
         return call
 
-    def _own(self) -> Functions:
+    def _sandbox_functions(self) -> Functions:
         return {
             "host-clock": self.clock,
             "host-sleep": self.sleep,
@@ -92,13 +92,13 @@ class Imports:
             "host-write": self.write,
         }
 
-    def _of_the_system(self) -> dict[str, Functions]:
+    def _wasi_functions(self) -> dict[str, Functions]:
         return {
             "random/random": self._random(),
             "clocks/wall-clock": {"now": self.wall, "resolution": self.wall_resolution},
             "clocks/monotonic-clock": self._monotonic(),
             "cli/environment": self._environment(),
-            "filesystem/preopens": {"get-directories": self.nothing},
+            "filesystem/preopens": {"get-directories": self.preopened_directories},
         }
 
     def _random(self) -> Functions:
@@ -112,7 +112,7 @@ class Imports:
         return {
             "get-environment": self.environment,
             "get-arguments": self.arguments,
-            "initial-cwd": self.no_folder,
+            "initial-cwd": self.initial_cwd,
         }
 
     def clock(self, context: object = None) -> int:
@@ -145,7 +145,7 @@ class Imports:
         if count > self._costs.random_limit:
             raise Refused(f"more than {self._costs.random_limit} random bytes at once")
         self._charge(self._costs.host_call + self._costs.random_byte * count)
-        return self._draw(count)
+        return self._next_random(count)
 
     def random_number(self, context: object) -> int:
         """Return a pseudo-random unsigned 64-bit integer."""
@@ -158,11 +158,11 @@ class Imports:
         if count > self._costs.random_limit:
             raise Refused(f"more than {self._costs.random_limit} random bytes at once")
         self._charge(self._costs.host_call + self._costs.text_byte * count)
-        return self._draw(count).decode("latin-1")
+        return self._next_random(count).decode("latin-1")
 
-    def _draw(self, count: int) -> bytes:
-        self._draws += 1
-        return shake_128(self._seed + self._draws.to_bytes(8, "little")).digest(count)
+    def _next_random(self, count: int) -> bytes:
+        self._random_calls += 1
+        return shake_128(self._seed + self._random_calls.to_bytes(8, "little")).digest(count)
 
     def write(self, context: object, target: int, text: str) -> None:
         """Pass on the guest's output. `target` is 1 for stdout, 2 for stderr and 3 for notes."""
@@ -184,14 +184,14 @@ class Imports:
         self._charge(self._costs.host_call)
         return ["agent"]
 
-    def nothing(self, context: object) -> list[Any]:
+    def preopened_directories(self, context: object) -> list[Any]:
         """Return an empty list of preopened directories, so that the guest can reach no
         host files.
         """
         self._charge(self._costs.host_call)
         return []
 
-    def no_folder(self, context: object) -> None:
+    def initial_cwd(self, context: object) -> None:
         """Return None as the initial working directory, because the guest has none on the host."""
         self._charge(self._costs.host_call)
 

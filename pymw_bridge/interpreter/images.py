@@ -7,11 +7,11 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from pymw_bridge.atomic_file import PUBLIC, write_whole
+from pymw_bridge.atomic_file import PUBLIC, write_atomically
 from pymw_bridge.interpreter.errors import ImageError
-from pymw_bridge.interpreter.labels import label_in
+from pymw_bridge.interpreter.labels import read_label
 
-LARGEST = 200_000_000
+MAX_IMAGE_SIZE = 200_000_000
 _NAME = re.compile(r"[0-9a-f]{64}\.wasm")
 _MAGIC = b"\0asm"
 
@@ -34,7 +34,7 @@ class Image:
         unreadable.
         """
         try:
-            return label_in(self.path)
+            return read_label(self.path)
         except OSError:
             return ""
 
@@ -97,7 +97,7 @@ class ImageStore:
         )
 
     def _from_file(self, path: Path) -> Image:
-        if path.stat().st_size > LARGEST:
+        if path.stat().st_size > MAX_IMAGE_SIZE:
             raise ImageError(f"{path} is too large to be a runtime image.")
         data = path.read_bytes()
         if not data.startswith(_MAGIC):
@@ -123,7 +123,7 @@ class ImageStore:
         """Store an image and record which recipe it was built from."""
         image = self.keep(data)
         self._recipes.mkdir(exist_ok=True)
-        write_whole(self._recipes / recipe_key, image.sha256.encode(), PUBLIC)
+        write_atomically(self._recipes / recipe_key, image.sha256.encode(), PUBLIC)
         return image
 
     def keep(self, data: bytes) -> Image:
@@ -134,5 +134,5 @@ class ImageStore:
             return found
         self.folder.mkdir(parents=True, exist_ok=True)
         path = self.folder / f"{sha256}.wasm"
-        write_whole(path, data, PUBLIC)
+        write_atomically(path, data, PUBLIC)
         return Image(sha256, path)

@@ -12,7 +12,7 @@ _IMPORT = re.compile(
 Locate = Callable[[str], "Path | None"]
 
 
-def imported(modules: Iterable[str], locate: Locate) -> dict[str, Path]:
+def find_imported(modules: Iterable[str], locate: Locate) -> dict[str, Path]:
     """Return the paths of these modules and of everything they import, keyed by module name.
 
     `locate(name)` returns a module's path, or None if the module should be skipped.
@@ -24,7 +24,7 @@ def imported(modules: Iterable[str], locate: Locate) -> dict[str, Path]:
         path = None if name in found else locate(name)
         if path is not None:
             found[name] = path
-            names += [name.rpartition(".")[0], *_named_in(path.read_text("utf-8"))]
+            names += [name.rpartition(".")[0], *_imported_names(path.read_text("utf-8"))]
     return found
 
 
@@ -41,11 +41,11 @@ def sources(modules: Iterable[str], locate: Locate) -> dict[str, bytes]:
     """
     return {
         f"{name.replace('.', '/')}{'/__init__' * (path.stem == '__init__')}.py": path.read_bytes()
-        for name, path in sorted(imported(modules, locate).items())
+        for name, path in sorted(find_imported(modules, locate).items())
     }
 
 
-def _named_in(source: str) -> Iterator[str]:
+def _imported_names(source: str) -> Iterator[str]:
     """Yield every name in the source's module-level imports that could be a module name."""
     for package, many, some, plain in _IMPORT.findall(source):
         names = [each.split()[0] for each in (many or some or plain).split(",") if each.strip()]

@@ -8,30 +8,30 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-__all__ = ["LONGEST", "label_in", "labelled"]
+__all__ = ["MAX_LABEL_LENGTH", "read_label", "with_label"]
 
-LONGEST = 100
+MAX_LABEL_LENGTH = 100
 _NAME = b"pymw-label"
 _SECTION = re.compile(rb"\x00.\x0a" + _NAME + rb"([ -~]+)\Z", re.DOTALL)
 
 
-def labelled(image: bytes, label: str) -> bytes:
+def with_label(image: bytes, label: str) -> bytes:
     """Return the image with the label appended, or unchanged if the label is empty.
 
     The label must be printable ASCII of at most `MAX_LABEL_LENGTH` characters.
     """
     if not label:
         return image
-    if len(label) > LONGEST or not (label.isascii() and label.isprintable()):
+    if len(label) > MAX_LABEL_LENGTH or not (label.isascii() and label.isprintable()):
         raise ValueError(f"{label!r} is not a valid image label")
     content = bytes([len(_NAME)]) + _NAME + label.encode("ascii")
     return image + b"\0" + bytes([len(content)]) + content
 
 
-def label_in(path: Path) -> str:
+def read_label(path: Path) -> str:
     """Return the label of an image file, or "" if it has none. May raise `OSError`."""
     with path.open("rb") as file:
         file.seek(0, 2)
-        file.seek(-min(file.tell(), 2 * LONGEST), 2)
+        file.seek(-min(file.tell(), 2 * MAX_LABEL_LENGTH), 2)
         found = _SECTION.search(file.read())
     return found[1].decode("ascii") if found else ""

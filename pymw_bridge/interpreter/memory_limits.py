@@ -10,10 +10,10 @@ from __future__ import annotations
 from pathlib import Path
 
 _OVERCOMMIT = Path("/proc/sys/vm/overcommit_memory")
-_NEVER_BEYOND_WHAT_THERE_IS = "2"
+_OVERCOMMIT_DISABLED = "2"
 
 
-def unfit() -> str | None:
+def find_memory_limit() -> str | None:
     """Return a message, with a remedy, if the system limits this process's memory, or else None."""
     try:
         import resource
@@ -26,7 +26,7 @@ def unfit() -> str | None:
                 f" when the process runs out of memory. Run `ulimit {option} unlimited` before"
                 " starting it."
             )
-    if _read(_OVERCOMMIT) == _NEVER_BEYOND_WHAT_THERE_IS:
+    if _read(_OVERCOMMIT) == _OVERCOMMIT_DISABLED:
         return (
             "memory overcommit is disabled on this system (vm.overcommit_memory is 2), so a team"
             " could be blamed when the system refuses memory. Set vm.overcommit_memory to 0."

@@ -22,4 +22,4 @@ class Metering:
     text_limit: int = constants.TEXT_LIMIT
 
 
-TODAY = Metering()
+DEFAULT_METERING = Metering()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 
-class Captured:
+class OutputBuffer:
     """Buffer that keeps the first and last `limit` bytes of a stream and only counts the rest.
 
     `size` is the total number of bytes received.
@@ -51,7 +51,7 @@ class Captured:
         return head.decode("utf-8", "replace") + gap + tail.decode("utf-8", "replace")
 
 
-class CapturedInParts(Captured):
+class SegmentedOutputBuffer(OutputBuffer):
     """An `OutputBuffer` that also captures the current segment of the stream separately.
 
     `part` is a second buffer, with the same limit, for the bytes received since the last
@@ -60,7 +60,7 @@ class CapturedInParts(Captured):
 
     def __init__(self, limit: int) -> None:
         super().__init__(limit)
-        self.part = Captured(limit)
+        self.part = OutputBuffer(limit)
 
     def feed(self, piece: bytes) -> None:
         """Append bytes to both the whole stream and the current segment."""
@@ -70,7 +70,7 @@ class CapturedInParts(Captured):
     def next_part(self) -> None:
         """Start a new, empty segment."""
         if self.part.size:
-            self.part = Captured(self._limit)
+            self.part = OutputBuffer(self._limit)
 
 
 class Outputs:
@@ -80,9 +80,9 @@ class Outputs:
     """
 
     def __init__(self, limit: int, notes: int | None = None) -> None:
-        self.stdout = CapturedInParts(limit)
-        self.stderr = CapturedInParts(limit)
-        self.notes = CapturedInParts(limit if notes is None else notes)
+        self.stdout = SegmentedOutputBuffer(limit)
+        self.stderr = SegmentedOutputBuffer(limit)
+        self.notes = SegmentedOutputBuffer(limit if notes is None else notes)
         self._streams = {1: self.stdout, 2: self.stderr, 3: self.notes}
 
     def keep(self, stream: int, data: bytes) -> None:

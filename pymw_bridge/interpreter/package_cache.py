@@ -10,9 +10,9 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-from pymw_bridge.atomic_file import PUBLIC, write_whole
+from pymw_bridge.atomic_file import PUBLIC, write_atomically
 from pymw_bridge.interpreter.build import Progress
-from pymw_bridge.interpreter.build_status import Announced
+from pymw_bridge.interpreter.build_status import SharedBuild
 
 
 class PackageCache:
@@ -24,7 +24,7 @@ class PackageCache:
     def __init__(self, folder: Path) -> None:
         self._folder = folder
 
-    def obtain(self, package: Path, make: Callable[[Progress], object], tell: Progress) -> None:
+    def obtain(self, package: Path, make: Callable[[Progress], object], progress: Progress) -> None:
         """Ensure that the folder `package` exists, copying it from the cache or calling `make`.
 
         Only one process per user builds at a time. Other processes pass the build's progress to
@@ -32,31 +32,31 @@ class PackageCache:
         location is restarted.
         """
         if not package.exists():
-            shared = Announced(self._folder.parent, self._folder.name, package.name)
-            with shared.working(tell) as report:
-                self.bring(package)
+            shared = SharedBuild(self._folder.parent, self._folder.name, package.name)
+            with shared.building(progress) as report:
+                self.restore(package)
                 if not package.exists():
-                    _begin_here(package.parent)
+                    _discard_foreign_builds(package.parent)
                     make(report)
         self.keep(package)
 
-    def bring(self, package: Path) -> None:
+    def restore(self, package: Path) -> None:
         """Copy the cached folder of the same name to `package`, unless `package` already exists."""
         if not package.exists():
-            _copy_whole(self._folder / package.name, package)
+            _copy_atomically(self._folder / package.name, package)
 
     def keep(self, package: Path) -> None:
         """Copy the folder `package` into the cache and evict all other entries."""
         if (self._folder / package.name).exists():
             return
-        _copy_whole(package, self._folder / package.name)
+        _copy_atomically(package, self._folder / package.name)
         with suppress(OSError):
             for other in self._folder.iterdir():
                 if other.name != package.name:
                     shutil.rmtree(other, ignore_errors=True)
 
 
-def _begin_here(folder: Path) -> None:
+def _discard_foreign_builds(folder: Path) -> None:
     """Delete unfinished builds that were started in another location or by another Python.
 
     Their files contain absolute paths, so they cannot be resumed here.
@@ -69,10 +69,10 @@ def _begin_here(folder: Path) -> None:
     for work in folder.glob("work-*"):
         shutil.rmtree(work)
     folder.mkdir(parents=True, exist_ok=True)
-    write_whole(begun, location.encode(), PUBLIC)
+    write_atomically(begun, location.encode(), PUBLIC)
 
 
-def _copy_whole(source: Path, target: Path) -> None:
+def _copy_atomically(source: Path, target: Path) -> None:
     """Copy a folder atomically. Do nothing if the source is missing or the copy fails."""
     if not source.is_dir():
         return

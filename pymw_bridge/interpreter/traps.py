@@ -12,11 +12,11 @@ from pymw_bridge.interpreter.errors import (
     Trapped,
 )
 
-_WITHOUT_MEMORY = ("cabi_realloc", "handle_alloc_error", "panic_on_null")
+_ALLOCATION_FUNCTIONS = ("cabi_realloc", "handle_alloc_error", "panic_on_null")
 
 
 @dataclass(frozen=True)
-class Ending:
+class TrapInfo:
     """Details of a guest call that ended in a trap.
 
     `error` is the trap's message. `left` and `spent` are the call's remaining and used fuel.
@@ -31,7 +31,7 @@ class Ending:
     failed: str = ""
 
 
-def verdict(ending: Ending) -> InterpreterError:
+def classify_trap(ending: TrapInfo) -> InterpreterError:
     """Return the exception to raise for a trap. Only an `Interrupted` subclass blames the guest."""
     if ending.left == 0 and not (ending.refused or ending.failed):
         return OutOfFuel("It had used all of its fuel.", ending.spent)
@@ -41,12 +41,12 @@ def verdict(ending: Ending) -> InterpreterError:
         return Trapped(f"It asked for what the sandbox does not have: {ending.refused}.")
     if ending.failed:
         return InterpreterError(f"a host function failed: {ending.failed}")
-    if _wanted_memory(ending.error):
+    if _is_out_of_memory(ending.error):
         return OutOfMemory("Its interpreter broke down.")
-    return Trapped(_what_trapped(ending.error))
+    return Trapped(_describe_trap(ending.error))
 
 
-def _wanted_memory(text: str) -> bool:
+def _is_out_of_memory(text: str) -> bool:
     """Return True if the trap's message and backtrace show that a memory allocation failed.
 
     The componentize-py runtime crashes if it cannot allocate a request or a reply. CPython 3.14
@@ -57,10 +57,10 @@ def _wanted_memory(text: str) -> bool:
     if text.rstrip().endswith("uninitialized element"):
         return functions[:1] != [] and functions[0].endswith("!_Py_Dealloc")
     runtime = [line for line in functions if "componentize_py_runtime" in line]
-    return any(name in line for name in _WITHOUT_MEMORY for line in runtime)
+    return any(name in line for name in _ALLOCATION_FUNCTIONS for line in runtime)
 
 
-def _what_trapped(text: str) -> str:
+def _describe_trap(text: str) -> str:
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     last = lines[-1] if lines else ""
     if "unknown import" in last:

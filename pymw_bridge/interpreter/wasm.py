@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Any
 
 from pymw_bridge.interpreter import code_cache, guest_thread, memory_limits
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND, MEMORY, WASM_STACK
-from pymw_bridge.interpreter.engine import MOST, make_engine
+from pymw_bridge.interpreter.engine import STORE_LIMITS, make_engine
 from pymw_bridge.interpreter.errors import ImageError, InterpreterError
-from pymw_bridge.interpreter.host_functions import Imports, Refused, Write
+from pymw_bridge.interpreter.host_functions import HostFunctions, Refused, Write
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.interpreter.metering import TODAY, Metering
-from pymw_bridge.interpreter.traps import Ending, verdict
-from pymw_bridge.interpreter.wasmtime_versions import RELEASE, runs_guests
+from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
+from pymw_bridge.interpreter.traps import TrapInfo, classify_trap
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE, is_compatible
 
 if TYPE_CHECKING:
     from wasmtime import Engine, Store
@@ -33,7 +33,7 @@ BIRTH_FUEL = FUEL_PER_SECOND
 WALL_FACTOR, WALL_SPARE = 30, 60.0
 
 
-def missing_part() -> str | None:
+def unavailable_reason() -> str | None:
     """Return a message that explains why this machine cannot run guests, or None if it can."""
     from importlib.metadata import PackageNotFoundError, version
 
@@ -44,9 +44,9 @@ def missing_part() -> str | None:
         return f"wasmtime is not installed. Run `pip install wasmtime=={RELEASE}`."
     except (ImportError, OSError, RuntimeError) as error:
         return f"wasmtime does not run on this machine: {error}."
-    if not runs_guests(found):
+    if not is_compatible(found):
         return f"wasmtime {found} is installed, but reproducible results require {RELEASE}."
-    return memory_limits.unfit()
+    return memory_limits.find_memory_limit()
 
 
 class Guest:
@@ -58,7 +58,7 @@ class Guest:
     used by all calls so far.
     """
 
-    judge: Callable[[Ending], Exception] = staticmethod(verdict)
+    judge: Callable[[TrapInfo], Exception] = staticmethod(classify_trap)
 
     def __init__(
         self,
@@ -67,7 +67,7 @@ class Guest:
         seed: bytes,
         write: Write,
         memory: int = MEMORY,
-        metering: Metering = TODAY,
+        metering: Metering = DEFAULT_METERING,
     ) -> None:
         from wasmtime import Store
         from wasmtime.component import Linker
@@ -78,19 +78,19 @@ class Guest:
         self.fuel = 0
         self._budget = BIRTH_FUEL
         self._store: Store | None = Store(engine)
-        self._store.set_limits(memory_size=memory, **MOST)
+        self._store.set_limits(memory_size=memory, **STORE_LIMITS)
         self._store.set_fuel(BIRTH_FUEL)
         linker = Linker(engine)
         linker.allow_shadowing = True
         linker.define_unknown_imports_as_traps(component)
-        self._imports = Imports(seed, self._used, self._charge, write, metering)
+        self._imports = HostFunctions(seed, self._used, self._charge, write, metering)
         self._imports.link(linker)
-        self._function = self._find(linker, component)
+        self._function = self._instantiate(linker, component)
 
-    def _find(self, linker: Linker, component: Component) -> Callable[..., Any]:
+    def _instantiate(self, linker: Linker, component: Component) -> Callable[..., Any]:
         from wasmtime import WasmtimeError
 
-        store = self._living()
+        store = self._require_store()
         try:
             instance = linker.instantiate(store, component)
         except WasmtimeError as error:
@@ -112,26 +112,26 @@ class Guest:
         The guest can then only be closed. Raises `InterpreterError` if the host failed. `WallClock`
         is raised in the thread that is waiting for the guest thread.
         """
-        store = self._living()
+        store = self._require_store()
         self._budget = fuel
         store.set_fuel(fuel)
-        guest_thread.watched(WALL_FACTOR * fuel / FUEL_PER_SECOND + WALL_SPARE)
+        guest_thread.start_deadline(WALL_FACTOR * fuel / FUEL_PER_SECOND + WALL_SPARE)
         try:
             reply: str = self._function(store, request)
         except Exception as error:
-            raise self._ended(error) from None
+            raise self._error_for(error) from None
         finally:
-            guest_thread.unwatched()
+            guest_thread.clear_deadline()
         self.fuel += self._budget - store.get_fuel()
         self._budget = 0
         return reply
 
-    def _living(self) -> Store:
+    def _require_store(self) -> Store:
         if self._store is None:
             raise InterpreterError("this guest has ended")
         return self._store
 
-    def _ended(self, error: Exception) -> Exception:
+    def _error_for(self, error: Exception) -> Exception:
         from wasmtime import Trap, WasmtimeError
 
         left = self._left()
@@ -142,9 +142,9 @@ class Guest:
             return InterpreterError(f"the sandbox runtime failed: {error!r:.300}")
         failure = self._imports.failure
         if isinstance(failure, Refused):
-            return self.judge(Ending(str(error), left, spent, refused=str(failure)))
+            return self.judge(TrapInfo(str(error), left, spent, refused=str(failure)))
         failed = "" if failure is None else f"{failure!r:.300}"
-        return self.judge(Ending(str(error), left, spent, failed=failed))
+        return self.judge(TrapInfo(str(error), left, spent, failed=failed))
 
     def _left(self) -> int:
         return 0 if self._store is None else self._store.get_fuel()
@@ -154,7 +154,7 @@ class Guest:
         return self.fuel + self._budget - self._left()
 
     def _charge(self, fuel: int) -> None:
-        store = self._living()
+        store = self._require_store()
         store.set_fuel(max(store.get_fuel() - fuel, 0))
 
     def close(self) -> None:
@@ -187,7 +187,7 @@ def _load(image: Image, process: int) -> tuple[Engine, Component]:
     from wasmtime import WasmtimeError
     from wasmtime.component import Component
 
-    missing = missing_part()
+    missing = unavailable_reason()
     if missing is not None:
         raise ImageError(missing)
     engine = make_engine()

@@ -12,15 +12,15 @@ from pymw_bridge.interpreter.constants import WASMTIME
 
 RELEASE = "51.0.0"
 """The wasmtime release that this version of the project installs."""
-MENDED_UNTIL = date(2027, 1, 20)
+SUPPORTED_UNTIL = date(2027, 1, 20)
 """The date until which security fixes for `RELEASE` appear, in its release series or the next."""
-_SAME_TABLE = (WASMTIME, RELEASE)
+_COMPATIBLE_RELEASES = (WASMTIME, RELEASE)
 
 
-def runs_guests(release: str) -> bool:
+def is_compatible(release: str) -> bool:
     """Return True if the wasmtime release's major.minor series uses the expected fuel costs."""
-    return _line(release) in map(_line, _SAME_TABLE)
+    return _series(release) in map(_series, _COMPATIBLE_RELEASES)
 
 
-def _line(release: str) -> list[str]:
+def _series(release: str) -> list[str]:
     return release.split(".")[:2]

@@ -38,7 +38,7 @@ class ForkServer:
         """Fork a worker. Raise OSError if the fork server cannot start or does not reply."""
         fds = [*descriptors.ends, descriptors.out, descriptors.err]
         self._directory = directory
-        pid = self._ask(("start", 0), fds)
+        pid = self._request(("start", 0), fds)
         return _ForkedProcess(self, pid)
 
     def close(self) -> None:
@@ -54,11 +54,11 @@ class ForkServer:
     def reap(self, pid: int) -> int:
         """Reap a worker that has exited, and return its exit status."""
         try:
-            return self._ask(("reap", pid), [])
+            return self._request(("reap", pid), [])
         except OSError:
             return 1  # The fork server itself has exited, so the status is lost.
 
-    def _ask(self, request: tuple[str, int], fds: list[int]) -> int:
+    def _request(self, request: tuple[str, int], fds: list[int]) -> int:
         connection = self._socket or self._start()
         try:
             socket.send_fds(connection, [dumps(request)], fds)
@@ -97,12 +97,12 @@ class _ForkedProcess:
     def __init__(self, server: ForkServer, pid: int) -> None:
         self._server = server
         self.pid = pid
-        self._watch = os.pidfd_open(pid)
+        self._pidfd = os.pidfd_open(pid)
 
     def ended(self) -> bool:
-        return bool(select.select([self._watch], [], [], 0)[0])
+        return bool(select.select([self._pidfd], [], [], 0)[0])
 
     def reap(self) -> int:
-        select.select([self._watch], [], [])
-        os.close(self._watch)
+        select.select([self._pidfd], [], [])
+        os.close(self._pidfd)
         return self._server.reap(self.pid)

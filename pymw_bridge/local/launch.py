@@ -89,7 +89,7 @@ class _DirectChild:
 def start_python(
     python: str,
     module: str,
-    words: Sequence[str],
+    arguments: Sequence[str],
     inherited: tuple[int, ...],
     *,
     out: int = subprocess.DEVNULL,
@@ -107,7 +107,7 @@ def start_python(
         ]
     )
     return subprocess.Popen(  # noqa: S603 - the user chose this interpreter
-        [python, "-I", "-c", boot, *words],
+        [python, "-I", "-c", boot, *arguments],
         stdin=subprocess.DEVNULL,
         stdout=out,
         stderr=err,

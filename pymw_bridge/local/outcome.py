@@ -14,7 +14,7 @@ _log = logging.getLogger(__name__)
 
 
 @dataclass(slots=True)
-class Settled:
+class AttemptOutcome:
     """The outcome of one attempt at a task.
 
     `reply` is the worker's reply, and `output` is `(stdout, stderr)`. If the worker died, `reply`
@@ -24,25 +24,25 @@ class Settled:
     task: Task
     reply: tuple[Any, ...] | None  # ("ok", body) | ("error", type, message, traceback)
     output: tuple[str, str]
-    death: str = ""
+    death_reason: str = ""
 
-    def tell(self) -> None:
+    def deliver(self) -> None:
         """Complete the task's attempt with this outcome.
 
         The result is unpickled, so the reply must come from one of the master's own local workers.
         """
         self.task.set_output(*self.output)
         if self.reply is None:
-            self.task.task_finished(self.task.failure(self.death, WorkerDied))
+            self.task.task_finished(self.task.failure(self.death_reason, WorkerDied))
         elif self.reply[0] == "error":
             _, exc_type, message, traceback = self.reply
             self.task.task_finished(
                 self.task.failure(message, TaskError, exc_type=exc_type, traceback=traceback)
             )
         else:
-            self._tell_value(self.reply[1])
+            self._deliver_value(self.reply[1])
 
-    def _tell_value(self, body: bytes | str) -> None:
+    def _deliver_value(self, body: bytes | str) -> None:
         try:
             value = loads(read_body(body))
         except Exception as error:

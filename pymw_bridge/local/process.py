@@ -16,10 +16,10 @@ from mmap import mmap
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.child.ring_buffer import OVERHEAD, Tail
+from pymw_bridge.child.ring_buffer import HEADER_SIZE, RingBuffer
 from pymw_bridge.child.wire import MAX_DATAGRAM, READY, dumps, unpack
 from pymw_bridge.local.launch import Descriptors, Launcher
-from pymw_bridge.local.process_tree import end_group, end_tree
+from pymw_bridge.local.process_tree import kill_group, kill_tree
 from pymw_bridge.task import Task
 
 _SOCKET_BUFFER = 1 << 20
@@ -45,7 +45,7 @@ class ChildSettings:
 
 
 @dataclass(slots=True, eq=False)
-class Order:
+class Dispatch:
     """One attempt at a task, as sent to a worker. `message` is the datagram that carries it."""
 
     number: int
@@ -53,7 +53,7 @@ class Order:
     message: bytes
     directory: str
     # Temporary files to delete if the worker never reads them.
-    leftovers: list[str] = field(default_factory=list)
+    temp_files: list[str] = field(default_factory=list)
 
 
 class ChildProcess:
@@ -66,24 +66,24 @@ class ChildProcess:
 
     def __init__(self, settings: ChildSettings, launcher: Launcher) -> None:
         self.settings = settings
-        self.in_flight: deque[Order] = deque()
+        self.in_flight: deque[Dispatch] = deque()
         self.ready = False
-        self.doomed = False  # The master has killed the worker.
-        self.mute = False  # The worker's end of the outbox socket is closed.
-        self._born = time.monotonic()
+        self.killed = False  # The master has killed the worker.
+        self.disconnected = False  # The worker's end of the outbox socket is closed.
+        self._started_at = time.monotonic()
         self.sent = 0
-        self.head_since = 0.0  # Monotonic time at which the first task in flight started.
+        self.running_since = 0.0  # Monotonic time at which the first task in flight started.
         self._memory = _shared_memory(settings.output_limit)
         half = len(self._memory.map) // 2
         self._tails = (
-            Tail(self._memory.map, 0, half - OVERHEAD),
-            Tail(self._memory.map, half, half - OVERHEAD),
+            RingBuffer(self._memory.map, 0, half - HEADER_SIZE),
+            RingBuffer(self._memory.map, half, half - HEADER_SIZE),
         )
-        self._inbox, self._inbox_far = _socket_pair()
+        self._inbox, self._inbox_worker_end = _socket_pair()
         self.outbox, outbox_far = _socket_pair()
         self._pipes, pipe_writers = _pipes()
         lifeline, self._lifeline = os.pipe()
-        ends = (self._inbox_far.fileno(), outbox_far.fileno(), lifeline, *self._pipes)
+        ends = (self._inbox_worker_end.fileno(), outbox_far.fileno(), lifeline, *self._pipes)
         descriptors = Descriptors((*ends, self._memory.descriptor), *pipe_writers)
         try:
             self._process = launcher.launch(descriptors, str(settings.directory))
@@ -99,16 +99,16 @@ class ChildProcess:
         self._send(dumps(_config(settings, self.pid)))
 
     @property
-    def spent(self) -> bool:
+    def retired(self) -> bool:
         """True if the worker was killed or reached its task limit, and takes no more tasks."""
-        return self.doomed or bool(self.settings.tasks and self.sent >= self.settings.tasks)
+        return self.killed or bool(self.settings.tasks and self.sent >= self.settings.tasks)
 
-    def send(self, order: Order) -> bool:
+    def send(self, dispatch: Dispatch) -> bool:
         """Send a task to the worker. Return False if the worker's inbox is full."""
-        if not self._send(order.message):
+        if not self._send(dispatch.message):
             return False
         self.sent += 1
-        self.in_flight.append(order)
+        self.in_flight.append(dispatch)
         return True
 
     def receive(self, buffer: bytearray, limit: int | None) -> Iterator[tuple[Any, ...]]:
@@ -121,19 +121,19 @@ class ChildProcess:
             except ConnectionResetError:
                 size = 0
             if not size:
-                self.mute = True
+                self.disconnected = True
                 return
             message: tuple[Any, ...] = unpack(memoryview(buffer)[:size])
             if message[0] == READY:
                 self.ready = True
             yield message
 
-    def take_back(self, keep: frozenset[Order] = frozenset()) -> list[Order]:
+    def reclaim(self, keep: frozenset[Dispatch] = frozenset()) -> list[Dispatch]:
         """Remove and return the unstarted tasks in the worker's inbox, except those in `keep`."""
         waiting: list[bytes] = []
         while True:
             try:
-                message = self._inbox_far.recv(MAX_DATAGRAM, socket.MSG_DONTWAIT)
+                message = self._inbox_worker_end.recv(MAX_DATAGRAM, socket.MSG_DONTWAIT)
             except (BlockingIOError, ConnectionResetError):
                 break
             if not message:
@@ -164,27 +164,27 @@ class ChildProcess:
                 tail.write(data)
         return self._tails[0].text(), self._tails[1].text()
 
-    def end(self) -> None:
+    def kill(self) -> None:
         """Kill the worker and all its descendants."""
-        if not self.doomed:
-            self.doomed = True
-            end_tree(self.pid)
+        if not self.killed:
+            self.killed = True
+            kill_tree(self.pid)
 
-    def dismiss(self) -> None:
+    def close_inbox(self) -> None:
         """Close the worker's inbox, so that the worker exits after finishing its current tasks."""
         self._inbox.close()
 
     def age(self) -> float:
         """Return the seconds since the worker was started."""
-        return time.monotonic() - self._born
+        return time.monotonic() - self._started_at
 
     def ended(self) -> bool:
         """Return True if the process has exited. Does not block."""
         return self._process.ended()
 
-    def bury(self) -> str:
+    def reap(self) -> str:
         """Reap the dead process, close its descriptors, and return its exit status as text."""
-        end_group(self.pid)
+        kill_group(self.pid)
         code = self._process.reap()
         self._close_files()
         if code >= 0:
@@ -206,7 +206,7 @@ class ChildProcess:
         return True
 
     def _close_files(self) -> None:
-        for end in (self._inbox, self._inbox_far, self.outbox):
+        for end in (self._inbox, self._inbox_worker_end, self.outbox):
             end.close()
         for descriptor in (self._lifeline, *self._pipes):
             os.close(descriptor)
@@ -228,7 +228,7 @@ class _Memory:
 def _shared_memory(output_limit: int) -> _Memory:
     with tempfile.TemporaryFile() as file:
         descriptor = os.dup(file.fileno())
-    size = 2 * (OVERHEAD + output_limit)
+    size = 2 * (HEADER_SIZE + output_limit)
     os.ftruncate(descriptor, size)
     return _Memory(descriptor, mmap(descriptor, size))
 

@@ -42,14 +42,14 @@ def descendants(root: int) -> list[int]:
     return found
 
 
-def _send(pid: int, number: signal.Signals) -> None:
+def _send_signal(pid: int, number: signal.Signals) -> None:
     try:
         os.kill(pid, number)
     except (ProcessLookupError, PermissionError):
         return  # The process has exited or belongs to another user.
 
 
-def end_group(leader: int) -> None:
+def kill_group(leader: int) -> None:
     """Kill the process group of `leader`.
 
     The leader must be a child that has not been reaped, so that its PID cannot have been reused.
@@ -60,7 +60,7 @@ def end_group(leader: int) -> None:
         return
 
 
-def end_descendants(root: int) -> None:
+def kill_descendants(root: int) -> None:
     """Kill all descendants of `root`, including those that have started their own sessions.
 
     Each process is suspended before the next scan, so that it cannot escape by forking.
@@ -71,18 +71,18 @@ def end_descendants(root: int) -> None:
         if not new:
             break
         for pid in new:
-            _send(pid, signal.SIGSTOP)
+            _send_signal(pid, signal.SIGSTOP)
         stopped.update(new)
     for pid in stopped:
-        _send(pid, signal.SIGKILL)
+        _send_signal(pid, signal.SIGKILL)
 
 
-def end_tree(root: int) -> None:
+def kill_tree(root: int) -> None:
     """Kill a child process that leads its own process group, and all its descendants.
 
     The caller must not have reaped the child yet, and must reap it afterwards.
     """
-    _send(root, signal.SIGSTOP)
-    end_descendants(root)
-    end_group(root)
-    _send(root, signal.SIGKILL)
+    _send_signal(root, signal.SIGSTOP)
+    kill_descendants(root)
+    kill_group(root)
+    _send_signal(root, signal.SIGKILL)

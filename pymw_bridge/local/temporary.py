@@ -9,7 +9,7 @@ import tempfile
 import time
 from pathlib import Path
 
-__all__ = ["new_directory", "sweep"]
+__all__ = ["new_directory", "remove_stale_directories"]
 
 _PREFIX = "pymw-workers-"
 # A directory must also be unchanged for this many seconds, because a master in another container
@@ -22,7 +22,7 @@ def new_directory() -> Path:
     return Path(tempfile.gettempdir()) / f"{_PREFIX}{os.getpid()}-{secrets.token_hex(8)}"
 
 
-def sweep() -> None:
+def remove_stale_directories() -> None:
     """Delete the current user's stale worker directories whose masters no longer exist."""
     for directory in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         try:

@@ -14,7 +14,7 @@ _log = logging.getLogger(__name__)
 _FAILED: Any = object()
 
 
-class Port:
+class InterfaceAdapter:
     """The master's wrapper around an interface.
 
     Exceptions from the interface's optional methods are logged instead of raised. The constructor
@@ -35,7 +35,7 @@ class Port:
 
     def attach(self, wake: Callable[[], None]) -> None:
         """Give the interface the callback that wakes the master's scheduler."""
-        self._ask("attach", None, wake)
+        self._call_optional("attach", None, wake)
 
     def check(self, task: Task) -> None:
         """Let the interface reject a task at submission. Any exception reaches the submitter."""
@@ -44,7 +44,7 @@ class Port:
 
     def free_slots(self) -> int:
         """Return how many tasks the interface can take in the next batch."""
-        slots = self._ask("free_slots", 0)
+        slots = self._call_optional("free_slots", 0)
         return slots if isinstance(slots, int) else 0
 
     def execute_batch(self, tasks: Sequence[Task]) -> None:
@@ -66,47 +66,47 @@ class Port:
 
     def available_workers(self) -> list[Any]:
         """Return the free workers, or `[None]` if the interface does not list its workers."""
-        workers = self._ask("get_available_workers", [None])
+        workers = self._call_optional("get_available_workers", [None])
         if workers is _FAILED or not isinstance(workers, list):
             return [None]
         return workers
 
     def reserve(self, worker: Any) -> None:
         """Notify the interface that the worker is about to get a task."""
-        self._ask("reserve_worker", None, worker)
+        self._call_optional("reserve_worker", None, worker)
 
     def finished(self, worker: Any) -> None:
         """Notify the interface that the worker's task has ended."""
-        self._ask("worker_finished", None, worker)
+        self._call_optional("worker_finished", None, worker)
 
     def check_again(self) -> bool:
         """Return True if the scheduler should request the available workers again immediately."""
-        return self._ask("try_avail_check_again", False) is True
+        return self._call_optional("try_avail_check_again", False) is True
 
     def advance(self, waiting: bool) -> bool:
         """Let a simulating interface advance virtual time. Return True if anything happened."""
-        return self._ask("advance", False, waiting) is True
+        return self._call_optional("advance", False, waiting) is True
 
     def kill(self, task: Task) -> bool:
         """Stop the task's current attempt. Return True if the interface was able to stop it."""
-        return self._ask("kill_task", False, task) is True
+        return self._call_optional("kill_task", False, task) is True
 
     def status(self) -> dict[str, Any]:
         """Return the interface's status, or `{"interface_status": "error"}` if that call fails."""
-        status = self._ask("get_status", {})
+        status = self._call_optional("get_status", {})
         return dict(status) if isinstance(status, dict) else {"interface_status": "error"}
 
     def close(self, force: bool = False) -> None:
         """Shut the interface down with `close`, or else with the legacy `_cleanup` method."""
         if self._has("close"):
-            self._ask("close", None, force)
+            self._call_optional("close", None, force)
         else:
-            self._ask("_cleanup", None)
+            self._call_optional("_cleanup", None)
 
     def _has(self, name: str) -> bool:
         return callable(getattr(self.interface, name, None))
 
-    def _ask(self, name: str, default: Any, *args: Any) -> Any:
+    def _call_optional(self, name: str, default: Any, *args: Any) -> Any:
         if not self._has(name):
             return default
         try:

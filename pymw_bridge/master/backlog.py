@@ -53,48 +53,48 @@ class Deadlines:
 
     def __init__(self) -> None:
         self._heap: list[tuple[float, int, int, Task]] = []
-        self._crowded = _MIN_SWEEP_SIZE
+        self._sweep_threshold = _MIN_SWEEP_SIZE
         # The deadline of each task's latest start.
-        self._moments: WeakKeyDictionary[Task, float] = WeakKeyDictionary()
+        self._deadline_of: WeakKeyDictionary[Task, float] = WeakKeyDictionary()
 
     def add(self, task: Task, seconds: float) -> None:
         """Set a deadline for the task's current attempt, `seconds` from now."""
-        if len(self._heap) >= self._crowded:
+        if len(self._heap) >= self._sweep_threshold:
             self._sweep()
         deadline = time.monotonic() + seconds
-        self._moments[task] = deadline
+        self._deadline_of[task] = deadline
         heapq.heappush(self._heap, (deadline, task.order, task.attempts, task))
 
     def next_in(self) -> float | None:
         """Return the seconds until the next deadline, or None if there is no deadline."""
-        self._forget()
+        self._drop_stale()
         return max(0.0, self._heap[0][0] - time.monotonic()) if self._heap else None
 
     def pop_due(self) -> list[Task]:
         """Remove and return the tasks that are still running past their deadline."""
         due = []
         now = time.monotonic()
-        self._forget()
+        self._drop_stale()
         while self._heap and self._heap[0][0] <= now:
             due.append(heapq.heappop(self._heap)[3])
-            self._forget()
+            self._drop_stale()
         return due
 
     def _sweep(self) -> None:
         """Drop the entries of attempts that have ended, so that their results can be freed."""
-        self._heap = [item for item in self._heap if self._runs(item)]
+        self._heap = [item for item in self._heap if self._is_running(item)]
         heapq.heapify(self._heap)
-        self._crowded = max(_MIN_SWEEP_SIZE, 2 * len(self._heap))
+        self._sweep_threshold = max(_MIN_SWEEP_SIZE, 2 * len(self._heap))
 
-    def _forget(self) -> None:
-        while self._heap and not self._runs(self._heap[0]):
+    def _drop_stale(self) -> None:
+        while self._heap and not self._is_running(self._heap[0]):
             heapq.heappop(self._heap)
 
-    def _runs(self, item: tuple[float, int, int, Task]) -> bool:
+    def _is_running(self, item: tuple[float, int, int, Task]) -> bool:
         """Return True if the entry's attempt is still running and has not been restarted.
 
         A pool can requeue a task and start it again under the same attempt number.
         """
         deadline, _, attempt, task = item
         begun = task.state is TaskState.RUNNING and task.attempts == attempt
-        return begun and self._moments.get(task) == deadline
+        return begun and self._deadline_of.get(task) == deadline

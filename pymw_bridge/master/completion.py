@@ -17,15 +17,15 @@ from typing import Any
 
 from pymw_bridge.errors import TaskError
 from pymw_bridge.journal import Entry, Journal
-from pymw_bridge.master.journal_writer import Committer
+from pymw_bridge.master.journal_writer import JournalWriter
 from pymw_bridge.task import TRANSITIONS, Task, TaskState
 
-__all__ = ["Endings", "first_ended_first"]
+__all__ = ["Completion", "in_completion_order"]
 
 _log = logging.getLogger(__name__)
 
 
-class Endings:
+class Completion:
     """Handles the end of each attempt by retrying the task or resolving its future. Thread-safe.
 
     `lock` is the master's lock, and is held during both callbacks. `on_retry` receives a task that
@@ -36,13 +36,13 @@ class Endings:
         self,
         lock: threading.RLock,
         journal: Journal | None,
-        again: Callable[[Task], None],
-        known: Callable[[Task], None],
+        on_retry: Callable[[Task], None],
+        on_done: Callable[[Task], None],
     ) -> None:
         self._lock: Any = lock
-        self._committer = Committer(journal) if journal is not None else None
-        self._again = again
-        self._known = known
+        self._journal_writer = JournalWriter(journal) if journal is not None else None
+        self._on_retry = on_retry
+        self._on_done = on_done
         self._numbers = itertools.count(1)
 
     def settle(self, task: Task, error: BaseException | None, value: Any = None) -> None:
@@ -51,32 +51,32 @@ class Endings:
         The outcome is ignored unless the task is in the SENT or RUNNING state.
         """
         with self._lock:
-            if not task.state.in_hand:
+            if not task.state.in_flight:
                 _log.debug("ignoring a late result for %s", task.name)
                 return
             if error is not None and task.attempts <= task.retries:
                 _log.info("%s failed (%s) on attempt %d; retrying", task.name, error, task.attempts)
                 task.move(TaskState.QUEUED)
-                self._again(task)
+                self._on_retry(task)
                 return
             task.times.finished = time.time()
-            storing = error is None and self._committer is not None and task.key is not None
+            storing = error is None and self._journal_writer is not None and task.key is not None
             task.move(_state_after(error, storing))
         if storing:
             self._store(task, value)
         else:
             self._resolve(task, error=error, value=value)
 
-    def unbegun(self, task: Task) -> None:
+    def requeue_unstarted(self, task: Task) -> None:
         """Requeue a task that the interface did not start, without counting the attempt.
 
         Do nothing unless the task is in the SENT or RUNNING state.
         """
         with self._lock:
-            if task.state.in_hand:
+            if task.state.in_flight:
                 task.attempts -= 1
                 task.move(TaskState.QUEUED)
-                self._again(task)
+                self._on_retry(task)
 
     def restore(self, task: Task, entry: Entry) -> None:
         """Resolve the future of a task that is already FINISHED, using its journal entry."""
@@ -98,24 +98,24 @@ class Endings:
 
     def drop(self, task: Task) -> None:
         """Cancel the future of a task after `withdraw`, and notify the callers that wait for it."""
-        task.ended_as = next(self._numbers)
+        task.completion_order = next(self._numbers)
         task.times.finished = time.time()
         Future.cancel(task)
         task.set_running_or_notify_cancel()
-        self._tell(task)
+        self._notify_done(task)
 
     def close(self) -> None:
         """Block until all pending results have been written to the journal."""
-        if self._committer is not None:
-            self._committer.close()
+        if self._journal_writer is not None:
+            self._journal_writer.close()
 
     def _store(self, task: Task, value: Any) -> None:
-        if task.key is None or self._committer is None:
+        if task.key is None or self._journal_writer is None:
             raise RuntimeError("storing a task requires a key and a journal")
         entry = Entry(
             task.key, value, task.stdout, task.stderr, task.times.started, task.times.finished
         )
-        self._committer.put(entry, lambda: self._stored(task, value))
+        self._journal_writer.put(entry, lambda: self._stored(task, value))
 
     def _stored(self, task: Task, value: Any) -> None:
         with self._lock:
@@ -127,7 +127,7 @@ class Endings:
 
         The task is already in a final state, so no other thread can resolve it too.
         """
-        task.ended_as = next(self._numbers)
+        task.completion_order = next(self._numbers)
         if task.times.finished is None:
             task.times.finished = time.time()
         if error is None:
@@ -135,18 +135,18 @@ class Endings:
             task.set_result(value)
         else:
             task.set_exception(_as_task_error(task, error))
-        self._tell(task)
+        self._notify_done(task)
 
-    def _tell(self, task: Task) -> None:
+    def _notify_done(self, task: Task) -> None:
         with self._lock:
-            self._known(task)
+            self._on_done(task)
 
 
-def first_ended_first(tasks: Iterable[Task], timeout: float | None) -> Iterator[Task]:
+def in_completion_order(tasks: Iterable[Task], timeout: float | None) -> Iterator[Task]:
     """Return an iterator that yields the tasks as they end. See `Master.as_completed`."""
     chosen = dict.fromkeys(tasks)
     arrivals: queue.SimpleQueue[Task] = queue.SimpleQueue()
-    for task in sorted(chosen, key=lambda task: task.ended_as):
+    for task in sorted(chosen, key=lambda task: task.completion_order):
         task.add_done_callback(lambda done, task=task: arrivals.put(task))  # type: ignore[misc]
     return _iter_arrivals(arrivals, len(chosen), timeout)
 

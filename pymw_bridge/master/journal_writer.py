@@ -9,14 +9,14 @@ from collections.abc import Callable
 
 from pymw_bridge.journal import Entry, Journal
 
-__all__ = ["Committer"]
+__all__ = ["JournalWriter"]
 
 _log = logging.getLogger(__name__)
 
 _Item = tuple[Entry, Callable[[], None]]
 
 
-class Committer:
+class JournalWriter:
     """A background thread that writes journal entries and then runs a callback for each entry."""
 
     def __init__(self, journal: Journal) -> None:
@@ -25,9 +25,9 @@ class Committer:
         self._thread = threading.Thread(target=self._run, name="pymw-journal", daemon=True)
         self._thread.start()
 
-    def put(self, entry: Entry, then: Callable[[], None]) -> None:
+    def put(self, entry: Entry, callback: Callable[[], None]) -> None:
         """Queue `entry` for writing, and call `callback` afterwards even if the write fails."""
-        self._items.put((entry, then))
+        self._items.put((entry, callback))
 
     def close(self) -> None:
         """Write all queued entries, and wait for the thread to exit."""

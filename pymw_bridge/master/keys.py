@@ -17,7 +17,7 @@ from pymw_bridge.errors import CodecError
 
 __all__ = ["ContentKeys"]
 
-_CHUNK = 1 << 20
+_CHUNK_SIZE = 1 << 20
 
 
 class ContentKeys:
@@ -36,7 +36,7 @@ class ContentKeys:
     def key(self, call: Call) -> str:
         """Return the key for this call's next submission. Raise OSError if a file is unreadable."""
         parts = [self._code(call), _input_hash(call)]
-        parts += [f"{name}={self._file(path)}" for path, name in call.files]
+        parts += [f"{name}={self._file_hash(path)}" for path, name in call.files]
         content = hashlib.sha256("\n".join(parts).encode()).hexdigest()
         with self._lock:
             self._seen[content] += 1
@@ -45,24 +45,24 @@ class ContentKeys:
     def _code(self, call: Call) -> str:
         kind, target = call.content
         if kind == "ref":
-            return f"ref {target} {self._module(target.partition(':')[0])}"
+            return f"ref {target} {self._module_hash(target.partition(':')[0])}"
         if kind == "script":
-            return f"script {self._file(target) if os.path.isfile(target) else target}"
+            return f"script {self._file_hash(target) if os.path.isfile(target) else target}"
         if kind == "source":
             # `target` already contains the hash of the source. The file is hashed too, because
             # volunteers also receive the parts of the module that the function uses.
-            return f"source {target} {self._surroundings(call.executable)}"
+            return f"source {target} {self._defining_file_hash(call.executable)}"
         return f"pickle {hashlib.sha256(call.body).hexdigest()}"
 
-    def _surroundings(self, executable: object) -> str:
+    def _defining_file_hash(self, executable: object) -> str:
         """Return the hash of the file that defines a function or class, or "" if there is none."""
         inner: Any = inspect.unwrap(executable) if callable(executable) else None
         code = getattr(executable, "__code__", None) or getattr(inner, "__code__", None)
         main = getattr(sys.modules["__main__"], "__file__", None)
         path = os.path.abspath(code.co_filename if code is not None else main or "")
-        return self._file(path) if os.path.isfile(path) else ""
+        return self._file_hash(path) if os.path.isfile(path) else ""
 
-    def _module(self, name: str) -> str:
+    def _module_hash(self, name: str) -> str:
         """Return the hash of a module's file, or "" if no such file can be found."""
         spec = getattr(sys.modules.get(name), "__spec__", None)
         if spec is None:
@@ -71,15 +71,15 @@ class ContentKeys:
             except (ImportError, ValueError):
                 return ""  # The worker will report the import error.
         origin = getattr(spec, "origin", None)
-        return self._file(origin) if origin and os.path.isfile(origin) else ""
+        return self._file_hash(origin) if origin and os.path.isfile(origin) else ""
 
-    def _file(self, path: str) -> str:
+    def _file_hash(self, path: str) -> str:
         stat = os.stat(path)
         cache_key = (path, stat.st_ino, stat.st_mtime_ns, stat.st_size)
         if cache_key not in self._hashes:
             digest = hashlib.sha256()
             with open(path, "rb") as file:
-                while chunk := file.read(_CHUNK):
+                while chunk := file.read(_CHUNK_SIZE):
                     digest.update(chunk)
             self._hashes[cache_key] = digest.hexdigest()
         return self._hashes[cache_key]

@@ -7,12 +7,12 @@ from weakref import WeakValueDictionary
 
 from pymw_bridge.task import Task, TaskState
 
-__all__ = ["Roll"]
+__all__ = ["TaskRegistry"]
 
 _UNSUCCESSFUL = frozenset({TaskState.FAILED, TaskState.CANCELLED})
 
 
-class Roll:
+class TaskRegistry:
     """Registry of a master's tasks. The registry is falsy once all tasks have ended.
 
     The latest `remember` ended tasks with keys are kept, so that `find` can still return them. Only
@@ -44,7 +44,7 @@ class Roll:
         if task.key is not None:
             self._keyed[task.key] = task
 
-    def strike(self, task: Task) -> None:
+    def mark_done(self, task: Task) -> None:
         """Remove an ended task from the live tasks, and count its final state."""
         del self._live[task]
         self._ended[task.state] += 1

@@ -10,9 +10,9 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from pymw_bridge.errors import TaskTimeout
-from pymw_bridge.master.adapter import Port
+from pymw_bridge.master.adapter import InterfaceAdapter
 from pymw_bridge.master.backlog import Backlog, Deadlines
-from pymw_bridge.master.thread_pool import Runners
+from pymw_bridge.master.thread_pool import DaemonThreadPool
 from pymw_bridge.task import Task, TaskState
 
 __all__ = ["Matcher", "Scheduler"]
@@ -39,27 +39,27 @@ class Scheduler:
 
     def __init__(
         self,
-        port: Port,
+        adapter: InterfaceAdapter,
         lock: threading.RLock,
         matcher: Matcher | None,
         max_threads: int,
         settle: Callable[[Task, BaseException], None],
-        close_up: Callable[[], None],
+        on_exit: Callable[[], None],
     ) -> None:
-        self._port = port
+        self._adapter = adapter
         self._lock: Any = lock
         self._changed = threading.Condition(self._lock)
         self._matcher = matcher
-        self._batches = port.batches and matcher is None
-        self._runners = Runners(max_threads)
+        self._batches = adapter.batches and matcher is None
+        self._threads = DaemonThreadPool(max_threads)
         self._settle = settle
-        self._close_up = close_up
+        self._on_exit = on_exit
         self._backlog = Backlog()
         self._deadlines = Deadlines()
         self._worker_of: dict[Task, Any] = {}
         # The attempt that has already had its grace period.
         self._overdue: WeakKeyDictionary[Task, int] = WeakKeyDictionary()
-        self._news = False
+        self._notified = False
         self._full = False  # While the interface is full, new tasks do not wake the thread.
         self._finished = False
         self._thread: threading.Thread | None = None
@@ -92,7 +92,7 @@ class Scheduler:
             if task not in self._worker_of:
                 return
             worker = self._worker_of.pop(task)
-        self._port.finished(worker)
+        self._adapter.finished(worker)
         self.wake()
 
     def finish(self) -> None:
@@ -112,8 +112,8 @@ class Scheduler:
             thread.join()
 
     def _notify(self) -> None:
-        if not self._news:
-            self._news = True
+        if not self._notified:
+            self._notified = True
             self._changed.notify_all()
 
     def _start(self) -> None:
@@ -125,22 +125,22 @@ class Scheduler:
     def _run(self) -> None:
         while not self._finished:
             try:
-                self._turn()
+                self._run_once()
             except Exception:
                 _log.exception("error in the scheduler loop; continuing")
-        self._runners.close()
-        self._close_up()
+        self._threads.close()
+        self._on_exit()
 
-    def _turn(self) -> None:
+    def _run_once(self) -> None:
         with self._lock:
-            self._news = False
+            self._notified = False
             due = self._deadlines.pop_due()
         for task in due:
             self._end_overdue(task)
-        dispatched = self._hand_out_batch() if self._batches else self._match_one()
-        if dispatched or self._port.advance(self._waiting()):
+        dispatched = self._dispatch_batch() if self._batches else self._match_one()
+        if dispatched or self._adapter.advance(self._waiting()):
             return
-        if not self._batches and self._waiting() and self._port.check_again():
+        if not self._batches and self._waiting() and self._adapter.check_again():
             return
         self._sleep()
 
@@ -150,7 +150,7 @@ class Scheduler:
 
     def _sleep(self) -> None:
         with self._lock:
-            if self._news or self._finished:
+            if self._notified or self._finished:
                 return
             self._full = bool(self._backlog)
             timeout = self._deadlines.next_in()
@@ -159,34 +159,34 @@ class Scheduler:
             self._changed.wait(timeout)
             self._full = False
 
-    def _hand_out_batch(self) -> bool:
-        slots = self._port.free_slots() if self._waiting() else 0
+    def _dispatch_batch(self) -> bool:
+        slots = self._adapter.free_slots() if self._waiting() else 0
         tasks: list[Task] = []
         with self._lock:
             while len(tasks) < slots and (task := self._backlog.pop()) is not None:
-                self._take(task)
+                self._mark_sent(task)
                 tasks.append(task)
         if tasks:
-            self._port.execute_batch(tasks)
+            self._adapter.execute_batch(tasks)
         return bool(tasks)
 
     def _match_one(self) -> bool:
-        if not self._waiting() or not (self._port.returns_at_once or self._runners.room):
+        if not self._waiting() or not (self._adapter.returns_at_once or self._threads.has_capacity):
             return False
-        workers = self._port.available_workers()
+        workers = self._adapter.available_workers()
         if not workers:
             return False
         with self._lock:
             task, worker = self._match(workers)
             if task is None:
                 return False
-            self._take(task)
+            self._mark_sent(task)
             self._worker_of[task] = worker
-        self._port.reserve(worker)
-        if self._port.returns_at_once:
-            self._port.execute(task, worker)
+        self._adapter.reserve(worker)
+        if self._adapter.returns_at_once:
+            self._adapter.execute(task, worker)
         else:
-            self._runners.run(partial(self._run_blocking, task, worker))
+            self._threads.run(partial(self._run_blocking, task, worker))
         return True
 
     def _run_blocking(self, task: Task, worker: Any) -> None:
@@ -194,10 +194,10 @@ class Scheduler:
         if task.state.terminal:
             self.release(task)  # The task was cancelled in the meantime.
         else:
-            self._port.execute(task, worker)
+            self._adapter.execute(task, worker)
         self.wake()
 
-    def _take(self, task: Task) -> None:
+    def _mark_sent(self, task: Task) -> None:
         task.move(TaskState.SENT)
         task.attempts += 1
 
@@ -225,8 +225,8 @@ class Scheduler:
 
     def _end_overdue(self, task: Task) -> None:
         attempt = task.attempts
-        killed = self._port.kill(task)
-        if not killed and self._port.can_kill and self._overdue.get(task) != attempt:
+        killed = self._adapter.kill(task)
+        if not killed and self._adapter.can_kill and self._overdue.get(task) != attempt:
             with self._lock:  # The kill failed, so the result must already be on its way.
                 self._overdue[task] = attempt
                 self._deadlines.add(task, _RESULT_GRACE)

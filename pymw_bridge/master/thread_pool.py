@@ -6,10 +6,10 @@ import queue
 import threading
 from collections.abc import Callable
 
-__all__ = ["Runners"]
+__all__ = ["DaemonThreadPool"]
 
 
-class Runners:
+class DaemonThreadPool:
     """A pool of up to `limit` threads, which are started on demand and then reused.
 
     Unlike `ThreadPoolExecutor`, the pool uses daemon threads, so work that hangs cannot prevent the
@@ -24,7 +24,7 @@ class Runners:
         self._busy = 0
 
     @property
-    def room(self) -> bool:
+    def has_capacity(self) -> bool:
         """True if newly submitted work would start immediately."""
         return self._busy < self._limit
 

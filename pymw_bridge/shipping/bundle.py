@@ -20,23 +20,23 @@ from typing import Any
 
 from pymw_bridge.child.locks import LOCKS
 from pymw_bridge.errors import BadExecutable
-from pymw_bridge.shipping.free_names import names_in, names_now_and_later
-from pymw_bridge.shipping.literals import MAKER, Unsendable, Writer
-from pymw_bridge.shipping.modules import LOADER, OwnModules, resolved
-from pymw_bridge.shipping.rng_streams import AS_IT_IS, reseed
+from pymw_bridge.shipping.free_names import global_names, global_names_by_phase
+from pymw_bridge.shipping.literals import REBUILD_HELPER_SOURCE, ExpressionWriter, Unsendable
+from pymw_bridge.shipping.modules import LOADER_SOURCE, OwnModules, resolve_import
+from pymw_bridge.shipping.rng_streams import KEEP_STATE, reseed
 from pymw_bridge.shipping.source import (
     definition_of,
-    lambda_in,
-    parsed,
-    place_of,
+    definition_site,
+    enclosing_source,
+    find_lambda,
+    module_source,
+    parse_source,
     statement_of,
-    text_around,
-    text_of_module,
 )
 
-__all__ = ["Bundle", "seeding"]
+__all__ = ["Bundle", "reseed_statement"]
 
-_GONE = object()
+_MISSING = object()
 _FUTURE = "from __future__ import annotations"
 # Values whose types come from these modules are recreated by repeating their assignment.
 _RECREATED_TYPE_MODULES = ("typing", "threading")
@@ -48,9 +48,9 @@ def _pymw_seed(seeds):
 """.strip()
 
 
-def seeding(seeds: Mapping[int, int | None]) -> str:
+def reseed_statement(seeds: Mapping[int, int | None]) -> str:
     """Return the statement that reseeds a bundle's random number generators for one task."""
-    new = {key: seed for key, seed in seeds.items() if seed != AS_IT_IS}
+    new = {key: seed for key, seed in seeds.items() if seed != KEEP_STATE}
     return f"_pymw_seed({new})\n" if new else ""
 
 
@@ -67,49 +67,51 @@ class Bundle:
     """
 
     def __init__(
-        self, is_there: Callable[[str], bool], keep: Callable[[Any], str] = lambda value: ""
+        self,
+        is_importable: Callable[[str], bool],
+        store_value: Callable[[Any], str] = lambda value: "",
     ) -> None:
         self.imports: dict[str, None] = {}
         self.texts: list[str] = []
         self.missing: dict[str, str] = {}
         self.used: list[tuple[dict[str, Any], str, Any]] = []
-        self._is_there = is_there
-        self._keep = keep
-        self._own = OwnModules(is_there)
-        self._meanings: dict[str, Any] = {}
-        self._begun: set[Any] = set()
-        self._values = Writer(self._refer, lambda obj: self._origin(obj, "") is not None)
+        self._is_importable = is_importable
+        self._store_value = store_value
+        self._own_modules = OwnModules(is_importable)
+        self._bindings: dict[str, Any] = {}
+        self._visited: set[Any] = set()
+        self._values = ExpressionWriter(self._refer, lambda obj: self._origin(obj, "") is not None)
         self.generators = self._values.generators
 
-    def head(self, module: str) -> None:
+    def add_import(self, module: str) -> None:
         """Add an `import module` statement to the bundle."""
         self._import(module.partition(".")[0], f"import {module}")
 
-    def add(self, thing: Any, place: tuple[str, dict[str, Any]] | None = None) -> None:
+    def add(self, obj: Any, site: tuple[str, dict[str, Any]] | None = None) -> None:
         """Add a function or class with its dependencies. Raise BadExecutable if it has no source.
 
         `site` is the `(name, module globals)` pair. It defaults to `source.definition_site(obj)`.
         """
-        thing = inspect.unwrap(thing)  # The decorators are part of the source text.
-        if id(thing) in self._begun:
+        obj = inspect.unwrap(obj)  # The decorators are part of the source text.
+        if id(obj) in self._visited:
             return
-        name, namespace = place or place_of(thing)
-        text = definition_of(thing, (name, namespace))
-        self._begun.add(id(thing))
-        self._claim(name, thing)
-        self._add_text(name, text, namespace, text_around(thing) or text_of_module(namespace))
+        name, namespace = site or definition_site(obj)
+        text = definition_of(obj, (name, namespace))
+        self._visited.add(id(obj))
+        self._claim(name, obj)
+        self._add_text(name, text, namespace, enclosing_source(obj) or module_source(namespace))
 
     def definitions(self) -> str:
         """Return the bundle's source code without the imports."""
-        maker = [MAKER] if any("_pymw_made(" in text for text in self.texts) else []
+        maker = [REBUILD_HELPER_SOURCE] if any("_pymw_made(" in text for text in self.texts) else []
         if self.generators:
             maker = [
-                MAKER,
+                REBUILD_HELPER_SOURCE,
                 definition_of(reseed).replace("def ", "def _pymw_", 1),
                 _SEED_FUNCTION_SOURCE,
             ]
-        loads = self._own.loads()
-        loader = [LOADER] if loads else []
+        loads = self._own_modules.load_statements()
+        loader = [LOADER_SOURCE] if loads else []
         return "\n\n".join([*maker, *loader, *loads, *self.texts]) + "\n"
 
     def text(self) -> str:
@@ -123,71 +125,71 @@ class Bundle:
         when its functions are called go after it.
         """
         imports = _from_imports(module, namespace.get("__package__") or "")
-        now, later = names_now_and_later(text)
+        now, later = global_names_by_phase(text)
         for needed in sorted((now & namespace.keys()) - {name}):
             self._use(needed, namespace, imports)
         self.texts.append(text.strip("\n"))
-        self._own.need_parts(text, namespace)
+        self._own_modules.include_attributes(text, namespace)
         for needed in sorted((later & namespace.keys()) - {name}):
             self._use(needed, namespace, imports)
 
     def _use(
         self, name: str, namespace: dict[str, Any], imports: dict[str, tuple[str, str]]
     ) -> None:
-        if (id(namespace), name) in self._begun:
+        if (id(namespace), name) in self._visited:
             return
-        self._begun.add((id(namespace), name))
+        self._visited.add((id(namespace), name))
         self.used.append((namespace, name, namespace[name]))
         try:
-            self._bring(name, namespace[name], namespace, imports.get(name))
+            self._bind(name, namespace[name], namespace, imports.get(name))
         except _NameClash:
             raise
         except (Unsendable, BadExecutable, RecursionError) as error:
             self.missing[name] = str(error)
 
-    def _bring(
+    def _bind(
         self, name: str, value: Any, namespace: dict[str, Any], origin: tuple[str, str] | None
     ) -> None:
         """Add the import, definition or assignment that binds `name` to `value` on the worker."""
         if isinstance(value, types.ModuleType):
-            self._bring_module(name, value.__name__)
+            self._bind_module(name, value.__name__)
             return
         if (
             origin is None
-            or not self._is_there(origin[0])
+            or not self._is_importable(origin[0])
             or _lookup_attribute(*origin) is not value
         ):
             origin = self._origin(value, name)
         if origin is not None and "." not in origin[1]:
             self._import(name, f"from {origin[0]} import {origin[1]} as {name}")
         elif isinstance(value, types.FunctionType | type) or hasattr(value, "__wrapped__"):
-            self._bring_definition(name, value, namespace)
+            self._bind_definition(name, value, namespace)
         elif (
             type(value).__module__ in _RECREATED_TYPE_MODULES
             and type(value) not in LOCKS
-            and (text := statement_of(name, text_of_module(namespace)))
+            and (text := statement_of(name, module_source(namespace)))
         ):
             self._claim(name, text)
-            self._add_text(name, text, namespace, text_of_module(namespace))
+            self._add_text(name, text, namespace, module_source(namespace))
         else:
-            self._assign(name, self._keep(value) or self._values.expression(value))
+            self._assign(name, self._store_value(value) or self._values.expression(value))
 
-    def _bring_module(self, name: str, module: str) -> None:
+    def _bind_module(self, name: str, module: str) -> None:
         line = f"import {module}" if name == module else f"import {module} as {name}"
-        if self._is_there(module):
+        if self._is_importable(module):
             self._import(name, line)
             return
-        self._own.need(module)
+        self._own_modules.include(module)
         self._claim(name, line)
         self.texts.append(line)
 
-    def _bring_definition(self, name: str, value: Any, namespace: dict[str, Any]) -> None:
+    def _bind_definition(self, name: str, value: Any, namespace: dict[str, Any]) -> None:
         obj = inspect.unwrap(value)
         if obj.__module__ in _MASTER_MODULES:
             raise Unsendable("only tasks that run on the master's own machine can submit tasks")
         if obj.__name__ == "<lambda>":
             self._assign(name, self._lambda(obj))
-        elif "<locals>" in obj.__qualname__ and statement_of(name, text_of_module(namespace)):
+        elif "<locals>" in obj.__qualname__ and statement_of(name, module_source(namespace)):
             self.add(obj, (name, namespace))  # A wrapper that a decorator created.
         else:
             self.add(obj)
@@ -207,7 +209,7 @@ class Bundle:
         origin = self._origin(obj, "")
         if origin is not None:
             return f"{self._module(origin[0])}.{origin[1]}"
-        name, namespace = place_of(obj)
+        name, namespace = definition_site(obj)
         path: str = inspect.unwrap(obj).__qualname__
         owner = path.partition(".")[0]
         if owner == path or owner not in namespace or "<locals>" in path:
@@ -218,19 +220,19 @@ class Bundle:
 
     def _module(self, name: str) -> str:
         alias = f"_pymw_{name.replace('.', '_')}"
-        self._bring_module(alias, name)
+        self._bind_module(alias, name)
         return alias
 
     def _lambda(self, function: types.FunctionType) -> str:
-        node = lambda_in(function)
+        node = find_lambda(function)
         if node is None or function.__code__.co_freevars or function.__defaults__:
             raise Unsendable(
                 "it is a lambda that depends on its enclosing scope; define a function with def"
             )
         namespace, text = function.__globals__, ast.unparse(node)
-        imports = _from_imports(text_around(function), namespace.get("__package__") or "")
-        self._own.need_parts(text, namespace)
-        for name in sorted(names_in(text) & namespace.keys()):
+        imports = _from_imports(enclosing_source(function), namespace.get("__package__") or "")
+        self._own_modules.include_attributes(text, namespace)
+        for name in sorted(global_names(text) & namespace.keys()):
             self._use(name, namespace, imports)
         return f"({text})"
 
@@ -241,7 +243,7 @@ class Bundle:
         self.imports[line] = None
 
     def _claim(self, name: str, definition: Any) -> None:
-        if self._meanings.setdefault(name, definition) != definition:
+        if self._bindings.setdefault(name, definition) != definition:
             raise _NameClash(
                 f"the name {name!r} refers to different objects in the modules that this task"
                 " uses; rename one of them, because the code is sent to the worker as a single"
@@ -256,7 +258,7 @@ class Bundle:
         parts = [part for part in own if part]
         for module in _candidate_modules(value, parts):
             for part in parts:
-                if self._is_there(module) and _lookup_attribute(module, part) is value:
+                if self._is_importable(module) and _lookup_attribute(module, part) is value:
                     return module, part
         return None
 
@@ -283,9 +285,9 @@ def _candidate_modules(value: Any, names: Collection[str]) -> list[str]:
 
 
 def _lookup_attribute(module: str, name: str) -> Any:
-    found: Any = sys.modules.get(module, _GONE)
+    found: Any = sys.modules.get(module, _MISSING)
     for part in name.split("."):
-        found = getattr(found, part, _GONE)
+        found = getattr(found, part, _MISSING)
     return found
 
 
@@ -293,8 +295,8 @@ def _lookup_attribute(module: str, name: str) -> Any:
 def _from_imports(text: str, package: str) -> dict[str, tuple[str, str]]:
     """Map each name that the source binds with `from ... import` to `(module, original name)`."""
     found: dict[str, tuple[str, str]] = {}
-    for node in ast.walk(parsed(text)):
+    for node in ast.walk(parse_source(text)):
         if isinstance(node, ast.ImportFrom) and node.module != "__future__":
-            module = resolved(node, package)
+            module = resolve_import(node, package)
             found |= {part.asname or part.name: (module, part.name) for part in node.names}
     return found

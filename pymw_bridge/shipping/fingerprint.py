@@ -11,13 +11,15 @@ from typing import Any
 
 from pymw_bridge.shipping.source import definition_of
 
-__all__ = ["identity"]
+__all__ = ["source_fingerprint"]
 
 
-def identity(module: str, name: str, imports: tuple[str, ...], things: tuple[Any, ...]) -> str:
+def source_fingerprint(
+    module: str, name: str, imports: tuple[str, ...], objects: tuple[Any, ...]
+) -> str:
     """Return the SHA-256 hex digest of the objects' source, the module, the name and the imports.
 
     Raise BadExecutable if an object cannot be recreated from its source code alone.
     """
-    text = "\n\n".join(definition_of(obj) for obj in dict.fromkeys(things))
+    text = "\n\n".join(definition_of(obj) for obj in dict.fromkeys(objects))
     return hashlib.sha256("\0".join((text, module, name, *imports)).encode()).hexdigest()

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import symtable
 
-__all__ = ["names_in", "names_now_and_later"]
+__all__ = ["global_names", "global_names_by_phase"]
 
 _COMPREHENSIONS = ("listcomp", "setcomp", "dictcomp", "genexpr")
 
 
-def names_in(text: str) -> set[str]:
+def global_names(text: str) -> set[str]:
     """Return all global names that the source uses. Functions' local variables are excluded."""
-    return set().union(*names_now_and_later(text))
+    return set().union(*global_names_by_phase(text))
 
 
-def names_now_and_later(text: str) -> tuple[set[str], set[str]]:
+def global_names_by_phase(text: str) -> tuple[set[str], set[str]]:
     """Return the global names that the source uses, as two sets: `(now, later)`.
 
     The `now` names are needed to execute the source. The `later` names are needed when the

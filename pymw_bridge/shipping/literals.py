@@ -12,11 +12,11 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from pymw_bridge.child.locks import LOCKS, PROCESS_BOUND
-from pymw_bridge.shipping.rng_streams import is_generator, is_table
+from pymw_bridge.shipping.rng_streams import is_rng, is_seeded_rng_collection
 
-__all__ = ["MAKER", "Unsendable", "Writer"]
+__all__ = ["REBUILD_HELPER_SOURCE", "ExpressionWriter", "Unsendable"]
 
-MAKER = '''
+REBUILD_HELPER_SOURCE = '''
 _pymw_shared = {}
 
 def _pymw_made(make, args, state=None, items=(), pairs=()):
@@ -47,7 +47,7 @@ class Unsendable(ValueError):
     """A value cannot be written as a Python expression. The message gives the reason."""
 
 
-class Writer:
+class ExpressionWriter:
     """Writes the values of one bundle as Python expressions.
 
     `refer` returns an expression for a function, class or module. `is_importable` returns True if
@@ -55,23 +55,23 @@ class Writer:
     separate stream for each task, by their key in `_pymw_shared`.
     """
 
-    def __init__(self, refer: Callable[[Any], str], is_there: Callable[[Any], bool]) -> None:
+    def __init__(self, refer: Callable[[Any], str], is_importable: Callable[[Any], bool]) -> None:
         self.generators: dict[int, Any] = {}
         self._refer = refer
-        self._is_there = is_there
-        self._around: list[int] = []
+        self._is_importable = is_importable
+        self._ancestors: list[int] = []
         self._shared: dict[int, tuple[int, Any]] = {}
-        self._as_they_are = False
+        self._keep_rng_state = False
 
     def expression(self, value: Any) -> str:
         """Return an expression that evaluates to `value`. Raise Unsendable if there is none."""
         # This method is re-entrant, because `refer` may write further values.
-        before = self._around, self._as_they_are
-        self._around, self._as_they_are = [], False
+        before = self._ancestors, self._keep_rng_state
+        self._ancestors, self._keep_rng_state = [], False
         try:
             return self._write(value)
         finally:
-            self._around, self._as_they_are = before
+            self._ancestors, self._keep_rng_state = before
 
     def _write(self, value: Any) -> str:
         if type(value) is int and value.bit_length() > _MAX_DECIMAL_BITS:
@@ -80,14 +80,14 @@ class Writer:
             return repr(value)
         if isinstance(value, _NAMED_TYPES):
             return self._refer(value)
-        if id(value) in self._around:
+        if id(value) in self._ancestors:
             raise Unsendable("it contains itself")
-        self._around.append(id(value))
-        before, generator = self._as_they_are, is_generator(value)
-        self._as_they_are |= generator or is_table(value)
+        self._ancestors.append(id(value))
+        before, generator = self._keep_rng_state, is_rng(value)
+        self._keep_rng_state |= generator or is_seeded_rng_collection(value)
         text = self._compound(value)
-        self._as_they_are = before
-        self._around.pop()
+        self._keep_rng_state = before
+        self._ancestors.pop()
         if generator and not before:
             self.generators[self._key(value)] = value
         if generator or type(value) in LOCKS:  # All references must share one object.
@@ -102,19 +102,19 @@ class Writer:
         if kind is float:
             return repr(value) if math.isfinite(value) else f"float({str(value)!r})"
         if kind is tuple:
-            return f"({self._row(value)}{',' if len(value) == 1 else ''})"
+            return f"({self._write_items(value)}{',' if len(value) == 1 else ''})"
         if kind is list:
-            return f"[{self._row(value)}]"
+            return f"[{self._write_items(value)}]"
         if kind is dict:
             pairs = (f"{self._write(key)}: {self._write(item)}" for key, item in value.items())
             return f"{{{', '.join(pairs)}}}"
         if kind in (set, frozenset):
             return f"{kind.__name__}([{', '.join(sorted(map(self._write, value)))}])"
-        if callable(value) and self._is_there(value):
+        if callable(value) and self._is_importable(value):
             return self._refer(value)
-        return self._made_again(value) or self._taken_apart(value)
+        return self._recreate(value) or self._reduce(value)
 
-    def _made_again(self, value: Any) -> str:
+    def _recreate(self, value: Any) -> str:
         """Return an expression that recreates a process-specific object, such as a lock or stdout.
 
         Return "" for ordinary values. Raise Unsendable if the object has no equivalent on a worker.
@@ -133,17 +133,17 @@ class Writer:
                 return f"{self._refer(sys)}.{stream}"
         return ""
 
-    def _row(self, values: Iterable[Any]) -> str:
+    def _write_items(self, values: Iterable[Any]) -> str:
         return ", ".join(map(self._write, values))
 
-    def _taken_apart(self, value: Any) -> str:
+    def _reduce(self, value: Any) -> str:
         try:
             reducer = copyreg.dispatch_table.get(type(value))  # `pickle` checks this table too.
             parts: Any = reducer(value) if reducer else value.__reduce_ex__(4)
         except Exception as error:
             raise Unsendable(f"{type(error).__name__}: {error}") from error
         if isinstance(parts, str):
-            if hasattr(value, "__wrapped__") or self._is_there(value):
+            if hasattr(value, "__wrapped__") or self._is_importable(value):
                 return self._refer(value)
             raise Unsendable(f"{parts} can only be pickled by name")
         make, args, *more = parts

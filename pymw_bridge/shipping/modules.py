@@ -13,13 +13,13 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from pymw_bridge.shipping.free_names import names_in
+from pymw_bridge.shipping.free_names import global_names
 from pymw_bridge.shipping.literals import Unsendable
-from pymw_bridge.shipping.source import parsed
+from pymw_bridge.shipping.source import parse_source
 
-__all__ = ["LOADER", "OwnModules", "resolved"]
+__all__ = ["LOADER_SOURCE", "OwnModules", "resolve_import"]
 
-LOADER = '''
+LOADER_SOURCE = '''
 def _pymw_load(name, text, is_package):
     """Make a module of the program from its text, for the imports that follow."""
     import sys
@@ -47,46 +47,46 @@ class OwnModules:
     volunteer needs. `is_importable` returns True if the worker can import a module itself.
     """
 
-    def __init__(self, is_there: Callable[[str], bool]) -> None:
-        self._is_there = is_there
+    def __init__(self, is_importable: Callable[[str], bool]) -> None:
+        self._is_importable = is_importable
         self._kept: dict[str, dict[ast.stmt, None]] = {}
-        self._before: dict[str, dict[str, None]] = {}  # The modules that each module imports.
+        self._dependencies: dict[str, dict[str, None]] = {}  # The modules that each module imports.
 
-    def need(self, module: str, names: Iterable[str] = ()) -> None:
+    def include(self, module: str, names: Iterable[str] = ()) -> None:
         """Include the statements that define `names` in a module, and their dependencies.
 
         Raise Unsendable if the module is not one of the program's own.
         """
-        body = parsed(_read_own_module(module)).body
+        body = parse_source(_read_own_module(module)).body
         package = _package_of(module)
         if module not in self._kept:
-            self._kept[module], self._before[module] = {}, {}
+            self._kept[module], self._dependencies[module] = {}, {}
             if "." in module:
-                self._need_before(module, module.rpartition(".")[0], ())
+                self._include_dependency(module, module.rpartition(".")[0], ())
         wanted = list(names)
         for name in wanted:
             for statement in body:
                 if statement not in self._kept[module] and name in _bound_by(statement):
                     self._kept[module][statement] = None
-                    wanted += sorted(names_in(ast.unparse(statement)) - set(wanted))
+                    wanted += sorted(global_names(ast.unparse(statement)) - set(wanted))
                     self._follow(module, package, statement)
 
-    def need_parts(self, text: str, around: dict[str, Any]) -> None:
+    def include_attributes(self, text: str, namespace: dict[str, Any]) -> None:
         """Include the module attributes that the source refers to as `module.name`.
 
         Attributes that cannot be sent are skipped, and will be missing on the worker.
         """
         for root, *parts in _attribute_chains(text):
-            if isinstance(around.get(root), ModuleType):
+            if isinstance(namespace.get(root), ModuleType):
                 with contextlib.suppress(Unsendable):
-                    self._need_part(around[root].__name__, parts)
+                    self._include_attribute(namespace[root].__name__, parts)
 
-    def loads(self) -> list[str]:
+    def load_statements(self) -> list[str]:
         """Return the statements that load the collected modules, in dependency order."""
         done: dict[str, None] = {}
 
         def load(module: str, above: tuple[str, ...]) -> None:
-            for needed in self._before[module]:
+            for needed in self._dependencies[module]:
                 if needed not in (*done, *above):
                     load(needed, (*above, module))
             done.setdefault(module)
@@ -97,35 +97,35 @@ class OwnModules:
 
     def _load(self, module: str) -> str:
         kept = self._kept[module]
-        body = [node for node in parsed(_read_own_module(module)).body if node in kept]
+        body = [node for node in parse_source(_read_own_module(module)).body if node in kept]
         text = "\n".join(["from __future__ import annotations", *map(ast.unparse, body)])
         return f"_pymw_load({module!r}, {text!r}, {_package_of(module) == module})"
 
-    def _need_part(self, module: str, parts: list[str]) -> None:
+    def _include_attribute(self, module: str, parts: list[str]) -> None:
         while parts and f"{module}.{parts[0]}" in sys.modules:
             module, parts = f"{module}.{parts[0]}", parts[1:]
-        if not self._is_there(module):
-            self.need(module, parts[:1])
+        if not self._is_importable(module):
+            self.include(module, parts[:1])
 
-    def _need_before(self, module: str, needed: str, names: Iterable[str]) -> None:
-        if needed in sys.modules and not self._is_there(needed):
+    def _include_dependency(self, module: str, needed: str, names: Iterable[str]) -> None:
+        if needed in sys.modules and not self._is_importable(needed):
             # If the worker reaches this import, it will raise an ImportError.
             with contextlib.suppress(Unsendable):
-                self.need(needed, names)
-                self._before[module][needed] = None
+                self.include(needed, names)
+                self._dependencies[module][needed] = None
 
     def _follow(self, module: str, package: str, statement: ast.stmt) -> None:
         """Include everything that a statement uses from other modules."""
-        self.need_parts(ast.unparse(statement), vars(sys.modules[module]))
+        self.include_attributes(ast.unparse(statement), vars(sys.modules[module]))
         for node in ast.walk(statement):
             if isinstance(node, ast.Import):
                 for alias in node.names:
-                    self._need_before(module, alias.name, ())
+                    self._include_dependency(module, alias.name, ())
             elif isinstance(node, ast.ImportFrom):
-                imported = resolved(node, package)
-                self._need_before(module, imported, [alias.name for alias in node.names])
+                imported = resolve_import(node, package)
+                self._include_dependency(module, imported, [alias.name for alias in node.names])
                 for alias in node.names:
-                    self._need_before(module, f"{imported}.{alias.name}", ())
+                    self._include_dependency(module, f"{imported}.{alias.name}", ())
 
 
 def _read_own_module(name: str) -> str:
@@ -152,7 +152,7 @@ def _bound_by(statement: ast.stmt) -> set[str]:
 
 def _attribute_chains(text: str) -> Iterator[list[str]]:
     """Yield each attribute chain in the source as a list, such as ["a", "b", "c"] for `a.b.c`."""
-    for node in ast.walk(parsed(text)):
+    for node in ast.walk(parse_source(text)):
         parts: list[str] = []
         part: ast.AST = node
         while isinstance(part, ast.Attribute):
@@ -162,7 +162,7 @@ def _attribute_chains(text: str) -> Iterator[list[str]]:
             yield [part.id, *parts]
 
 
-def resolved(node: ast.ImportFrom, package: str) -> str:
+def resolve_import(node: ast.ImportFrom, package: str) -> str:
     """Return the absolute name of the module in a `from ... import` statement inside `package`."""
     name = "." * node.level + (node.module or "")
     try:

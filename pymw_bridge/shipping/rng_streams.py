@@ -20,19 +20,19 @@ from typing import Any
 from pymw_bridge.child.locks import LockPickler
 
 __all__ = [
-    "AS_IT_IS",
-    "generators_in",
-    "is_generator",
-    "is_table",
+    "KEEP_STATE",
+    "find_rngs",
+    "is_rng",
+    "is_seeded_rng_collection",
     "just_seeded",
     "next_seed",
-    "pickled_with_streams",
+    "pickle_with_streams",
     "reseed",
 ]
 
-AS_IT_IS = 0
+KEEP_STATE = 0
 """Special seed which means that the generator keeps its current state."""
-_REMEMBERED = 4096
+_MAX_TRACKED_GENERATORS = 4096
 _WORDS, _WORD = 624, 1 << 32  # A Mersenne Twister's state is 624 words of 32 bits.
 # Smaller seeds were chosen by the program, because numpy takes 128 bits from the OS.
 _MAX_EXPLICIT_SEED = 1 << 96
@@ -42,7 +42,7 @@ _lock = threading.Lock()
 _sent: dict[int, tuple[Any, bytes, int]] = {}
 
 
-def is_generator(value: Any) -> bool:
+def is_rng(value: Any) -> bool:
     """Return True for a stateful random number generator from `random` or numpy."""
     if isinstance(value, random.Random):
         return not isinstance(value, random.SystemRandom)
@@ -51,14 +51,14 @@ def is_generator(value: Any) -> bool:
     return isinstance(value, kinds)
 
 
-def is_table(value: Any) -> bool:
+def is_seeded_rng_collection(value: Any) -> bool:
     """Return True for a list, tuple or dict of several freshly seeded random number generators.
 
     Such a collection means that the program manages its tasks' streams itself.
     """
     parts = list(value.values()) if type(value) is dict else value
     several = type(parts) in (list, tuple) and len(parts) > 1
-    return several and all(is_generator(part) and just_seeded(part) for part in parts)
+    return several and all(is_rng(part) and just_seeded(part) for part in parts)
 
 
 def next_seed(generator: Any, *, given: bool = False) -> int:
@@ -72,10 +72,10 @@ def next_seed(generator: Any, *, given: bool = False) -> int:
         known, before, count = _sent.pop(id(generator), (None, state, 0))
         count = count if before == state else 0
         _sent[id(generator)] = (generator, state, count + 1)
-        if len(_sent) > _REMEMBERED:
+        if len(_sent) > _MAX_TRACKED_GENERATORS:
             del _sent[next(iter(_sent))]
     if not count and ((given and known is None) or just_seeded(generator)):
-        return AS_IT_IS
+        return KEEP_STATE
     return int.from_bytes(hashlib.sha256(b"%b%d" % (state, count)).digest())
 
 
@@ -145,26 +145,26 @@ def _spread(word: int, factor: int) -> int:
     return (word ^ word >> 30) * factor
 
 
-def generators_in(content: Any) -> list[Any]:
+def find_rngs(content: Any) -> list[Any]:
     """Return the random number generators contained anywhere in a picklable value."""
-    finder = _Finder()
+    finder = _GeneratorFinder()
     finder.dump(content)
     return finder.found
 
 
-class _Finder(LockPickler):
+class _GeneratorFinder(LockPickler):
     def __init__(self) -> None:
         super().__init__(io.BytesIO())
         self.found: list[Any] = []
 
     def reducer_override(self, thing: Any) -> Any:
-        if not is_generator(thing):
+        if not is_rng(thing):
             return super().reducer_override(thing)
         self.found.append(thing)
         return (int, ())  # Do not descend: a numpy generator contains a bit generator.
 
 
-def pickled_with_streams(content: Any, called: Any) -> bytes:
+def pickle_with_streams(content: Any, called: Any) -> bytes:
     """Pickle a task's input, giving its random number generators their own streams.
 
     `called` is the object whose method the task calls, if any. A freshly seeded generator that is
@@ -183,11 +183,11 @@ class _ReseedingPickler(LockPickler):
         self._inside: list[Any] = []
 
     def reducer_override(self, thing: Any) -> Any:
-        if not is_generator(thing) or any(thing is bits for bits in self._inside):
+        if not is_rng(thing) or any(thing is bits for bits in self._inside):
             return super().reducer_override(thing)
-        if not just_seeded(thing) or any(thing is own for own in generators_in(self._called)):
+        if not just_seeded(thing) or any(thing is own for own in find_rngs(self._called)):
             seed = next_seed(thing, given=thing is not self._called)
-            if seed != AS_IT_IS:
+            if seed != KEEP_STATE:
                 thing = copy.deepcopy(thing)
                 reseed(thing, seed)
         self._inside = [getattr(thing, "_bit_generator", None)]

@@ -22,13 +22,13 @@ from pathlib import Path
 from typing import Any
 
 from pymw_bridge.child.locks import LockPickler
-from pymw_bridge.shipping.bundle import Bundle, seeding
-from pymw_bridge.shipping.rng_streams import AS_IT_IS, generators_in, next_seed
-from pymw_bridge.shipping.snapshot import Moment
+from pymw_bridge.shipping.bundle import Bundle, reseed_statement
+from pymw_bridge.shipping.rng_streams import KEEP_STATE, find_rngs, next_seed
+from pymw_bridge.shipping.snapshot import Snapshot
 
-__all__ = ["Goods", "Shipment", "Shipper", "there_for_volunteers", "things_of"]
+__all__ = ["Payload", "Shipment", "Shipper", "is_stdlib_module", "referenced_definitions"]
 
-_REMEMBERED = 512
+_MAX_CACHED_BUNDLES = 512
 # Values whose pickle has at least this many bytes are sent pickled, because parsing them as source
 # code would be slow.
 _LARGE_VALUE_SIZE = 16 << 10
@@ -38,7 +38,7 @@ _IMMUTABLE_TYPES = (type(None), bool, int, float, str, bytes)
 
 
 @dataclass(frozen=True, slots=True)
-class Goods:
+class Payload:
     """The functions and classes to send to a worker.
 
     `module` is the module that defines them. `name` identifies the callable: a dotted name for a
@@ -48,19 +48,19 @@ class Goods:
 
     module: str
     name: str
-    things: tuple[Any, ...]
+    objects: tuple[Any, ...]
     imports: tuple[str, ...] = ()
 
-    def packed(self, bundle: Bundle) -> Bundle:
+    def pack(self, bundle: Bundle) -> Bundle:
         """Add the imports and objects to `bundle` and return it. May raise BadExecutable."""
         for module in self.imports:
-            bundle.head(module)
-        for obj in self.things:
+            bundle.add_import(module)
+        for obj in self.objects:
             bundle.add(obj)
         return bundle
 
 
-def things_of(module: str, content: Any) -> tuple[Any, ...]:
+def referenced_definitions(module: str, content: Any) -> tuple[Any, ...]:
     """Return the functions and classes from `module` that a pickle of `content` refers to."""
     finder = _DefinitionFinder(module)
     finder.dump(content)
@@ -89,11 +89,11 @@ class Shipment:
     submission.
     """
 
-    def __init__(self, shipper: Shipper, goods: Goods, function: Any) -> None:
-        self.goods = goods
+    def __init__(self, shipper: Shipper, payload: Payload, function: Any) -> None:
+        self.payload = payload
         self._shipper = shipper
         self._function = function
-        self._moment: Moment | None = None
+        self._snapshot: Snapshot | None = None
         self._bundle: _BuiltBundle | None = None
         self._source: _BuiltBundle | None = None
         self._seeds: dict[int, int] = {}  # Keyed by id(generator).
@@ -101,23 +101,23 @@ class Shipment:
     @property
     def is_function(self) -> bool:
         """True if the callable is a plain function rather than a class or a method."""
-        return isinstance(self._function, types.FunctionType) and "." not in self.goods.name
+        return isinstance(self._function, types.FunctionType) and "." not in self.payload.name
 
     def bundle(self) -> str:
         """Return the bundle's path and seeds, encoded for `child.bundle.Bundle.load`."""
         if self._bundle is None:
-            self._bundle = self._shipper.packed(self.goods, for_children=True)
+            self._bundle = self._shipper.pack(self.payload, for_children=True)
         if not self._bundle.generators:
             return self._bundle.path
         seeds = self._seeds_for(self._bundle)
-        unused = "unused" if AS_IT_IS in seeds.values() else ""
-        return "\0".join((self._bundle.path, unused, seeding(seeds)))
+        unused = "unused" if KEEP_STATE in seeds.values() else ""
+        return "\0".join((self._bundle.path, unused, reseed_statement(seeds)))
 
     def source(self) -> str:
         """Return self-contained source code for a worker that has only the standard library."""
         if self._source is None:
-            self._source = self._shipper.packed(self.goods, for_children=False)
-        return self._source.text + seeding(self._seeds_for(self._source))
+            self._source = self._shipper.pack(self.payload, for_children=False)
+        return self._source.text + reseed_statement(self._seeds_for(self._source))
 
     def _seeds_for(self, packed: _BuiltBundle) -> dict[int, int]:
         for generator in packed.generators.values():
@@ -125,22 +125,22 @@ class Shipment:
                 self._seeds[id(generator)] = next_seed(generator)
         return {key: self._seeds[id(generator)] for key, generator in packed.generators.items()}
 
-    def take_down(self) -> None:
+    def take_snapshot(self) -> None:
         """Record the current values of the function's globals, for later use by `function`."""
-        if isinstance(self._function, types.FunctionType) and self._moment is None:
-            extra = {obj.__name__: obj for obj in self.goods.things}
-            for name in self.goods.imports:
+        if isinstance(self._function, types.FunctionType) and self._snapshot is None:
+            extra = {obj.__name__: obj for obj in self.payload.objects}
+            for name in self.payload.imports:
                 with contextlib.suppress(ImportError):
                     importlib.import_module(name)
                     extra[name.partition(".")[0]] = sys.modules[name.partition(".")[0]]
-            self._moment = Moment(self._function, extra)
+            self._snapshot = Snapshot(self._function, extra)
 
     def function(self) -> Any:
         """Return the callable to run in the master's own process, with its snapshot of globals."""
-        self.take_down()
-        return self._function if self._moment is None else self._moment.function()
+        self.take_snapshot()
+        return self._function if self._snapshot is None else self._snapshot.function()
 
-    def explained(self, message: str) -> str:
+    def explain_name_error(self, message: str) -> str:
         """Extend a NameError message with the reason, if the name's value could not be sent."""
         name = re.match(r"name '(\w+)' is not defined", message)
         for packed in (self._bundle, self._source):
@@ -159,14 +159,15 @@ class _BuiltBundle:
     path: str
     missing: dict[str, str]
     used: list[tuple[dict[str, Any], str, Any]]
-    changing: list[Any]
-    mark: list[bytes]
+    mutable_values: list[Any]
+    serialised_state: list[bytes]
     generators: dict[int, Any]
 
     def is_current(self) -> bool:
         """Return True if no global that the bundle uses has been rebound or modified."""
         return all(names.get(name, _MISSING) is value for names, name, value in self.used) and (
-            not self.changing or _serialise_state(self.changing) == self.mark
+            not self.mutable_values
+            or _serialise_state(self.mutable_values) == self.serialised_state
         )
 
 
@@ -176,20 +177,20 @@ class Shipper:
     def __init__(self, directory: Path) -> None:
         self._directory = directory
         self._lock = threading.Lock()
-        self._packed: dict[tuple[Goods, bool], _BuiltBundle] = {}
+        self._packed: dict[tuple[Payload, bool], _BuiltBundle] = {}
 
-    def packed(self, goods: Goods, *, for_children: bool) -> _BuiltBundle:
+    def pack(self, payload: Payload, *, for_children: bool) -> _BuiltBundle:
         """Return the payload's bundle, rebuilding it only if a value that it uses has changed."""
-        key = (goods, for_children)
+        key = (payload, for_children)
         with self._lock:
             packed = self._packed.get(key)
             if packed is None or not packed.is_current():
-                if len(self._packed) >= _REMEMBERED:
+                if len(self._packed) >= _MAX_CACHED_BUNDLES:
                     self._packed.clear()
-                packed = self._packed[key] = self._pack(goods, for_children)
+                packed = self._packed[key] = self._pack(payload, for_children)
             return packed
 
-    def _pack(self, payload: Goods, for_children: bool) -> _BuiltBundle:
+    def _pack(self, payload: Payload, for_children: bool) -> _BuiltBundle:
         def importable_locally(module: str) -> bool:
             known = getattr(sys.modules.get(module), "__spec__", None) is not None
             return known and module not in ("__main__", payload.module)
@@ -197,28 +198,26 @@ class Shipper:
         large: list[bytes] = []
 
         def store_value(value: Any) -> str:
-            data = _pickled(value)
+            data = _try_pickle(value)
             if (
                 len(data) < _LARGE_VALUE_SIZE
                 or b"__main__" in data
                 or payload.module.encode() in data
             ):
                 return ""
-            if generators_in(value):
+            if find_rngs(value):
                 return ""
             large.append(data)
             return f"_pymw_value({len(large) - 1})"
 
-        bundle = payload.packed(
-            Bundle(importable_locally, store_value)
-            if for_children
-            else Bundle(there_for_volunteers)
+        bundle = payload.pack(
+            Bundle(importable_locally, store_value) if for_children else Bundle(is_stdlib_module)
         )
         values = [value for *_, value in bundle.used if not isinstance(value, _DEFINITION_TYPES)]
         mutable = [value for value in values if type(value) not in _IMMUTABLE_TYPES]
         # This includes generators that are used indirectly, as in `draw = generator.random`.
         mutable += bundle.generators.values()
-        path = self._written(payload, bundle, large) if for_children else ""
+        path = self._write_file(payload, bundle, large) if for_children else ""
         return _BuiltBundle(
             bundle.text(),
             path,
@@ -229,7 +228,7 @@ class Shipper:
             bundle.generators,
         )
 
-    def _written(self, payload: Goods, bundle: Bundle, large: list[bytes]) -> str:
+    def _write_file(self, payload: Payload, bundle: Bundle, large: list[bytes]) -> str:
         """Write a bundle file, named after its content hash, unless it exists. Return its path."""
         content = pickle.dumps(
             {
@@ -253,14 +252,14 @@ class Shipper:
         return str(path)
 
 
-def there_for_volunteers(module: str) -> bool:
+def is_stdlib_module(module: str) -> bool:
     """Return True for standard library modules, the only ones that a remote worker may have."""
     return module != "__main__" and module.partition(".")[0] in sys.stdlib_module_names
 
 
 def _serialise_state(values: list[Any]) -> list[bytes]:
     """Serialise the values so that comparing two results shows whether any value was modified."""
-    return [_pickled(value) or _pickle_leniently(value) for value in values]
+    return [_try_pickle(value) or _pickle_leniently(value) for value in values]
 
 
 def _pickle_leniently(value: Any) -> bytes:
@@ -283,7 +282,7 @@ class _LenientPickler(pickle.Pickler):
         return (int, (id(thing),))
 
 
-def _pickled(value: Any) -> bytes:
+def _try_pickle(value: Any) -> bytes:
     try:
         return pickle.dumps(value)
     except Exception:  # An object's own pickling methods can raise anything.

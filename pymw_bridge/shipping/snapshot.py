@@ -8,12 +8,12 @@ from collections.abc import Iterable
 from functools import lru_cache
 from typing import Any
 
-__all__ = ["Moment"]
+__all__ = ["Snapshot"]
 
 _MISSING = object()
 
 
-class Moment:
+class Snapshot:
     """The values that a function's globals had at one point in time.
 
     The snapshot also covers the globals of functions that the function calls. Objects are not
@@ -50,37 +50,39 @@ class Moment:
 class _FunctionCopier:
     """Copies a module's functions so that they use a different globals dict."""
 
-    def __init__(self, names: dict[str, Any], home: dict[str, Any]) -> None:
+    def __init__(self, names: dict[str, Any], module_globals: dict[str, Any]) -> None:
         self._names = names
-        self._home = home
-        self._made: dict[int, types.FunctionType] = {}
+        self._module_globals = module_globals
+        self._copies: dict[int, types.FunctionType] = {}
         for name, value in names.items():
-            if _functions_in([value], home):
+            if _functions_in([value], module_globals):
                 names[name] = self.of(value)
 
     def of(self, function: types.FunctionType) -> types.FunctionType:
         """Return a copy of the function. The module's functions in its closure are copied too."""
-        if id(function) in self._made:
-            return self._made[id(function)]
+        if id(function) in self._copies:
+            return self._copies[id(function)]
         cells = tuple(types.CellType() for _ in function.__closure__ or ())
         clone = types.FunctionType(
             function.__code__, self._names, function.__name__, function.__defaults__, cells
         )
-        self._made[id(function)] = clone
+        self._copies[id(function)] = clone
         clone.__kwdefaults__ = function.__kwdefaults__
         clone.__dict__.update(function.__dict__)
         clone.__module__, clone.__qualname__ = function.__module__, function.__qualname__
         for cell, old in zip(cells, function.__closure__ or (), strict=True):
             for value in _cell_values([old]):
-                cell.cell_contents = self.of(value) if _functions_in([value], self._home) else value
+                cell.cell_contents = (
+                    self.of(value) if _functions_in([value], self._module_globals) else value
+                )
         return clone
 
 
 def _closure_functions(
-    function: types.FunctionType, home: dict[str, Any]
+    function: types.FunctionType, module_globals: dict[str, Any]
 ) -> list[types.FunctionType]:
     """Return the module's functions in a closure, such as the one that a decorator wraps."""
-    return _functions_in(_cell_values(function.__closure__ or ()), home)
+    return _functions_in(_cell_values(function.__closure__ or ()), module_globals)
 
 
 def _cell_values(cells: Iterable[types.CellType]) -> list[Any]:

@@ -19,13 +19,13 @@ from pymw_bridge.errors import BadExecutable
 
 __all__ = [
     "definition_of",
-    "lambda_in",
-    "parsed",
-    "place_of",
+    "definition_site",
+    "enclosing_source",
+    "find_lambda",
+    "module_source",
+    "parse_source",
+    "source_of",
     "statement_of",
-    "text_around",
-    "text_of",
-    "text_of_module",
 ]
 
 # CPython 3.11 shares one AST depth counter between threads, so concurrent parsing can raise
@@ -35,83 +35,83 @@ _PARSE_LOCK = threading.Lock()
 _COMMAND, _INPUT = "<string>", "<stdin>"
 
 
-def text_of(thing: Any) -> str:
+def source_of(obj: Any) -> str:
     """Return the source code of a function or class.
 
     Raise BadExecutable for a lambda, a closure or an object whose source is not available.
     """
-    if not isinstance(thing, types.FunctionType | type):
+    if not isinstance(obj, types.FunctionType | type):
         raise BadExecutable(
-            f"cannot get the source of {thing!r}, because it is neither a function nor a class"
+            f"cannot get the source of {obj!r}, because it is neither a function nor a class"
         )
-    if thing.__name__ == "<lambda>":
+    if obj.__name__ == "<lambda>":
         raise BadExecutable("a lambda cannot be sent to a worker; define a function with def")
-    if isinstance(thing, types.FunctionType) and thing.__code__.co_freevars:
-        names = ", ".join(thing.__code__.co_freevars)
+    if isinstance(obj, types.FunctionType) and obj.__code__.co_freevars:
+        names = ", ".join(obj.__code__.co_freevars)
         raise BadExecutable(
-            f"{thing.__qualname__} uses variables of its enclosing function ({names}), which are"
+            f"{obj.__qualname__} uses variables of its enclosing function ({names}), which are"
             " not available on a worker; pass them as arguments, or define it at the top level of"
             " a module"
         )
     _cache_program_source()
     try:
-        return textwrap.dedent(inspect.getsource(thing))
+        return textwrap.dedent(inspect.getsource(obj))
     except (OSError, TypeError) as error:
         raise BadExecutable(
-            f"the source of {thing.__qualname__} cannot be read ({error}); define it in a file"
+            f"the source of {obj.__qualname__} cannot be read ({error}); define it in a file"
         ) from error
 
 
-def place_of(thing: Any) -> tuple[str, dict[str, Any]]:
+def definition_site(obj: Any) -> tuple[str, dict[str, Any]]:
     """Return a function's or class's name within its module, and that module's globals."""
-    thing = inspect.unwrap(thing)
-    namespaces = [vars(sys.modules[m]) for m in (thing.__module__, "__main__") if m in sys.modules]
-    if isinstance(thing, types.FunctionType):
+    obj = inspect.unwrap(obj)
+    namespaces = [vars(sys.modules[m]) for m in (obj.__module__, "__main__") if m in sys.modules]
+    if isinstance(obj, types.FunctionType):
         # A decorator's wrapper is bound to the name of the function that it wraps.
-        if thing.__code__.co_freevars:
+        if obj.__code__.co_freevars:
             for names in namespaces:
                 for name, value in list(names.items()):
-                    if value is thing:
+                    if value is obj:
                         return name, names
-        return thing.__name__, thing.__globals__
-    return thing.__name__, namespaces[0] if namespaces else {}
+        return obj.__name__, obj.__globals__
+    return obj.__name__, namespaces[0] if namespaces else {}
 
 
-def definition_of(thing: Any, place: tuple[str, dict[str, Any]] | None = None) -> str:
+def definition_of(obj: Any, site: tuple[str, dict[str, Any]] | None = None) -> str:
     """Return the source code that defines a function or class, including its decorators.
 
     Raise BadExecutable if the source is not available.
     """
-    thing = inspect.unwrap(thing) if callable(thing) else thing
+    obj = inspect.unwrap(obj) if callable(obj) else obj
     try:
-        return text_of(thing)
+        return source_of(obj)
     except BadExecutable:
-        if not isinstance(thing, types.FunctionType | type):
+        if not isinstance(obj, types.FunctionType | type):
             raise
-        name, namespace = place or place_of(thing)
-        text = statement_of(name, text_of_module(namespace))
+        name, namespace = site or definition_site(obj)
+        text = statement_of(name, module_source(namespace))
         # A decorated definition, or a class created by a call such as `namedtuple(...)`.
-        if text.startswith("@") or (text and isinstance(thing, type)):
+        if text.startswith("@") or (text and isinstance(obj, type)):
             return text
         raise
 
 
-def text_around(thing: Any) -> str:
+def enclosing_source(obj: Any) -> str:
     """Return the whole source of the file, notebook cell or command that defines an object.
 
     Return "" if the source is not available.
     """
     _cache_program_source()
-    file = getattr(sys.modules.get(thing.__module__), "__file__", None)
-    for part in vars(thing).values() if isinstance(thing, type) else (thing,):
+    file = getattr(sys.modules.get(obj.__module__), "__file__", None)
+    for part in vars(obj).values() if isinstance(obj, type) else (obj,):
         part = inspect.unwrap(part) if callable(part) else part
-        if isinstance(part, types.FunctionType) and part.__module__ == thing.__module__:
+        if isinstance(part, types.FunctionType) and part.__module__ == obj.__module__:
             file = part.__code__.co_filename
             break
     return _read_source(file)
 
 
-def text_of_module(names: dict[str, Any]) -> str:
+def module_source(names: dict[str, Any]) -> str:
     """Return the source of the module that has these globals, or "" if it is not available."""
     _cache_program_source()
     return _read_source(names.get("__file__"))
@@ -128,12 +128,12 @@ def statement_of(name: str, text: str) -> str:
     return found[0] if len(found) == 1 else ""
 
 
-def lambda_in(function: types.FunctionType) -> ast.Lambda | None:
+def find_lambda(function: types.FunctionType) -> ast.Lambda | None:
     """Return the AST node that defines a lambda, or None if it cannot be found."""
     positions = {
         position for position in function.__code__.co_positions() if position[2] is not None
     }
-    for node in ast.walk(parsed(text_around(function))):
+    for node in ast.walk(parse_source(enclosing_source(function))):
         if isinstance(node, ast.Lambda):
             body = node.body
             if (body.lineno, body.end_lineno, body.col_offset, body.end_col_offset) in positions:
@@ -145,7 +145,7 @@ def lambda_in(function: types.FunctionType) -> ast.Lambda | None:
 def _statements(text: str) -> dict[str, list[str]]:
     """Map each name to the top-level definitions and assignments that bind it in the source."""
     found: dict[str, list[str]] = {}
-    for node in parsed(text).body:
+    for node in parse_source(text).body:
         names = []
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
             names = [node.name]
@@ -157,7 +157,7 @@ def _statements(text: str) -> dict[str, list[str]]:
 
 
 @lru_cache
-def parsed(text: str) -> ast.Module:
+def parse_source(text: str) -> ast.Module:
     """Parse source code, with caching. Return an empty module if the syntax is invalid."""
     try:
         with _PARSE_LOCK:

@@ -100,7 +100,7 @@ class Client:
             path.write_bytes(data)
         return path
 
-    def order(self, text: str, channel: int = CONTROL) -> bool:
+    def send(self, text: str, channel: int = CONTROL) -> bool:
         """Send a message to the program. Return False if the previous message is still unread."""
         start = channel * CHANNEL
         if self._memory[start]:
@@ -110,7 +110,7 @@ class Client:
         return True
 
     def heartbeat(self) -> bool:
-        return self.order("<heartbeat/><wss>1.2e+07</wss>", HEARTBEAT)
+        return self.send("<heartbeat/><wss>1.2e+07</wss>", HEARTBEAT)
 
     def status(self) -> dict[str, float]:
         """Read and clear the program's status message. Return an empty dict if there is none."""
@@ -122,7 +122,7 @@ class Client:
         lines = (line.strip("<>").split("</")[0].split(">") for line in text.splitlines())
         return {name: float(number) for name, number in lines}
 
-    def marks(self) -> dict[str, str]:
+    def exit_markers(self) -> dict[str, str]:
         """Return the marker files that record how the program exited, as a dict of name to text."""
         names = ("boinc_finish_called", "boinc_temporary_exit")
         return {n: (self.slot / n).read_text() for n in names if (self.slot / n).exists()}

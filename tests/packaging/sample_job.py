@@ -32,7 +32,7 @@ class Agent(CaptureAgent):
 """
 
 
-def own_job(image: Image, folder: Path) -> Any:
+def make_sample_job(image: Image, folder: Path) -> Any:
     """Return a short job's spec, the path of its team archive, and the expected
     evidence digests.
     """

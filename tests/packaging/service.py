@@ -37,7 +37,7 @@ def _unprivileged() -> list[str]:
     return ["setpriv", "--reuid", user, "--regid", user, "--clear-groups", "--no-new-privs"]
 
 
-def give_away(folder: Path) -> None:
+def chown_to_service_user(folder: Path) -> None:
     """Make the service's user the owner of the whole folder, as with a real client's files."""
     if os.geteuid() == 0:
         for path in [folder, *folder.rglob("*")]:

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import wasmtime
 
-from pymw_bridge.boinc.worker_folder import LIST, UnusableFolder, WorkerFolder
+from pymw_bridge.boinc.worker_folder import MANIFEST_NAME, UnusableFolder, WorkerFolder
 from pymw_bridge.interpreter.constants import WASMTIME
 
 from .native_worker import LINUX, PACKAGING, native_worker
@@ -25,7 +25,9 @@ def worker(tmp_path_factory: pytest.TempPathFactory) -> WorkerFolder:
 def test_the_build_is_reproducible(worker: WorkerFolder, tmp_path: Path) -> None:
     again = native_worker(tmp_path / "elsewhere")
     assert again.files == worker.files
-    assert (tmp_path / "elsewhere" / LIST).read_bytes() == (worker.folder / LIST).read_bytes()
+    assert (tmp_path / "elsewhere" / MANIFEST_NAME).read_bytes() == (
+        worker.folder / MANIFEST_NAME
+    ).read_bytes()
 
 
 def test_a_worker_consists_of_a_program_and_the_installed_wasmtime_library(
@@ -67,7 +69,7 @@ def test_a_build_prints_progress_and_is_unusable_if_interrupted(tmp_path, monkey
 
 def write_manifest(folder: Path, files: Any) -> Path:
     text = json.dumps({"format": "pymw-worker/1", "wasmtime": WASMTIME, "files": files})
-    (folder / LIST).write_text(text)
+    (folder / MANIFEST_NAME).write_text(text)
     return folder
 
 

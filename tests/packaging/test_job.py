@@ -13,13 +13,13 @@ import pytest
 from pymw_bridge.boinc.documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.images import Image
-from tests.small_address_space import code_of
+from tests.small_address_space import compile_for_small_address_space
 
 from .host.component import compiler
 from .host.native import BUILT, LIBRARY, ROOT, host
 from .native_worker import native_worker
-from .sample_job import digests, own_job
-from .service import DATA, give_away, in_service
+from .sample_job import digests, make_sample_job
+from .service import DATA, chown_to_service_user, in_service
 from .volunteer import Volunteer, until
 
 pytestmark = pytest.mark.stack
@@ -31,7 +31,7 @@ BUILD_FLAGS = ("-O2", "-s")
 
 @pytest.fixture(scope="module")
 def own(runtime_image: Image, tmp_path_factory: pytest.TempPathFactory) -> Any:
-    return own_job(runtime_image, tmp_path_factory.mktemp("own"))
+    return make_sample_job(runtime_image, tmp_path_factory.mktemp("own"))
 
 
 class ServiceVolunteer(Volunteer):
@@ -55,7 +55,7 @@ class ServiceVolunteer(Volunteer):
         self.link("image", "image_0123", image.path.read_bytes())
 
     def started(self, **options: Any) -> Any:
-        give_away(self.project.parents[1])
+        chown_to_service_user(self.project.parents[1])
         return super().started(**options)
 
 
@@ -68,7 +68,10 @@ def machine(tmp_path: Path, own: Any, runtime_image: Image) -> ServiceVolunteer:
     shutil.copy(LIBRARY, library)
     code = serving.project / "pymw_code"
     code.mkdir(mode=0o700)
-    shutil.copy(code_of(runtime_image), code / f"{runtime_image.sha256[:32]}-few.code")
+    shutil.copy(
+        compile_for_small_address_space(runtime_image),
+        code / f"{runtime_image.sha256[:32]}-few.code",
+    )
     return serving
 
 
@@ -79,10 +82,10 @@ def test_a_job_runs_when_only_the_data_directory_is_writable(
         # The worker stays alive until the client reads its last status.
         until(machine.output.exists, "its result")
         states = [Path(f"/proc/{pid}/status").read_text() for pid in machine.processes()]
-        assert (machine.end_of(worker), machine.log.read_text()) == (0, "")
+        assert (machine.wait_for_exit(worker), machine.log.read_text()) == (0, "")
     peak = max(int(state.partition("VmPeak:")[2].split()[0]) * 1024 for state in states)
     assert 0.2e9 < peak < 0.38e9  # three quarters of 512 MB of swap
-    assert machine.marks() == {"boinc_finish_called": "0\n"}
+    assert machine.exit_markers() == {"boinc_finish_called": "0\n"}
     assert digests(machine.result().value) == own[2]
     assert len(list((machine.project / "pymw_code").glob("*.code"))) == 1
 
@@ -100,7 +103,7 @@ def test_the_simulated_service_blocks_writes_outside_the_data_directory(
 ) -> None:
     """Check the test setup. Without these restrictions, the first test would prove nothing."""
     data = machine.project.parents[1]
-    give_away(data)
+    chown_to_service_user(data)
 
     def touches(path: str) -> bool:
         command = in_service(["touch", path], data=data, folder="slots/0")
@@ -129,7 +132,7 @@ def test_the_worker_for_windows_plays_the_same_job(
     )
     errors = (machine.slot / "stderr.txt").read_text()
     assert (stdout, errors) == ("it stood still\nit ended with 0 and had told all\n", "")
-    assert machine.marks() == {"boinc_finish_called": "0\n"}
+    assert machine.exit_markers() == {"boinc_finish_called": "0\n"}
     assert digests(read_output(machine.output, 64_000_000).value) == own[2]
     if not cached_code.exists():
         shutil.copy(code, cached_code)

@@ -21,7 +21,7 @@ from pymw_bridge.interpreter.constants import WASMTIME
 from tests.subprocesses import await_gone, descendants
 
 from .host.native import LIBRARY
-from .volunteer import BEGUN, Volunteer, image, kill, stands_still, until
+from .volunteer import INITIAL_PROGRESS, Volunteer, image, is_suspended, kill, until
 
 BAD_DISK = Path(__file__).parent / "host" / "bad_disk.c"
 SHORT_TIMEOUT_FLAGS = (
@@ -49,8 +49,8 @@ def test_a_job_reads_and_writes_its_files_through_soft_links(
     volunteer.link("in_1", "data_0123", b"content")
     assert volunteer.run() == (0, "")
     assert volunteer.result().value == "content"
-    assert volunteer.marks() == {"boinc_finish_called": "0\n"}
-    status = volunteer.told[-1]
+    assert volunteer.exit_markers() == {"boinc_finish_called": "0\n"}
+    status = volunteer.reports[-1]
     assert status["fraction_done"] == 1.0
     assert status["current_cpu_time"] > status["checkpoint_cpu_time"] == 50.0
 
@@ -66,36 +66,37 @@ def test_a_job_cannot_read_slot_files_that_are_not_soft_links(volunteer: Volunte
 def test_a_job_runs_without_a_client(volunteer: Volunteer) -> None:
     (volunteer.slot / "init_data.xml").unlink()
     (volunteer.slot / "boinc_mmap_file").unlink()
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
     assert volunteer.result().ok
 
 
 def test_progress_and_checkpoints_are_reported(volunteer: Volunteer) -> None:
-    with_steps(volunteer, 3).let(0)
+    with_steps(volunteer, 3).allow_steps(0)
     with volunteer.started() as worker:
         progress = until(
-            lambda: (s := volunteer.status()) and s["fraction_done"] > BEGUN and s, "progress"
+            lambda: (s := volunteer.status()) and s["fraction_done"] > INITIAL_PROGRESS and s,
+            "progress",
         )
         assert progress["fraction_done"] == pytest.approx(1 / 3)
         assert progress["checkpoint_cpu_time"] > 50.0
-        volunteer.let(1, 2)
-        assert volunteer.end_of(worker) == 0
+        volunteer.allow_steps(1, 2)
+        assert volunteer.wait_for_exit(worker) == 0
 
 
 def test_a_job_can_be_suspended_and_resumed(volunteer: Volunteer) -> None:
     with volunteer.started() as worker:
         pause(volunteer, worker)
-        volunteer.let(0)
-        volunteer.order("<resume/>")
-        assert volunteer.end_of(worker) == 0
+        volunteer.allow_steps(0)
+        volunteer.send("<resume/>")
+        assert volunteer.wait_for_exit(worker) == 0
     assert volunteer.result().ok
 
 
 def pause(volunteer: Volunteer, worker: subprocess.Popen[str]) -> None:
     volunteer.wait_at(0)
-    volunteer.order("<suspend/>")
-    until(lambda: stands_still(worker), "standing still")
+    volunteer.send("<suspend/>")
+    until(lambda: is_suspended(worker), "standing still")
 
 
 @pytest.mark.parametrize("paused", [False, True])
@@ -103,37 +104,37 @@ def test_an_abort_ends_the_job_permanently(volunteer: Volunteer, paused: bool) -
     with volunteer.started() as worker:
         if paused:
             pause(volunteer, worker)
-        until(lambda: volunteer.order("<abort/>"), "an empty channel")
-        assert volunteer.end_of(worker) == 194
-    assert volunteer.marks() == {}
+        until(lambda: volunteer.send("<abort/>"), "an empty channel")
+        assert volunteer.wait_for_exit(worker) == 194
+    assert volunteer.exit_markers() == {}
 
 
 def test_a_job_that_quits_resumes_from_its_checkpoint(volunteer: Volunteer) -> None:
-    with_steps(volunteer, 3).let(0, 1)
+    with_steps(volunteer, 3).allow_steps(0, 1)
     with volunteer.started() as worker:
         volunteer.wait_at(2)
-        volunteer.order("<quit/>")
-        assert volunteer.end_of(worker) == 0
-    assert volunteer.marks() == {}
-    volunteer.let(2)
+        volunteer.send("<quit/>")
+        assert volunteer.wait_for_exit(worker) == 0
+    assert volunteer.exit_markers() == {}
+    volunteer.allow_steps(2)
     assert volunteer.run() == (0, "")
     assert volunteer.result().value == {"begun": 2}
 
 
 def test_no_checkpoint_is_written_before_the_checkpoint_period_ends(tmp_path: Path) -> None:
     volunteer = with_steps(Volunteer(tmp_path, period=3600.0), 3)
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     with volunteer.started() as worker:
         volunteer.wait_at(1)
-        volunteer.order("<quit/>")
-        assert volunteer.end_of(worker) == 0
+        volunteer.send("<quit/>")
+        assert volunteer.wait_for_exit(worker) == 0
     assert not (volunteer.slot / "checkpoint.json").exists()
 
 
 @pytest.mark.parametrize("damage", [b"", b'{"half', b"[" * 100_000, b"9" * 5000])
 def test_a_job_with_a_damaged_checkpoint_restarts(volunteer: Volunteer, damage: bytes) -> None:
     (volunteer.slot / "checkpoint.json").write_bytes(damage)
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
     assert volunteer.result().value == {"begun": 0}
 
@@ -141,16 +142,16 @@ def test_a_job_with_a_damaged_checkpoint_restarts(volunteer: Volunteer, damage: 
 def test_a_failed_checkpoint_write_does_not_stop_the_job(volunteer: Volunteer) -> None:
     unwritable = volunteer.slot / "checkpoint.json"
     unwritable.mkdir()
-    with_steps(volunteer, 3).let(0)
+    with_steps(volunteer, 3).allow_steps(0)
     with volunteer.started() as worker:
         volunteer.wait_at(1)
         assert unwritable.is_dir()
         unwritable.rmdir()
-        volunteer.let(1)
+        volunteer.allow_steps(1)
         volunteer.wait_at(2)
         assert unwritable.read_text() == "2"
-        volunteer.let(2)
-        assert volunteer.end_of(worker) == 0
+        volunteer.allow_steps(2)
+        assert volunteer.wait_for_exit(worker) == 0
     assert volunteer.result().ok
 
 
@@ -160,10 +161,10 @@ def test_a_transient_error_is_retried_a_limited_number_of_times(
     volunteer.task(WorkunitDocument("jobs:fail", args=["overloaded"]))
     for _ in range(4):
         assert temporary_exit_reason(volunteer) == "Overloaded: too much to do\n"
-        assert volunteer.marks()["boinc_temporary_exit"].startswith("60\n")
+        assert volunteer.exit_markers()["boinc_temporary_exit"].startswith("60\n")
         (volunteer.slot / "boinc_temporary_exit").unlink()
     assert volunteer.run()[0] == 195
-    assert volunteer.marks() == {}
+    assert volunteer.exit_markers() == {}
 
 
 @pytest.mark.parametrize(
@@ -181,12 +182,12 @@ def test_a_permanent_error_fails_the_job_immediately(
     found, errors = volunteer.run()
     assert found == status
     assert words in errors
-    assert volunteer.marks() == {}
+    assert volunteer.exit_markers() == {}
 
 
 def test_extra_command_line_arguments_are_ignored_in_a_slot(volunteer: Volunteer) -> None:
     volunteer.command += ["--nthreads", "2"]
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
     assert volunteer.result().ok
 
@@ -195,16 +196,16 @@ def test_extra_command_line_arguments_are_ignored_in_a_slot(volunteer: Volunteer
 def test_a_job_runs_on_a_file_system_without_locks(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setenv("NO_LOCKS", "1")
     volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS))
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
     assert volunteer.result().ok
 
 
 def test_a_job_whose_output_already_exists_is_not_run_again(volunteer: Volunteer) -> None:
     volunteer.output.write_bytes(b"what it came to")
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
-    assert volunteer.marks() == {"boinc_finish_called": "0\n"}
+    assert volunteer.exit_markers() == {"boinc_finish_called": "0\n"}
     assert volunteer.output.read_bytes() == b"what it came to"
 
 
@@ -223,7 +224,7 @@ def temporary_exit_reason(volunteer: Volunteer, **options: Any) -> str:
     """
     status, errors = volunteer.run(**options)
     assert status == 0
-    _, reason = volunteer.marks()["boinc_temporary_exit"].split("\n", 1)
+    _, reason = volunteer.exit_markers()["boinc_temporary_exit"].split("\n", 1)
     assert reason in errors
     return reason
 
@@ -233,10 +234,10 @@ def test_a_job_killed_at_any_step_resumes_from_that_step(volunteer: Volunteer) -
     for step in range(4):
         with volunteer.started() as worker:
             volunteer.wait_at(step)
-            volunteer.let(step)
+            volunteer.allow_steps(step)
             volunteer.wait_at(step + 1)
             kill(worker.pid)
-    volunteer.let(4)
+    volunteer.allow_steps(4)
     assert volunteer.run() == (0, "")
     assert volunteer.result().value == {"begun": 4}
 
@@ -281,7 +282,7 @@ def test_a_full_disk_is_reported_once_there_is_space_for_the_message(
 ) -> None:
     monkeypatch.setenv("FULL_DISK", "1")
     volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS, period=3600.0))
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert temporary_exit_reason(volunteer) == "Cannot write the result: No space left on device.\n"
     monkeypatch.delenv("FULL_DISK")
     assert volunteer.run() == (0, "")
@@ -303,7 +304,7 @@ def test_a_team_that_runs_far_slower_than_its_fuel_implies_times_out(tmp_path: P
 
 
 def test_machine_code_is_cached_for_later_jobs(volunteer: Volunteer) -> None:
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
     folder = volunteer.project / "pymw_code"
     (code,) = folder.glob("*.code")
@@ -318,7 +319,7 @@ def test_machine_code_is_cached_for_later_jobs(volunteer: Volunteer) -> None:
 
 
 def test_a_compiled_image_is_not_read_again_unless_its_size_changes(volunteer: Volunteer) -> None:
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
     image = volunteer.project / "image_0123"
     image.write_bytes(bytes(image.stat().st_size))
@@ -336,15 +337,15 @@ def test_one_job_compiles_the_image_and_the_others_wait_for_its_code(
 ) -> None:
     folder = volunteer.project / "pymw_code"
     folder.mkdir(mode=0o700)
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     with (folder / "lock").open("w") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
         with volunteer.started() as worker:
             until(lambda: "Waiting for another process" in volunteer.log.read_text(), "it")
             assert list(folder.glob("*.code")) == []
-            assert until(volunteer.status, "a report")["fraction_done"] == BEGUN
+            assert until(volunteer.status, "a report")["fraction_done"] == INITIAL_PROGRESS
             fcntl.lockf(lock, fcntl.LOCK_UN)
-            assert volunteer.end_of(worker) == 0
+            assert volunteer.wait_for_exit(worker) == 0
     assert len(list(folder.glob("*.code"))) == 1
 
 
@@ -352,7 +353,7 @@ def test_a_world_writable_code_cache_is_not_used(volunteer: Volunteer) -> None:
     folder = volunteer.project / "pymw_code"
     folder.mkdir()
     folder.chmod(0o777)
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")
     assert list(folder.iterdir()) == []
     assert len(list((volunteer.slot / "pymw_code").glob("*.code"))) == 1
@@ -365,9 +366,9 @@ def test_the_worker_exits_when_its_client_has_exited(tmp_path: Path) -> None:
     volunteer = with_steps(Volunteer(tmp_path, pid=gone.pid))
     with volunteer.started() as worker:
         volunteer.wait_at(0)
-        volunteer.order("<suspend/>")
-        assert volunteer.end_of(worker) == 0
-    assert volunteer.marks() == {}
+        volunteer.send("<suspend/>")
+        assert volunteer.wait_for_exit(worker) == 0
+    assert volunteer.exit_markers() == {}
 
 
 @pytest.mark.slow
@@ -376,8 +377,8 @@ def test_the_worker_exits_without_heartbeats_if_the_client_pid_is_unknown(tmp_pa
     volunteer.heartbeat()
     with volunteer.started() as worker:
         until(volunteer.heartbeat, "the first one was heard")
-        assert volunteer.end_of(worker) == 0
-    assert volunteer.marks() == {}
+        assert volunteer.wait_for_exit(worker) == 0
+    assert volunteer.exit_markers() == {}
 
 
 def test_a_second_worker_in_the_same_slot_exits_temporarily(tmp_path: Path) -> None:
@@ -386,7 +387,7 @@ def test_a_second_worker_in_the_same_slot_exits_temporarily(tmp_path: Path) -> N
         volunteer.wait_at(0)
         second = subprocess.run(volunteer.command, cwd=volunteer.slot)
         assert second.returncode == 0
-        text = volunteer.marks()["boinc_temporary_exit"]
+        text = volunteer.exit_markers()["boinc_temporary_exit"]
         assert text == "600\nAnother process is still using this slot.\n"
 
 
@@ -419,7 +420,7 @@ def test_the_separate_compiler_process_is_suspended_and_stopped_with_the_worker(
     volunteer = with_steps(Volunteer(tmp_path, version=(8, 2, 15)))
     folder = volunteer.project / "pymw_code"
     folder.mkdir(mode=0o700)
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     with (folder / "lock").open("w") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
         with volunteer.started() as worker:
@@ -427,12 +428,12 @@ def test_the_separate_compiler_process_is_suspended_and_stopped_with_the_worker(
             until(volunteer.status, "a report")
             (compiler,) = volunteer.processes() - {worker.pid}
             assert descendants(worker.pid) == set()
-            volunteer.order("<suspend/>")
+            volunteer.send("<suspend/>")
             until(lambda: is_paused(compiler), "standing still")
             if end == "resume":
                 fcntl.lockf(lock, fcntl.LOCK_UN)
-                volunteer.order("<resume/>")
-                assert volunteer.end_of(worker) == 0
+                volunteer.send("<resume/>")
+                assert volunteer.wait_for_exit(worker) == 0
                 assert volunteer.result().ok
         await_gone(compiler)
 
@@ -444,5 +445,5 @@ def is_paused(pid: int) -> bool:
 def test_shared_memory_that_is_too_small_is_ignored(volunteer: Volunteer) -> None:
     (volunteer.slot / "boinc_mmap_file").unlink()
     (volunteer.slot / "boinc_mmap_file").touch()
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     assert volunteer.run() == (0, "")

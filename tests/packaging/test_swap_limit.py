@@ -39,12 +39,12 @@ def test_a_job_that_outgrows_the_swap_limit_exits_as_out_of_memory(
     volunteer = growing_job(tmp_path, **client)
     with volunteer.started() as worker:
         volunteer.wait_at(0)
-        volunteer.let(0)
+        volunteer.allow_steps(0)
         until(lambda: worker.poll() is not None or "at 1" in volunteer.log.read_text(), "growth")
         if order:
-            volunteer.order(order)
-        assert volunteer.end_of(worker) == EXIT_OUT_OF_MEMORY
-    assert volunteer.marks() == {}
+            volunteer.send(order)
+        assert volunteer.wait_for_exit(worker) == EXIT_OUT_OF_MEMORY
+    assert volunteer.exit_markers() == {}
     assert "swap" in volunteer.log.read_text()
 
 
@@ -55,11 +55,11 @@ def test_a_job_finishes_if_the_client_allows_its_size(
     tmp_path: Path, client: dict[str, Any]
 ) -> None:
     volunteer = growing_job(tmp_path, **client)
-    volunteer.let(0)
+    volunteer.allow_steps(0)
     with volunteer.started() as worker:
         volunteer.wait_at(1)
-        volunteer.order("<suspend/>")
-        until(lambda: volunteer.order("<resume/>"), "the worker has taken the order")
-        volunteer.let(1)
-        assert volunteer.end_of(worker) == 0
+        volunteer.send("<suspend/>")
+        until(lambda: volunteer.send("<resume/>"), "the worker has taken the order")
+        volunteer.allow_steps(1)
+        assert volunteer.wait_for_exit(worker) == 0
     assert volunteer.result().ok

@@ -19,15 +19,15 @@ from .client import Client
 from .host.component import component
 from .host.native import LIBRARY, host
 
-PATIENCE = 600.0  # A slow machine needs minutes to compile an image.
-BEGUN = 0.05
+TIMEOUT = 600.0  # A slow machine needs minutes to compile an image.
+INITIAL_PROGRESS = 0.05
 """The fraction done that the worker reports until the job reports a larger fraction."""
 PROGRAM = Path(component.__code__.co_filename).with_name("steps.c")
 image = cache(lambda: component(PROGRAM))
 """Return the bytes of a small WebAssembly component that replaces the runtime image."""
 
 
-def until(condition: Callable[[], Any], what: str, seconds: float = PATIENCE) -> Any:
+def until(condition: Callable[[], Any], what: str, seconds: float = TIMEOUT) -> Any:
     """Poll `condition` and return its first truthy result. Fail after `seconds`."""
     end = time.monotonic() + seconds
     while not (found := condition()):
@@ -46,7 +46,7 @@ class Volunteer(Client):
     def __init__(self, base: Path, *flags: str, **fields: Any) -> None:
         super().__init__(base, **fields)
         self.command = [str(host(*flags))]
-        self.told: list[dict[str, float]] = []
+        self.reports: list[dict[str, float]] = []
         self.output = self.link("result", "result_0_0")
         self.log = self.slot / "stderr.txt"
         self.link("library", "library_0123").symlink_to(LIBRARY)
@@ -75,20 +75,20 @@ class Volunteer(Client):
         markers.
         """
         with self.started(**options) as worker:
-            status = self.end_of(worker)
+            status = self.wait_for_exit(worker)
         lines = self.log.read_text().splitlines(keepends=True)
         return status, "".join(line for line in lines if not line.startswith("at "))
 
-    def end_of(self, worker: subprocess.Popen[str]) -> int:
+    def wait_for_exit(self, worker: subprocess.Popen[str]) -> int:
         """Collect status messages until the worker exits, and return its exit status."""
-        until(lambda: self.listen() or worker.poll() is not None, "the worker's end")
-        self.listen()
+        until(lambda: self.collect_status() or worker.poll() is not None, "the worker's end")
+        self.collect_status()
         return int(worker.returncode)
 
-    def listen(self) -> None:
+    def collect_status(self) -> None:
         """Collect the worker's pending status message, as a real client does every second."""
         if status := self.status():
-            self.told.append(status)
+            self.reports.append(status)
 
     def processes(self) -> set[int]:
         """Return the IDs of the processes whose working directory is the slot."""
@@ -106,13 +106,13 @@ class Volunteer(Client):
         """Block until the job has reached `step` and is waiting for permission to run it."""
         until(lambda: f"at {step}\n" in self.log.read_text(), f"step {step}")
 
-    def let(self, *steps: int) -> None:
+    def allow_steps(self, *steps: int) -> None:
         """Allow the job to run these steps as soon as it reaches them."""
         for step in steps:
             self.link(f"gate-{step}", f"gate_{step}", b"")
 
 
-def stands_still(worker: subprocess.Popen[str]) -> bool:
+def is_suspended(worker: subprocess.Popen[str]) -> bool:
     """Return True if all threads of the worker are asleep.
 
     The job's thread busy-waits between steps, so it sleeps only while the job is suspended.

@@ -15,7 +15,7 @@ from pacman_engine.agents import team_path
 from pacman_engine.cli.play import find_layout
 from pacman_engine.replay import parse_replay, verify
 from tests.pacman_engine.commands import run
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 SMALL = "%%%%%%%%%%\n%3 .  . 4%\n%  .  .  %\n%1 .  . 2%\n%%%%%%%%%%\n"
 BOTH = ["--red", "greedy", "--blue", "greedy"]
@@ -431,7 +431,7 @@ def test_an_interrupt_shows_the_line_where_an_in_process_agent_hangs(tmp_path, r
         try:
             assert playing.stdout.readline() == "ready\n"
             playing.send_signal(signal.SIGINT)
-            out, _ = playing.communicate(timeout=PLENTY)
+            out, _ = playing.communicate(timeout=LONG_TIMEOUT)
         finally:
             playing.kill()
     assert playing.returncode == 0

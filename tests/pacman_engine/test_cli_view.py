@@ -13,7 +13,7 @@ from urllib.request import Request, urlopen
 import pytest
 
 from pacman_engine.cli import main
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 TALKER = """
 from captureAgents import CaptureAgent
@@ -107,11 +107,11 @@ def test_the_page_is_served_locally_until_ctrl_c(tmp_path, request):
     )
     with subprocess.Popen(command, cwd=root, stdout=subprocess.PIPE, text=True) as server:
         url = next(found[0] for line in server.stdout if (found := re.search(r"http://\S+/", line)))
-        assert "data-viewer" in urlopen(url, timeout=PLENTY).read().decode()
+        assert "data-viewer" in urlopen(url, timeout=LONG_TIMEOUT).read().decode()
         with pytest.raises(HTTPError, match="404"):
-            urlopen(Request(url, headers={"Host": "elsewhere.example"}), timeout=PLENTY)
+            urlopen(Request(url, headers={"Host": "elsewhere.example"}), timeout=LONG_TIMEOUT)
         server.send_signal(signal.SIGINT)
-        assert server.wait(PLENTY) == 0
+        assert server.wait(LONG_TIMEOUT) == 0
 
 
 def test_view_cannot_be_combined_with_json_on_stdout(capsys):

@@ -17,13 +17,13 @@ import termios
 import pytest
 
 from pacman_engine.cli import main
-from pacman_engine.cli.board_text import LINES_AROUND, BoardText
+from pacman_engine.cli.board_text import EXTRA_LINES, BoardText
 from pacman_engine.cli.report import print_times
 from pacman_engine.layout import Layout, layout_names, load_layout
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
 from tests.pacman_engine.commands import run
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 BOARD = "%%%%%%%%%%\n%3 .o . 4%\n%  .  .  %\n%1 . o. 2%\n%%%%%%%%%%"
 MATCH = ["play", "--red", "greedy", "--blue", "baseline", "--layout", "glowworm", "--seed", "abc",
@@ -104,7 +104,7 @@ def test_every_shipped_board_fits_a_terminal_of_80_by_24():
     for name in layout_names():
         board = load_layout(name)
         assert board.width <= 80
-        assert board.height + LINES_AROUND < 24, name
+        assert board.height + EXTRA_LINES < 24, name
 
 
 def test_escape_codes_in_replay_names_are_not_printed_in_the_summary(capsys, tmp_path):
@@ -214,7 +214,7 @@ class Terminal:
         os.close(theirs)
         self.text = ""
 
-    def read_until(self, wanted=None, seconds=PLENTY):
+    def read_until(self, wanted=None, seconds=LONG_TIMEOUT):
         """Read until `wanted` appears or the output ends, and return all output so far.
 
         Fail if no output arrives for `seconds`.
@@ -234,7 +234,7 @@ class Terminal:
     def ended(self):
         """Read the remaining output and return the command's exit code."""
         self.read_until()
-        return self.process.wait(timeout=PLENTY)
+        return self.process.wait(timeout=LONG_TIMEOUT)
 
     def close(self):
         if self.process.poll() is None:

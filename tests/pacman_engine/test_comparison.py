@@ -11,7 +11,7 @@ import pytest
 from pacman_engine.comparison import Comparison, Plan, Result
 from pacman_engine.sprt import log_likelihood_ratio, verdict_of
 from tests.pacman_engine.commands import run
-from tests.tournament.results.ratings.simulation import comparison
+from tests.tournament.results.ratings.simulation import simulate_comparison
 
 SHORT = ["--length", "8", "--seed", "s", "--cores", "1"]
 
@@ -40,8 +40,8 @@ def test_a_few_pairs_never_give_a_verdict():
 @pytest.mark.slow
 def test_equal_versions_are_seldom_called_different_and_a_better_one_is_found():
     rng = random.Random(1)
-    equal = Counter(comparison(rng, (1, 1, 1), (1, 1, 1))[0] for _ in range(60))
-    better = Counter(comparison(rng, (1, 1, 1), (8, 5, 2))[0] for _ in range(20))
+    equal = Counter(simulate_comparison(rng, (1, 1, 1), (1, 1, 1))[0] for _ in range(60))
+    better = Counter(simulate_comparison(rng, (1, 1, 1), (8, 5, 2))[0] for _ in range(20))
     assert equal["better"] + equal["worse"] <= 6, (
         "3 % of 60, and the luck of so few; the benchmark has more"
     )

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from pacman_engine.cli import main
 from pacman_engine.digests import digest
-from pacman_engine.evidence import MAX_OPTIONS, are_options, build_evidence
+from pacman_engine.evidence import MAX_OPTIONS_LENGTH, are_valid_options, build_evidence
 from pacman_engine.fuel import fuel_document
 from pacman_engine.replay import MAX_BYTES, MAX_LENGTH, ReplayError, parse_replay, verify
 from pacman_engine.rules import MODERN
@@ -150,7 +150,7 @@ def test_evidence_of_the_wrong_shape_is_rejected(evidence):
         (("options", 0), {"no name": "1"}),
         (("options", 0), {"depth": ["3"]}),
         (("options", 0), {"depth": 3}),
-        (("options", 1), {"depth": "x" * MAX_OPTIONS}),
+        (("options", 1), {"depth": "x" * MAX_OPTIONS_LENGTH}),
         (("limits", "move"), -1),
         (("limits", "move"), float("nan")),
         (("limits", "move"), True),
@@ -185,7 +185,7 @@ def test_fuel_above_the_recorded_limits_fails_verification():
     ],
 )
 def test_options_map_identifiers_to_strings_or_the_number_one(options, fit):
-    assert are_options(options) is fit
+    assert are_valid_options(options) is fit
 
 
 def test_the_longest_match_with_the_largest_fuel_still_fits_into_a_replay_file():

@@ -14,7 +14,7 @@ import pytest
 
 from pacman_engine.runtime import current_image
 from pymw_bridge.interpreter.wasm import prepare
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 ENDLESS = "def createTeam(first, second, isRed):\n    while True:\n        pass\n"
 MAX_CPU_SECONDS = 8.0  # Includes start-up. Less than the team's fuel would last.
@@ -48,14 +48,14 @@ def test_ctrl_c_does_not_wait_for_the_team_to_run_out_of_fuel(tmp_path, command)
     arguments = [sys.executable, "-m", "pacman_engine", *command, str(tmp_path)]
     before = child_cpu_seconds()
     with subprocess.Popen(arguments, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
-        end = time.monotonic() + PLENTY
+        end = time.monotonic() + LONG_TIMEOUT
         while not is_guest_running(process):
             assert process.poll() is None
             assert time.monotonic() < end, "it never played"
             time.sleep(0.05)
         process.send_signal(signal.SIGINT)
         try:
-            assert process.wait(PLENTY) == 130
+            assert process.wait(LONG_TIMEOUT) == 130
         finally:
             process.kill()
     assert child_cpu_seconds() - before < MAX_CPU_SECONDS

@@ -28,7 +28,7 @@ from pacman_engine.rules import UnknownRules
 from pacman_engine.runtime import WASMTIME_VERSION, current_image
 from pacman_engine.teams.interface import BackendUnavailable
 from pacman_engine.teams.upload.archive import find_team
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 from .metered import IMAGE, RUNTIME, WASMTIME, metered, metered_spec
 
@@ -57,7 +57,7 @@ def spec_of(job="t.1.1-2", red="greedy", blue="crasher", **changes):
         "length": 120,
         "rules": "modern",
         "secret": "s3cret",
-        "limits": {"move": PLENTY, "warning": PLENTY},
+        "limits": {"move": LONG_TIMEOUT, "warning": LONG_TIMEOUT},
         "backend": "none",
     }
     return job_spec(**{**values, **changes})

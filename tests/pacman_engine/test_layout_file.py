@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.layout import LayoutError
-from pacman_engine.layout_file import MAX_BYTES, layout_file, read_layout
+from pacman_engine.layout_file import MAX_BYTES, read_layout, read_layout_file
 from tests.pacman_engine.playouts import CORRIDOR, corridor
 
 
@@ -14,7 +14,7 @@ from tests.pacman_engine.playouts import CORRIDOR, corridor
 )
 def test_layout_files_are_read_in_common_encodings(encoding, tmp_path):
     (tmp_path / "own.lay").write_text(CORRIDOR.strip(), encoding, newline="\r\n")
-    assert layout_file(tmp_path / "own.lay") == corridor()
+    assert read_layout_file(tmp_path / "own.lay") == corridor()
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "cp1252"])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.layout import Layout, layout_names, load_layout
-from pacman_engine.layout_flaws import flaws
+from pacman_engine.layout_flaws import find_flaws
 
 FAIR = """
 %%%%%%%%%%
@@ -18,13 +18,13 @@ FAIR = """
 
 @pytest.mark.parametrize("name", [*layout_names(), "RANDOM7"])
 def test_built_in_layouts_have_no_flaws(name):
-    assert list(flaws(load_layout(name))) == []
+    assert list(find_flaws(load_layout(name))) == []
 
 
 def test_start_positions_may_be_mirrored_or_rotated():
-    assert list(flaws(Layout.parse(FAIR))) == []
+    assert list(find_flaws(Layout.parse(FAIR))) == []
     turned = FAIR.replace("4", "x").replace("2", "4").replace("x", "2")
-    assert list(flaws(Layout.parse(turned))) == []
+    assert list(find_flaws(Layout.parse(turned))) == []
 
 
 @pytest.mark.parametrize(
@@ -43,7 +43,7 @@ def test_start_positions_may_be_mirrored_or_rotated():
     ],
 )
 def test_a_board_on_which_a_side_cannot_win_is_useless(text, expected):
-    assert any(flaw.startswith(expected) for flaw in flaws(Layout.parse(text)).useless)
+    assert any(flaw.startswith(expected) for flaw in find_flaws(Layout.parse(text)).unplayable)
 
 
 @pytest.mark.parametrize(
@@ -71,6 +71,6 @@ def test_a_board_on_which_a_side_cannot_win_is_useless(text, expected):
     ],
 )
 def test_an_unfair_layout_is_reported_but_playable(text, expected):
-    found = flaws(Layout.parse(text))
-    assert found.useless == []
+    found = find_flaws(Layout.parse(text))
+    assert found.unplayable == []
     assert any(flaw.startswith(expected) for flaw in found.unfair)

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pacman_engine.digests import DIGESTED, digest, evidence_digest
+from pacman_engine.digests import DIGEST_FIELDS, digest, evidence_digest
 from pacman_engine.faults import Fault, FaultKind, Side, score_after_faults
 from pacman_engine.replay import (
     ACTIONS,
@@ -71,7 +71,7 @@ def test_every_game_survives_the_round_trip_through_its_replay(rules, seed):
     assert outcome.winner is Winner.by_score(replay["score"])
 
 
-@pytest.mark.parametrize("field", DIGESTED)
+@pytest.mark.parametrize("field", DIGEST_FIELDS)
 def test_the_digest_changes_with_every_field_it_covers(field):
     replay = random_replay(4, MODERN)
     changed = copy.deepcopy(replay)

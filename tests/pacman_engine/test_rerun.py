@@ -15,7 +15,7 @@ from pacman_engine.fuel import fuel_document
 from pacman_engine.replay import LETTERS, ReplayError, play_through, resimulate
 from pacman_engine.rules import legal_actions
 from pacman_engine.runtime import WASMTIME_VERSION, current_image
-from pacman_engine.teams.upload.archive import find_team, our_team
+from pacman_engine.teams.upload.archive import builtin_team, find_team
 from tests.pacman_engine.commands import run
 
 SHORT = ["--layout", "glowworm", "--length", "40", "--seed", "abc"]
@@ -167,7 +167,7 @@ RELEASED = {
 def test_every_released_version_of_a_built_in_team_is_still_available():
     """After editing a built-in team, archive the old version and add the new one to this list."""
     for name in team_names():
-        known = {team.sha256[:8] for team in (our_team(name), *earlier_teams(name))}
+        known = {team.sha256[:8] for team in (builtin_team(name), *earlier_teams(name))}
         assert known == set(RELEASED[name].split()), name
 
 

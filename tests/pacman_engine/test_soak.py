@@ -6,13 +6,13 @@ import pytest
 
 from benchmarks.soak import games
 from benchmarks.soak.__main__ import main, report
-from benchmarks.soak.games import Figures, soak_game
+from benchmarks.soak.games import SoakStats, soak_game
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.rules import successor
 
 
 def test_core_and_agent_api_agree_in_games_on_all_kinds_of_boards():
-    total = Figures()
+    total = SoakStats()
     for seed in range(12):
         total.add(soak_game(seed))
     assert total.mismatches == []
@@ -41,8 +41,8 @@ def test_vanishing_food_is_detected(monkeypatch):
         return after
 
     monkeypatch.setattr(games, "successor", greedy)
-    monkeypatch.setattr(games, "shown", lambda *_: None)
-    monkeypatch.setattr(games, "known", lambda *_: None)
+    monkeypatch.setattr(games, "api_snapshot", lambda *_: None)
+    monkeypatch.setattr(games, "core_snapshot", lambda *_: None)
     assert any("food was lost" in text for text in soak_game(0).mismatches)
 
 
@@ -52,7 +52,7 @@ def test_an_agent_api_that_allows_other_actions_is_noticed(monkeypatch):
 
 
 def test_the_report_has_statistics_and_the_first_mismatches():
-    text = report(Figures(games=2, moves=600, mismatches=["game 1, move 3: it burns"]), 2.0)
+    text = report(SoakStats(games=2, moves=600, mismatches=["game 1, move 3: it burns"]), 2.0)
     assert "moves/s" in text
     assert "300" in text
     assert text.endswith("game 1, move 3: it burns")

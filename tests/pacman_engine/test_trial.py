@@ -14,12 +14,18 @@ import pytest
 from pacman_engine import trial
 from pacman_engine.cli import main
 from pacman_engine.faults import FaultKind, Side
-from pacman_engine.rerun import play_again
+from pacman_engine.rerun import rerun_match
 from pacman_engine.teams.upload.archive import find_team
-from pacman_engine.trial import faults, new_trial, play, waiting
-from pacman_engine.trial_text import again, ordinal, outcome, title, told
+from pacman_engine.trial import distinct_forfeits, new_trial, play, unplayed_indices
+from pacman_engine.trial_text import (
+    describe_fault,
+    describe_outcome,
+    match_title,
+    ordinal,
+    rerun_arguments,
+)
 from tests.pacman_engine.teams.conftest import archive_of, attacker
-from tests.timeouts import PATIENT
+from tests.timeouts import GENEROUS_LIMITS
 
 # Agent code that raises KeyError on the agent's 60th move.
 LATE_CRASH = """
@@ -39,7 +45,7 @@ def match(opponent="baseline", board="glowworm"):
 
 def play_trial(body, opponent="baseline", board="glowworm", **options):
     team = body if not isinstance(body, str) else attacker(body)
-    return play(match(opponent, board), team, backend="none", limits=PATIENT, **options)
+    return play(match(opponent, board), team, backend="none", limits=GENEROUS_LIMITS, **options)
 
 
 def test_a_trial_plays_the_baseline_and_itself_on_several_layouts():
@@ -47,7 +53,7 @@ def test_a_trial_plays_the_baseline_and_itself_on_several_layouts():
     assert {one["opponent"] for one in planned} == {"baseline", "self"}
     assert len({one["board"] for one in planned}) >= 2
     assert {one["side"] for one in planned if one["opponent"] == "baseline"} == {"red", "blue"}
-    assert waiting({"matches": planned}) == list(range(len(planned)))
+    assert unplayed_indices({"matches": planned}) == list(range(len(planned)))
 
 
 def test_a_late_crash_is_reported_with_move_line_and_error():
@@ -57,15 +63,15 @@ def test_a_late_crash_is_reported_with_move_line_and_error():
     assert found["warnings"] == [
         f"An agent crashed on its 60th move (myTeam.py, line {line}). KeyError: 60"
     ]
-    assert outcome(found) == "forfeited after 236 moves"
-    assert faults({"matches": [match(), found, found]}) == [found]
+    assert describe_outcome(found) == "forfeited after 236 moves"
+    assert distinct_forfeits({"matches": [match(), found, found]}) == [found]
 
 
 @pytest.mark.parametrize("opponent", ["baseline", "self"])
 def test_the_suggested_command_plays_the_same_match(opponent, capsys):
     planned = match(opponent)
     found = play(planned, find_team("greedy"), backend="none")
-    arguments = [word for word in again(planned, "greedy") if word != "--watch"]
+    arguments = [word for word in rerun_arguments(planned, "greedy") if word != "--watch"]
     assert main([*arguments, "--sandbox", "none", "--json", "-"]) == 0
     result = json.loads(capsys.readouterr().out)
     sign = 1 if planned["side"] == "red" else -1
@@ -84,23 +90,23 @@ def test_a_trial_in_the_sandbox_is_reproducible(runtime_image):
 
 
 def test_a_slow_team_is_stopped_when_the_time_budget_is_used_up(monkeypatch):
-    monkeypatch.setattr(trial, "MOST_SECONDS", 0.0)
+    monkeypatch.setattr(trial, "MAX_TEAM_SECONDS", 0.0)
     found = play_trial(RANDOM_MOVES)
     assert (found["end"], found["moves"], found["fault"]) == ("stopped", 1, None)
-    assert outcome(found).startswith("stopped after 1 move because")
+    assert describe_outcome(found).startswith("stopped after 1 move because")
 
 
 def test_a_wall_clock_timeout_is_not_blamed_on_the_team(monkeypatch):
-    monkeypatch.setattr(trial, "MOST_WALL_SECONDS", 0.0)
-    monkeypatch.setattr(trial, "_LOOK", 0.0)
+    monkeypatch.setattr(trial, "MAX_WALL_SECONDS", 0.0)
+    monkeypatch.setattr(trial, "_POLL_INTERVAL", 0.0)
     found = play_trial(RANDOM_MOVES)
     assert "trial" not in [thread.name for thread in threading.enumerate()]
     assert (found["end"], found["fault"], found["warnings"]) == ("given up", None, [])
-    assert "too busy" in outcome(found)
+    assert "too busy" in describe_outcome(found)
 
 
 def test_the_progress_callback_can_cancel_a_match(monkeypatch):
-    monkeypatch.setattr(trial, "_LOOK", 0.001)
+    monkeypatch.setattr(trial, "_POLL_INTERVAL", 0.001)
 
     class Cancelled(Exception):
         pass
@@ -137,7 +143,7 @@ def test_a_start_up_failure_is_reported_with_its_layout():
         "    def chooseAction(self, state): return 'Stop'\n"
     )
     found = play_trial(team, board="citadel")
-    assert title(found) == "Against the baseline on citadel"
+    assert match_title(found) == "Against the baseline on citadel"
     assert "in registerInitialState (myTeam.py, line 5)" in found["warnings"][0]
     assert found["fault"]["own_move"] is None
 
@@ -145,7 +151,7 @@ def test_a_start_up_failure_is_reported_with_its_layout():
 @pytest.mark.parametrize("kind", FaultKind)
 def test_every_kind_of_fault_has_a_message(kind):
     fault = {"kind": str(kind), "own_move": 3, "message": "Why.\nWhere.", "traceback": []}
-    assert told(fault).endswith("on its 3rd move. Why. Where.")
+    assert describe_fault(fault).endswith("on its 3rd move. Why. Where.")
 
 
 def test_ordinals():
@@ -156,10 +162,10 @@ def test_ordinals():
 
 def test_scores_are_reported_from_the_checked_teams_side():
     seen = {**match(), "moves": 9, "end": "length"}
-    ends = [outcome({**seen, "score": score}) for score in (3, 0, -3)]
+    ends = [describe_outcome({**seen, "score": score}) for score in (3, 0, -3)]
     assert ends == ["won by 3 after 9 moves", "drew after 9 moves", "lost by 3 after 9 moves"]
     twins = {**match("self"), "moves": 9, "end": "length", "score": -3}
-    assert outcome(twins) == "blue won by 3 after 9 moves"
+    assert describe_outcome(twins) == "blue won by 3 after 9 moves"
     assert Side(twins["side"]) is Side.RED
 
 
@@ -182,7 +188,7 @@ def test_check_reports_trial_faults_as_warnings_only(late, capsys):
         report = json.load(file)
     assert report["format"] == "pacman-check/2"
     assert report["trial"]["format"] == "pacman-trial/1"
-    assert waiting(report["trial"]) == []
+    assert unplayed_indices(report["trial"]) == []
 
 
 def test_the_command_names_the_file_that_was_chosen(late, capsys):
@@ -206,4 +212,4 @@ def test_a_sandboxed_trial_match_can_be_rerun(runtime_image):
     replay = play(match(), team, **how, keep=lambda replay, logs: {"replay": replay})["replay"]
     teams = [find_team("baseline"), team]
     assert replay["evidence"]["archives"] == [one.sha256 for one in teams]
-    assert play_again(replay, teams, runtime_image) == replay
+    assert rerun_match(replay, teams, runtime_image) == replay

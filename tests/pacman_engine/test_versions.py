@@ -16,7 +16,7 @@ from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.versions import VERSIONS, Version, version_of
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.images import ImageStore
-from pymw_bridge.interpreter.labels import labelled
+from pymw_bridge.interpreter.labels import with_label
 from pymw_bridge.interpreter.metering import Metering
 from tests.pacman_engine.test_job import LAYOUTS
 
@@ -36,7 +36,7 @@ def old(tmp_path_factory):
     """Return a copy of the current image that is labelled as engine version "old"."""
     folder = tmp_path_factory.mktemp("images")
     image = current_image()
-    made = ImageStore(folder).keep(labelled(image.read(), "pacman_engine old"))
+    made = ImageStore(folder).keep(with_label(image.read(), "pacman_engine old"))
     code = wasm._code_path(made)
     code.parent.mkdir(mode=0o700)
     shutil.copy(wasm._code_path(image), code)  # The label does not change the compiled code.
@@ -144,7 +144,7 @@ def test_the_current_image_reports_the_current_engine_version():
 def test_the_parameters_of_released_engine_versions_never_change():
     costs = Metering(100_000, 10_000, 10, 65_536, 65_536)
     assert {
-        "1": Version(protocol=2, memory=268_435_456, metering=costs, tells_memory=False),
+        "1": Version(protocol=2, memory=268_435_456, metering=costs, reports_memory_faults=False),
         "2": Version(protocol=3, memory=268_435_456, metering=costs),
         "3": Version(protocol=3, memory=268_435_456, metering=costs),
     } == VERSIONS

@@ -19,7 +19,7 @@ from typing import Any
 import pytest
 
 from tests.live_site import ROOT
-from tests.migrated_db import give_tables
+from tests.migrated_db import copy_migrated_db
 from tests.subprocesses import Program, await_gone, busy_core, descendants
 from tournament.processes.demo import entrants
 
@@ -191,7 +191,7 @@ def assert_the_same_results_on_a_busy_core(calm: Path, busy: Path) -> None:
     site = {**os.environ, **ONLY_THE_DEMO, "VAR_DIR": str(busy), "DEBUG": "1", "DATABASE_URL": ""}
     small = [sys.executable, ROOT / "manage.py", "demo", "--skip-checks", "--no-serve"]
     small += ["--teams", "3", "--length", "40"]
-    give_tables(busy)
+    copy_migrated_db(busy)
     with busy_core():
         out = subprocess.run(small, env=site, stdout=subprocess.PIPE, text=True, check=True).stdout
     found = results(busy)

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from pymw_bridge.interpreter.native.layers import missing_layers
-from tests.subprocesses import program
+from tests.subprocesses import find_program
 
 OPTIONAL = ["boinc", "cc", "chromium-headless-shell", "mariadbd", "nginx", "redis-server", "wine"]
 
@@ -19,7 +19,7 @@ def test_an_unmarked_test_finds_no_optional_program(name):
     assert shutil.which(name) is None
     assert subprocess.run(["sh", "-c", f"command -v {name}"]).returncode != 0
     with pytest.raises(AssertionError, match=r"mark\.system"):
-        program(name, "any")
+        find_program(name, "any")
 
 
 def test_an_unmarked_test_has_no_jail():
@@ -29,7 +29,7 @@ def test_an_unmarked_test_has_no_jail():
 @pytest.mark.system
 def test_a_marked_test_finds_what_is_installed():
     assert "namespaces" not in missing_layers()
-    assert program("nginx", "nginx")
+    assert find_program("nginx", "nginx")
 
 
 def test_child_processes_buffer_their_output_as_on_a_fresh_machine():

@@ -25,9 +25,9 @@ SETTINGS = (ROOT / "docs" / "settings.md").read_text("utf-8")
 BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)]
 
 
-def block(words: str) -> str:
+def block(snippet: str) -> str:
     """Return the only code block in the guides that contains `snippet`."""
-    (found,) = [text for _, text in BLOCKS if words in text]
+    (found,) = [text for _, text in BLOCKS if snippet in text]
     return found
 
 

@@ -1,6 +1,6 @@
 """Tests that the cached, migrated test database always matches the current code."""
 
-from tests.migrated_db import migrated
+from tests.migrated_db import migrated_db_bytes
 
 MANAGE = """
 import os, pathlib
@@ -18,6 +18,6 @@ def test_the_database_is_migrated_again_only_when_the_code_changes(tmp_path):
     (tmp_path / "requirements.txt").touch()
     for code in (b"first", b"first", b"second", b"second"):
         (tmp_path / "tournament" / "a.py").write_bytes(code)
-        assert migrated(tmp_path, tmp_path / "kept") == code
+        assert migrated_db_bytes(tmp_path, tmp_path / "kept") == code
     assert (tmp_path / "runs").read_text() == "++"
     assert len(list((tmp_path / "kept").glob("*.sqlite3"))) == 1

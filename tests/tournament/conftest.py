@@ -12,8 +12,14 @@ import pytest
 from django.db import connection, connections, transaction
 from django.test import Client
 
-from tests.tournament.core.database.locking import watched_locks
-from tests.tournament.factories import enter, finish, give_agent, make_teams, make_tournament
+from tests.tournament.core.database.locking import lock_order_violations
+from tests.tournament.factories import (
+    add_agent,
+    enter_teams,
+    finish_job,
+    make_teams,
+    make_tournament,
+)
 from tests.tournament.simulated_term import utc
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.core.files import store
@@ -37,7 +43,7 @@ def _locks_in_order(request, monkeypatch):
         yield
         return
     request.getfixturevalue("db")
-    with watched_locks(monkeypatch) as violations:
+    with lock_order_violations(monkeypatch) as violations:
         yield
     assert not violations, "tournament/core/database/locks.py has the order"
 
@@ -106,7 +112,7 @@ def clock(time_machine: Any) -> Any:
 def rivals(bobs_team: Team, eves_team: Team, runtime_image: Any) -> list[Team]:
     """Return bob's and eve's teams, each with a checked submission that is ready to play."""
     for team in (bobs_team, eves_team):
-        Check.objects.create(agent=give_agent(team), state="done")
+        Check.objects.create(agent=add_agent(team), state="done")
     return [bobs_team, eves_team]
 
 
@@ -114,8 +120,8 @@ def rivals(bobs_team: Team, eves_team: Team, runtime_image: Any) -> list[Team]:
 def tournament(bobs_team, eves_team):
     tournament = make_tournament(state=TournamentState.RUNNING)
     for team in (bobs_team, eves_team):
-        give_agent(team)
-    enter(tournament, [bobs_team, eves_team, *make_teams(2)])
+        add_agent(team)
+    enter_teams(tournament, [bobs_team, eves_team, *make_teams(2)])
     return tournament
 
 
@@ -124,7 +130,7 @@ def job(tournament, bobs_team, eves_team):
     """Return a finished job between bob's and eve's teams, with debug logs for both teams."""
     teams = {bobs_team, eves_team}
     job = next(j for j in tournament.jobs.all() if {j.first.team, j.second.team} == teams)
-    finish(job, faults=["crash"])
+    finish_job(job, faults=["crash"])
     for side in ("first", "second"):
         output = f"secret of {getattr(job, side).team.name} <script>alert(1)</script>"
         log = {"stdout": output, "stderr": "", "truncated": False, "fault": None, "warnings": []}

@@ -11,9 +11,9 @@ from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.formats import round_robin
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState, JobWinner, TournamentState
-from tournament.pipeline.planning.start import note_participants
+from tournament.pipeline.planning.start import record_participants
 from tournament.results.replays.models import Gif
-from tournament.results.totals import keep_totals
+from tournament.results.totals import update_totals
 
 SHA = "ab" * 32
 
@@ -34,7 +34,7 @@ def make_teams(number, prefix="Team"):
     return teams
 
 
-def give_agent(team, *, state="ready", uploaded_at=None, sha256=SHA):
+def add_agent(team, *, state="ready", uploaded_at=None, sha256=SHA):
     """Create the team's next submission and return it."""
     agent = _agent(team, team.agents.count() + 1)
     agent.state, agent.sha256 = state, sha256
@@ -73,7 +73,7 @@ def make_tournament(name="Spring cup", *, state=TournamentState.DRAFT, **fields)
     return Tournament.objects.create(name=name, state=state, **values)
 
 
-def enter(tournament, teams):
+def enter_teams(tournament, teams):
     """Create the entries and waiting jobs that starting the tournament would create.
 
     Return the jobs.
@@ -90,7 +90,7 @@ def _entries(tournament, teams):
         for n, team in enumerate(teams, 1)
     )
     entries = list(tournament.entries.order_by("number"))
-    note_participants(entries)
+    record_participants(entries)
     return entries
 
 
@@ -109,13 +109,13 @@ def _jobs(tournament, entries):
     ]
 
 
-def finish(job, outcome=JobWinner.FIRST, *, score=None, wins=None, faults=()):
+def finish_job(job, outcome=JobWinner.FIRST, *, score=None, wins=None, faults=()):
     """Mark the job as done and create its three matches.
 
     The first team plays red in matches 1 and 3. Each kind in `faults` is recorded as a fault of the
     first team.
     """
-    finish_all([(job, outcome, score, wins)])
+    finish_jobs([(job, outcome, score, wins)])
     for kind in faults:
         Fault.objects.create(
             match=job.matches.get(number=1), entry=job.first, side="red", agent=0, move=5, kind=kind
@@ -124,7 +124,7 @@ def finish(job, outcome=JobWinner.FIRST, *, score=None, wins=None, faults=()):
     return job
 
 
-def finish_all(results):
+def finish_jobs(results):
     """Mark several jobs as done. Each result is a tuple (job, outcome, score, wins)."""
     for job, outcome, score, wins in results:
         _set_result(job, outcome, score, wins)
@@ -166,7 +166,9 @@ def _match(job, number):
     )
 
 
-def season(teams=4, *, state=TournamentState.FINISHED, rounds=1, seed=1, name="Spring cup"):
+def make_played_tournament(
+    teams=4, *, state=TournamentState.FINISHED, rounds=1, seed=1, name="Spring cup"
+):
     """Create a tournament with new teams, in which every job is done."""
     tournament = make_tournament(name, state=state, rounds=rounds)
     jobs = _jobs(tournament, _entries(tournament, make_teams(teams)))
@@ -175,7 +177,7 @@ def season(teams=4, *, state=TournamentState.FINISHED, rounds=1, seed=1, name="S
         _set_result(job, rng.choice([JobWinner.FIRST, JobWinner.SECOND, JobWinner.DRAW]))
     Job.objects.bulk_create(jobs, batch_size=500)
     _add_matches(list(tournament.jobs.all()))
-    keep(tournament)
+    store_totals(tournament)
     return tournament
 
 
@@ -187,9 +189,9 @@ def add_gifs(tournament):
     )
 
 
-def keep(tournament):
+def store_totals(tournament):
     """Update the tournament's stored totals, as the site does after every change to a
     tournament.
     """
     with transaction.atomic():
-        keep_totals(Tournament.objects.select_for_update().get(pk=tournament.pk))
+        update_totals(Tournament.objects.select_for_update().get(pk=tournament.pk))

@@ -19,7 +19,7 @@ A, S, M, T, I, O = Audience  # noqa: E741
 
 
 @dataclass(frozen=True)
-class Stop:
+class Endpoint:
     """A URL to request, with the roles that may access it. All other roles must be denied.
 
     Roles are relative to bob's team.
@@ -30,7 +30,7 @@ class Stop:
     method: str = "get"
 
 
-def to(*audiences: Audience) -> frozenset[Audience]:
+def allow(*audiences: Audience) -> frozenset[Audience]:
     """Return the set of the given roles, plus the roles that share their access.
 
     Teaching assistants share the access of students, and owners share the access of instructors.
@@ -39,14 +39,14 @@ def to(*audiences: Audience) -> frozenset[Audience]:
     return frozenset({*audiences, *(also[one] for one in audiences if one in also)})
 
 
-def unwalked(
-    stops: Iterable[Stop], *apps: str, elsewhere: Iterable[str] = (), **names: Any
+def uncovered_patterns(
+    endpoints: Iterable[Endpoint], *apps: str, elsewhere: Iterable[str] = (), **names: Any
 ) -> list[URLPattern]:
     """Return the URL patterns of `apps` that no endpoint and no path in `elsewhere` matches.
 
     The app name "" selects the patterns that belong to no app.
     """
-    paths = [*(endpoint.path.format(**names) for endpoint in stops), *elsewhere]
+    paths = [*(endpoint.path.format(**names) for endpoint in endpoints), *elsewhere]
     paths = [path.lstrip("/") for path in paths]
     entries = get_resolver().url_patterns
     found = [(one, paths) for one in entries if isinstance(one, URLPattern) and "" in apps]
@@ -58,15 +58,15 @@ def unwalked(
     return [one for one, below in found if not any(map(one.resolve, below))]
 
 
-def walk(
-    stops: Iterable[Stop], names: Mapping[str, Any], audience: Audience, client: Client
+def access_violations(
+    endpoints: Iterable[Endpoint], names: Mapping[str, Any], audience: Audience, client: Client
 ) -> list[str]:
     """Request every endpoint as `audience`, and describe each wrongly granted or denied request.
 
     Each request is rolled back, so all requests see the same data.
     """
     wrong = []
-    for endpoint in stops:
+    for endpoint in endpoints:
         with transaction.atomic():
             response = getattr(client, endpoint.method)(endpoint.path.format(**names))
             if response.streaming:
@@ -77,13 +77,15 @@ def walk(
     return wrong
 
 
-def trespass(stops: Iterable[Stop], names: Mapping[str, Any], client: Client) -> list[str]:
+def cross_course_violations(
+    endpoints: Iterable[Endpoint], names: Mapping[str, Any], client: Client
+) -> list[str]:
     """Describe each wrongly granted request when the owner of another course tries restricted URLs.
 
     `client` is signed in as the owner of the Robotics course, who is at most a student in the
     default course. URLs of the default course's objects are also tried under the Robotics prefix.
     """
-    restricted = [endpoint for endpoint in stops if S not in endpoint.open_to]
+    restricted = [endpoint for endpoint in endpoints if S not in endpoint.open_to]
     attempts = [replace(endpoint, path=f"/courses/first{endpoint.path}") for endpoint in restricted]
     object_urls = [endpoint for endpoint in restricted if "{" in endpoint.path]
     attempts += [
@@ -91,10 +93,10 @@ def trespass(stops: Iterable[Stop], names: Mapping[str, Any], client: Client) ->
         *(replace(endpoint, path=f"/courses/robotics{endpoint.path}") for endpoint in object_urls),
     ]
     assert object_urls
-    return walk(attempts, names, S, client)
+    return access_violations(attempts, names, S, client)
 
 
-def _is_expected_response(response: HttpResponse, endpoint: Stop, audience: Audience) -> bool:
+def _is_expected_response(response: HttpResponse, endpoint: Endpoint, audience: Audience) -> bool:
     sent_to_sign_in = response.status_code == 302 and "/accounts/sign-in/" in response["Location"]
     if audience in endpoint.open_to:
         return response.status_code in (200, 302, 404, 422) and not sent_to_sign_in

@@ -19,10 +19,10 @@ from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.selectors import completed_tournaments
 from tournament.pipeline.controls import finish_if_complete
 from tournament.pipeline.dispatch.assimilate import Claim, assimilate
-from tournament.pipeline.dispatch.claims import anything_waits, claim_jobs
+from tournament.pipeline.dispatch.claims import claim_jobs, has_waiting_jobs
 from tournament.pipeline.planning.jobs import add_due_jobs
-from tournament.pipeline.planning.start import begin_decided
-from tournament.processes.periodic import do_what_is_due
+from tournament.pipeline.planning.start import start_ready_tournaments
+from tournament.processes.periodic import run_due_actions
 from tournament.results.ratings import queue
 from tournament.results.ratings.models import Refresh
 
@@ -50,7 +50,7 @@ def utc(text):
     return datetime.fromisoformat(f"{text}+00:00")
 
 
-def baselines(number):
+def make_baselines(number):
     teams = make_teams(number, "Baseline")
     Team.objects.filter(pk__in=[team.pk for team in teams]).update(is_baseline=True)
     return teams
@@ -60,8 +60,8 @@ def tick():
     """Run the master's scheduling steps once: start due tournaments, add jobs, finish
     tournaments.
     """
-    do_what_is_due()
-    begin_decided()
+    run_due_actions()
+    start_ready_tournaments()
     add_due_jobs()
     for tournament in completed_tournaments():
         finish_if_complete(tournament=tournament)
@@ -100,22 +100,22 @@ def play_quickly():
     waiting.update(outcome="second", second_wins=3, score=-6, **done)
 
 
-def play_out(play=play_jobs, **how):
+def play_to_completion(play=play_jobs, **how):
     """Start all tournaments that are due, and play them to the end."""
     tick()
-    while anything_waits():
+    while has_waiting_jobs():
         play(**how)
         add_due_jobs()
     for tournament in completed_tournaments():
         finish_if_complete(tournament=tournament)
 
 
-def rate():
+def update_ratings():
     """Run the queued rating updates, as a background worker would."""
     for key in Refresh.objects.filter(state="queued").values_list("pk", flat=True):
         work.run(queue.KIND, key)
     assert not Refresh.objects.exclude(state="done").values_list("error")
 
 
-def told(user):
+def notifications_of(user):
     return list(user.notices.order_by("pk").values_list("sentence", flat=True))

@@ -7,11 +7,11 @@ from collections.abc import Callable
 
 from django.db import connections
 
-HELD_UP = 1.0
+BLOCKED_AFTER = 1.0
 """Seconds after which a thread is assumed to be blocked on a lock."""
 
 
-def at_once(*works: Callable[[], object]) -> None:
+def run_concurrently(*functions: Callable[[], object]) -> None:
     """Run each function in its own thread, wait for all threads, and re-raise the first error."""
     errors: list[Exception] = []
 
@@ -23,7 +23,7 @@ def at_once(*works: Callable[[], object]) -> None:
         finally:
             connections.close_all()
 
-    threads = [threading.Thread(target=run, args=(work,)) for work in works]
+    threads = [threading.Thread(target=run, args=(work,)) for work in functions]
     for thread in threads:
         thread.start()
     for thread in threads:

@@ -7,11 +7,11 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.selectors import preview_of
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
-from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import STARTED_STATES
 
 
-def archive_warnings(course: Course) -> list[Need]:
+def archive_warnings(course: Course) -> list[TodoItem]:
     warnings = []
     for tournament in course.tournaments.filter(state__in=STARTED_STATES).order_by("pk"):
         if tournament.withholds:
@@ -19,7 +19,7 @@ def archive_warnings(course: Course) -> list[Need]:
             at = tournament.public_at
             until = f" until {format_moment(at, course.zone)}" if at else ""
             message = f"The results of {tournament} are {status}{until}."
-            warnings.append(Need(message, tournament.get_absolute_url()))
+            warnings.append(TodoItem(message, tournament.get_absolute_url()))
     for extension in active_extensions().filter(
         tournament__course=course, tournament__state__in=STARTED_STATES
     ):
@@ -27,11 +27,11 @@ def archive_warnings(course: Course) -> list[Need]:
             f"{extension.team} has an extension for {extension.tournament}. The team's submission"
             " cannot be entered while the course is archived."
         )
-        warnings.append(Need(message, f"{extension.tournament.get_absolute_url()}extensions/"))
+        warnings.append(TodoItem(message, f"{extension.tournament.get_absolute_url()}extensions/"))
     for grading in Grading.objects.filter(tournament__course=course).select_related("tournament"):
         grades, url = f"The “{grading}” grades for {grading.tournament}", grading.get_absolute_url()
         if not grading.published_at:
-            warnings.append(Need(f"{grades} have not been published.", url))
+            warnings.append(TodoItem(f"{grades} have not been published.", url))
         elif preview_of(grading).changes:
-            warnings.append(Need(f"{grades} have unpublished changes.", url))
-    return warnings + disputes.needs(course)
+            warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
+    return warnings + disputes.todo_items(course)

@@ -23,13 +23,13 @@ from tournament.core.background.work import WorkState
 from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import TeamInvitationMail
 from tournament.domain.courses.models import Course, InvitationMail
-from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.selectors import TodoItem
 from tournament.results.notices import mail as notifications
 from tournament.results.notices.models import NoticeMail
 
 
 @dataclass(frozen=True)
-class Source:
+class MailKind:
     """One kind of email and the model that stores it.
 
     `course` and `recipient` are ORM lookup paths from that model to the course and the user.
@@ -45,23 +45,23 @@ class Source:
         return self.model._default_manager.filter(UNDELIVERED, **{self.course: course})
 
 
-SOURCES = (
-    Source(
+MAIL_KINDS = (
+    MailKind(
         course_invitations.KIND,
         "Course invitation",
         InvitationMail,
         "enrolment__course",
         "enrolment__user",
     ),
-    Source(
+    MailKind(
         team_invitations.KIND,
         "Team invitation",
         TeamInvitationMail,
         "invitation__team__course",
         "invitation__invitee",
     ),
-    Source(notifications.KIND, "Notification", NoticeMail, "notice__course", "notice__user"),
-    Source(
+    MailKind(notifications.KIND, "Notification", NoticeMail, "notice__course", "notice__user"),
+    MailKind(
         password_resets.KIND,
         "Password reset",
         PasswordResetMail,
@@ -73,7 +73,7 @@ SOURCES = (
 
 @dataclass(frozen=True)
 class Email:
-    source: Source
+    source: MailKind
     mail: Mail
 
     @property
@@ -93,7 +93,7 @@ def undelivered(course: Course) -> list[Email]:
     """Return the course's undelivered emails of all kinds, newest first."""
     found = [
         Email(source, mail)
-        for source in SOURCES
+        for source in MAIL_KINDS
         for mail in source.rows(course).select_related(source.recipient)
     ]
     return sorted(found, key=attrgetter("mail.created_at", "mail.pk"), reverse=True)
@@ -107,9 +107,11 @@ def send_all_again(emails: list[Email]) -> int:
     return len(queued)
 
 
-def needs(course: Course) -> list[Need]:
+def todo_items(course: Course) -> list[TodoItem]:
     """Summarise the course's undelivered emails for the instructor overview. Runs one query."""
-    first, *others = (source.rows(course).values_list("state", "handed_over") for source in SOURCES)
+    first, *others = (
+        source.rows(course).values_list("state", "handed_over") for source in MAIL_KINDS
+    )
     counts = Counter(
         "delayed" if state == WorkState.QUEUED else "unconfirmed" if handed_over else "failed"
         for state, handed_over in first.union(*others, all=True)
@@ -124,4 +126,4 @@ def needs(course: Course) -> list[Need]:
         for status, ending in endings.items()
         if counts[status]
     ]
-    return [Need("; ".join(parts), reverse("notices:undelivered"))] if parts else []
+    return [TodoItem("; ".join(parts), reverse("notices:undelivered"))] if parts else []

@@ -9,7 +9,7 @@ from django.conf import settings
 
 from tournament.core import env
 
-_EVERYWHERE = {"": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - read, not bound
+_WILDCARD_HOSTS = {"": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - read, not bound
 """Maps each host that means "all interfaces" to the matching loopback address."""
 
 
@@ -34,19 +34,19 @@ def add_bind_arguments(parser: ArgumentParser) -> None:
     )
 
 
-def tell_children(host: str, port: int) -> None:
+def export_address(host: str, port: int) -> None:
     """Put the host and port into the environment, so that child processes use the same address."""
-    env.share("WEB_HOST", host)
-    env.share("WEB_PORT", str(port))
+    env.export("WEB_HOST", host)
+    env.export("WEB_PORT", str(port))
 
 
 def with_port(host: str, port: int) -> str:
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
-def address(host: str, port: int) -> str:
+def base_url(host: str, port: int) -> str:
     """Return the URL of a site that listens on `host` and `port`, without a trailing slash."""
-    return f"http://{with_port(_EVERYWHERE.get(host, host), port)}"
+    return f"http://{with_port(_WILDCARD_HOSTS.get(host, host), port)}"
 
 
 def is_loopback(host: str) -> bool:

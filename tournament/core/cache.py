@@ -10,7 +10,7 @@ from django.core.cache import cache
 T = TypeVar("T")
 
 
-def remembered(name: str, version: object, make: Callable[[], T]) -> T:
+def cached(name: str, version: object, compute: Callable[[], T]) -> T:
     """Return the value cached under `name`, calling `compute` if it is missing or `version`
     changed.
     """
@@ -18,7 +18,7 @@ def remembered(name: str, version: object, make: Callable[[], T]) -> T:
     if found is None or found[0] != version:
         # The caller read the version before this call, so the value is never older than its
         # version.
-        found = (version, make())
+        found = (version, compute())
         cache.set(name, found)
     value: T = found[1]
     return value

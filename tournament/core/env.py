@@ -42,12 +42,12 @@ def flag(name: str, default: bool = False) -> bool:
     return value in _YES
 
 
-def number(name: str, default: int, *, least: int = 0, most: int = 2**31) -> int:
+def number(name: str, default: int, *, minimum: int = 0, maximum: int = 2**31) -> int:
     """Read an integer variable that must be between `minimum` and `maximum`, inclusive."""
     value = text(name, str(default)).strip()
-    if not value.isascii() or not value.isdigit() or not least <= int(value) <= most:
+    if not value.isascii() or not value.isdigit() or not minimum <= int(value) <= maximum:
         raise ImproperlyConfigured(
-            f"{name} must be a whole number from {least} to {most}, not {value!r}."
+            f"{name} must be a whole number from {minimum} to {maximum}, not {value!r}."
         )
     return int(value)
 
@@ -89,14 +89,14 @@ def private_directory(name: str, default: Path) -> Path:
     return path
 
 
-def shared_path(name: str, default: Path) -> Path:
+def exported_path(name: str, default: Path) -> Path:
     """Read a variable as a path, and export the absolute path for libraries and child processes."""
     path = Path(text(name) or default).expanduser().absolute()
-    share(name, str(path))
+    export(name, str(path))
     return path
 
 
-def share(name: str, value: str) -> None:
+def export(name: str, value: str) -> None:
     """Set an environment variable for libraries that read it directly and for child processes."""
     os.environ[name] = value
     os.environ.pop(f"{name}_FILE", None)

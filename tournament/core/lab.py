@@ -22,24 +22,24 @@ from pymw_bridge import Master, TaskError, TaskState, WorkunitFailed
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.task import Task
 
-LAB = "celery"
+LAB_INTERFACE = "celery"
 """Name of the PyMW interface that sends jobs to lab machines."""
-PROGRAM = f"pacman-{ENGINE_VERSION}.{RULES_VERSION}"
+PROGRAM_ID = f"pacman-{ENGINE_VERSION}.{RULES_VERSION}"
 """Version identifier that a lab worker must share with this site to play identical matches."""
 PLAY = "pacman_engine.job:play_job"
 CHECK = "pacman_engine.errands:check"
 DRAW = "pacman_engine.errands:draw"
-ENTRIES = {PLAY: "pacman_engine.errands:play", CHECK: CHECK, DRAW: DRAW}
+ENTRY_POINTS = {PLAY: "pacman_engine.errands:play", CHECK: CHECK, DRAW: DRAW}
 """Maps each task name that lab machines accept to the function that they call for it."""
 
 log = logging.getLogger(__name__)
 
-_PATIENCE = 3.0  # seconds for a lab machine to accept a task; a user may be waiting
-_LOOK = 0.5
-_SIGN_OF_LIFE = 30.0
+_ACCEPT_TIMEOUT = 3.0  # seconds for a lab machine to accept a task; a user may be waiting
+_POLL_INTERVAL = 0.5
+_HEARTBEAT_INTERVAL = 30.0
 
 
-class NobodyFree(Exception):
+class LabUnavailable(Exception):
     """The lab cannot run the task right now, so the caller should run it locally."""
 
 
@@ -51,11 +51,14 @@ def interface() -> Any:
     from pymw_bridge.interfaces.celery import CeleryInterface
 
     return CeleryInterface(
-        broker=settings.CELERY_BROKER_URL, program=PROGRAM, entries=ENTRIES, image_of=_image_of
+        broker=settings.CELERY_BROKER_URL,
+        program=PROGRAM_ID,
+        entries=ENTRY_POINTS,
+        image_of=_image_of,
     )
 
 
-def lend_a_hand(
+def run_in_lab(
     entry: str,
     *arguments: Any,
     files: Sequence[tuple[str, str]] = (),
@@ -67,37 +70,37 @@ def lend_a_hand(
     remote task is cancelled. Raises LabUnavailable if no lab is configured, no machine accepts the
     task promptly, or the task fails.
     """
-    if settings.PYMW_INTERFACE != LAB:
-        raise NobodyFree
+    if settings.PYMW_INTERFACE != LAB_INTERFACE:
+        raise LabUnavailable
     task = _master(os.getpid()).submit_task(entry, arguments, data_files=files)
     try:
-        _follow(task, watch)
+        _wait_for(task, watch)
         return task.result()
     except TaskError as error:
         log.warning(
             "A task failed on a lab machine and will run locally instead: %s", error.message
         )
-        raise NobodyFree from error
+        raise LabUnavailable from error
     finally:
         task.cancel()
 
 
-def _follow(task: Task, watch: Callable[[float], None]) -> None:
-    deadline, last_progress, reported_at = time.monotonic() + _PATIENCE, 0.0, time.monotonic()
+def _wait_for(task: Task, watch: Callable[[float], None]) -> None:
+    deadline, last_progress, reported_at = time.monotonic() + _ACCEPT_TIMEOUT, 0.0, time.monotonic()
     while not task.done():
         if task.state is not TaskState.RUNNING and time.monotonic() > deadline:
-            raise NobodyFree
-        if task.progress != last_progress or time.monotonic() > reported_at + _SIGN_OF_LIFE:
+            raise LabUnavailable
+        if task.progress != last_progress or time.monotonic() > reported_at + _HEARTBEAT_INTERVAL:
             last_progress, reported_at = task.progress, time.monotonic()
             watch(last_progress)
         try:
-            task.exception(_LOOK)
+            task.exception(_POLL_INTERVAL)
         except TimeoutError:
             continue
 
 
 @cache
-def _master(process: int) -> Master:
+def _master(pid: int) -> Master:
     """Return the PyMW master for a process ID. A forked child needs a master of its own."""
     return Master(interface(), remember=0)
 

@@ -17,7 +17,7 @@ _PLAIN = re.compile(r"[0-9]+[.,]?[0-9]*|[.,][0-9]+")
 _AMBIGUOUS = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")
 
 
-_LONGEST = 30
+_MAX_LENGTH = 30
 
 
 def parse_number(text: str) -> Decimal | None:
@@ -27,7 +27,7 @@ def parse_number(text: str) -> Decimal | None:
     accepted where they cannot be a decimal sign, as in `1,000.50` and `1 000`.
     """
     text = " ".join(text.split())
-    if len(text) > _LONGEST:
+    if len(text) > _MAX_LENGTH:
         return None
     if _PLAIN.fullmatch(text):
         return Decimal(text.replace(",", "."))

@@ -13,21 +13,21 @@ from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.versions import VERSIONS
 from pymw_bridge.interpreter.errors import InterpreterError
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.interpreter.wasmtime_versions import MENDED_UNTIL, RELEASE
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE, SUPPORTED_UNTIL
 
-BUILD = "python -m pacman_engine image build"
-_NOT_TRUSTED = (
+BUILD_COMMAND = "python -m pacman_engine image build"
+_NATIVE_DISABLED = (
     "Running agents natively (outside the WebAssembly sandbox) is disabled on this server. To "
     "enable it, set NATIVE_TRUSTED=1."
 )
-_NOT_LIGHTLY = (
+_LIGHT_ISOLATION_DISABLED = (
     "Running agents without a sandbox is disabled on this server. To enable it, set "
     "ALLOW_LIGHT_ISOLATION=1."
 )
 
 
 @dataclass(frozen=True)
-class Standing:
+class BackendStatus:
     """Availability of one backend. `missing` explains what it lacks, and is empty if it
     is usable.
     """
@@ -40,13 +40,13 @@ class Standing:
         return not self.missing
 
 
-def standing(name: str) -> Standing:
+def backend_status(name: str) -> BackendStatus:
     """Check whether the named backend is usable on this machine."""
     missing = {"wasm": _missing_for_wasm, "native": _missing_for_native}
-    return Standing(name, missing.get(name, _missing_for_process)())
+    return BackendStatus(name, missing.get(name, _missing_for_process)())
 
 
-def offered() -> list[Standing]:
+def offered_backends() -> list[BackendStatus]:
     """Return the status of each backend that a tournament may use, with the default first.
 
     `wasm` is always included. `native` is included if NATIVE_TRUSTED is set. `process` (light
@@ -58,10 +58,10 @@ def offered() -> list[Standing]:
     if settings.SANDBOX not in names:
         names.append(settings.SANDBOX)
     names.sort(key=lambda name: name != settings.SANDBOX)
-    return [standing(name) for name in names]
+    return [backend_status(name) for name in names]
 
 
-def not_allowed(name: str) -> str:
+def disallowed_reason(name: str) -> str:
     """Return the reason why the settings forbid the named backend, or "" if they allow it.
 
     This does not check that the backend is usable. Call it every time agents are about to run,
@@ -70,15 +70,15 @@ def not_allowed(name: str) -> str:
     if name == "wasm":
         return ""
     if name == "native":
-        return "" if settings.NATIVE_TRUSTED else _NOT_TRUSTED
+        return "" if settings.NATIVE_TRUSTED else _NATIVE_DISABLED
     if name == "process":
-        return "" if settings.ALLOW_LIGHT_ISOLATION else _NOT_LIGHTLY
+        return "" if settings.ALLOW_LIGHT_ISOLATION else _LIGHT_ISOLATION_DISABLED
     return f"Submitted code is not allowed to run on the {name!r} backend."
 
 
 def offers_native() -> bool:
     """Return True if the `native` backend is both allowed and usable on this server."""
-    return bool(settings.NATIVE_TRUSTED) and standing("native").complete
+    return bool(settings.NATIVE_TRUSTED) and backend_status("native").complete
 
 
 def current_image_or_none(*, numpy: bool = True) -> Image | None:
@@ -99,7 +99,7 @@ def image_for_team(archive: TeamArchive) -> Image | None:
     return current_image_or_none(numpy=may_use(archive, "numpy"))
 
 
-def await_numpy() -> str:
+def request_numpy() -> str:
     """Request that a background worker builds the runtime image with numpy.
 
     Returns a description of the current build step, or "" if the image is ready or will not be
@@ -140,9 +140,9 @@ def missing_native_layers() -> list[str]:
     return list(missing_layers().values())
 
 
-def lines() -> list[str]:
+def status_report() -> list[str]:
     """Return a status report on the backends, the engine, wasmtime and numpy, as lines of text."""
-    wasm = standing("wasm")
+    wasm = backend_status("wasm")
     image = current_image_or_none()
     wasm_status = (
         f"available, image {image.sha256[:12]}" if image and wasm.complete else wasm.missing
@@ -155,7 +155,7 @@ def lines() -> list[str]:
     return [
         f"backend wasm: {wasm_status}",
         f"supported engine versions: {', '.join(VERSIONS)}",
-        f"wasmtime {RELEASE}: receives security fixes until {MENDED_UNTIL:%-d %B %Y}; upgrade "
+        f"wasmtime {RELEASE}: receives security fixes until {SUPPORTED_UNTIL:%-d %B %Y}; upgrade "
         "the site by then",
         f"numpy: {missing_numpy() or 'available'}",
         f"backend native: {native}",
@@ -166,20 +166,20 @@ def lines() -> list[str]:
 def _missing_for_wasm() -> str:
     lacking = _unavailable("wasm")
     if not lacking and current_image_or_none() is None:
-        return f"The runtime image has not been built yet. To build it, run: {BUILD}"
+        return f"The runtime image has not been built yet. To build it, run: {BUILD_COMMAND}"
     return lacking
 
 
 def _missing_for_native() -> str:
     if not settings.NATIVE_TRUSTED:
-        return _NOT_TRUSTED
+        return _NATIVE_DISABLED
     layers = missing_native_layers()
     return f"The native backend requires {'; '.join(layers)}." if layers else _unavailable("native")
 
 
 def _missing_for_process() -> str:
     if not settings.ALLOW_LIGHT_ISOLATION:
-        return _NOT_LIGHTLY
+        return _LIGHT_ISOLATION_DISABLED
     return _unavailable("process")
 
 

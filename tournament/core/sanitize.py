@@ -8,17 +8,23 @@ from __future__ import annotations
 
 from typing import Any
 
-LONGEST_TEXT = 200_000
+MAX_TEXT_LENGTH = 200_000
 
-_SHOWN = {code: 0x2400 + code for code in range(32) if chr(code) not in "\t\n"}
-_SHOWN[0x7F] = 0x2421
-_TRICKS = [*range(0x80, 0xA0), *range(0x202A, 0x202F), *range(0x2066, 0x206A), 0x200E, 0x200F]
-_SHOWN.update(dict.fromkeys([*_TRICKS, *range(0xD800, 0xE000)], 0xFFFD))
+_REPLACEMENTS = {code: 0x2400 + code for code in range(32) if chr(code) not in "\t\n"}
+_REPLACEMENTS[0x7F] = 0x2421
+_CONTROLS_AND_BIDI = [
+    *range(0x80, 0xA0),
+    *range(0x202A, 0x202F),
+    *range(0x2066, 0x206A),
+    0x200E,
+    0x200F,
+]
+_REPLACEMENTS.update(dict.fromkeys([*_CONTROLS_AND_BIDI, *range(0xD800, 0xE000)], 0xFFFD))
 
 
 def plain_text(text: str) -> str:
     """Replace control characters, direction overrides and surrogates with visible characters."""
-    return text.replace("\r\n", "\n").translate(_SHOWN)
+    return text.replace("\r\n", "\n").translate(_REPLACEMENTS)
 
 
 def plain_document(value: Any) -> Any:
@@ -28,5 +34,5 @@ def plain_document(value: Any) -> Any:
     if isinstance(value, list | tuple):
         return [plain_document(inner) for inner in value]
     if isinstance(value, str):
-        return plain_text(value[:LONGEST_TEXT])
+        return plain_text(value[:MAX_TEXT_LENGTH])
     return value

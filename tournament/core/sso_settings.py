@@ -21,14 +21,14 @@ MAIL, GIVEN_NAME, SURNAME = (
     "urn:oid:2.5.4.42",
     "urn:oid:2.5.4.4",
 )
-STABLE = {
+STABLE_IDENTIFIERS = {
     "subject-id": "urn:oasis:names:tc:SAML:attribute:subject-id",
     "pairwise-id": "urn:oasis:names:tc:SAML:attribute:pairwise-id",
     "eduPersonUniqueId": "urn:oid:1.3.6.1.4.1.5923.1.1.1.13",
     "objectidentifier": "http://schemas.microsoft.com/identity/claims/objectidentifier",
 }
 """SAML attributes that identify one person permanently, by short name."""
-IDENTIFIERS = STABLE | {
+IDENTIFIERS = STABLE_IDENTIFIERS | {
     "eduPersonPrincipalName": "urn:oid:1.3.6.1.4.1.5923.1.1.1.6",
     "uid": "urn:oid:0.9.2342.19200300.100.1.1",
 }
@@ -50,7 +50,7 @@ ALIASES = {
     f"{_MICROSOFT}/surname": SURNAME,
 }
 """The standard name of each attribute that providers also send under another name."""
-_NEVER = ("", "NameID", *_DESCRIPTIVE.values())
+_FORBIDDEN_UIDS = ("", "NameID", *_DESCRIPTIVE.values())
 
 
 def providers() -> dict[str, Any]:
@@ -71,7 +71,7 @@ def providers() -> dict[str, Any]:
 
 
 def _oidc() -> dict[str, Any]:
-    issuer = _address("OIDC_ISSUER").partition("/.well-known/")[0].rstrip("/")
+    issuer = _required_url("OIDC_ISSUER").partition("/.well-known/")[0].rstrip("/")
     required = sso_membership.oidc_rules(issuer)
     # Users of a public service choose their own usernames, so those must not claim roster entries.
     login = "" if sso_membership.is_shared(issuer) else "preferred_username"
@@ -79,8 +79,8 @@ def _oidc() -> dict[str, Any]:
     return {
         "provider_id": "university",
         "name": env.text("OIDC_NAME", "your university"),
-        "client_id": _needed("OIDC_CLIENT_ID"),
-        "secret": _needed("OIDC_CLIENT_SECRET"),
+        "client_id": _required("OIDC_CLIENT_ID"),
+        "secret": _required("OIDC_CLIENT_SECRET"),
         "settings": {
             "server_url": issuer,
             "login": env.text("OIDC_LOGIN_CLAIM", login),
@@ -106,16 +106,18 @@ def _saml() -> dict[str, Any]:
     required: dict[str, list[str]] = {}
     for name, values in sso_membership.read_rules("SAML_REQUIRED_ATTRIBUTES").items():
         required.setdefault(SHORT_NAMES.get(name, name), []).extend(values)
-    vouched = env.flag("SAML_UID_IS_STABLE") and uid not in _NEVER and "mail" not in uid.lower()
-    if uid not in STABLE.values() and not vouched:
+    vouched = (
+        env.flag("SAML_UID_IS_STABLE") and uid not in _FORBIDDEN_UIDS and "mail" not in uid.lower()
+    )
+    if uid not in STABLE_IDENTIFIERS.values() and not vouched:
         raise ImproperlyConfigured(
             "SAML_UID must be an attribute that permanently identifies one person: "
-            f"{', '.join(STABLE)}. To use another attribute, also set SAML_UID_IS_STABLE=1. "
-            "Email addresses, names and affiliations are never accepted."
+            f"{', '.join(STABLE_IDENTIFIERS)}. To use another attribute, also set "
+            "SAML_UID_IS_STABLE=1. Email addresses, names and affiliations are never accepted."
         )
     keys = {}
     if env.text("SAML_CERTIFICATE") or env.text("SAML_KEY"):
-        keys = {"x509cert": _needed("SAML_CERTIFICATE"), "private_key": _needed("SAML_KEY")}
+        keys = {"x509cert": _required("SAML_CERTIFICATE"), "private_key": _required("SAML_KEY")}
     protection = dict.fromkeys(("authn_request_signed", "want_assertion_encrypted"), bool(keys))
     return {
         "provider_id": "university-saml",
@@ -123,8 +125,8 @@ def _saml() -> dict[str, Any]:
         "client_id": "university",
         "settings": {
             "idp": {
-                "entity_id": _needed("SAML_ENTITY_ID"),
-                "metadata_url": _address("SAML_METADATA_URL"),
+                "entity_id": _required("SAML_ENTITY_ID"),
+                "metadata_url": _required_url("SAML_METADATA_URL"),
             },
             "attribute_mapping": {"uid": uid},
             # Without the empty value, this site's metadata would expire after two days.
@@ -136,14 +138,14 @@ def _saml() -> dict[str, Any]:
     }
 
 
-def _needed(name: str) -> str:
+def _required(name: str) -> str:
     if not (value := env.text(name).strip()):
         raise ImproperlyConfigured(f"Single sign-on is only partly configured: {name} is not set.")
     return value
 
 
-def _address(name: str) -> str:
-    parts = urlsplit(value := _needed(name))
+def _required_url(name: str) -> str:
+    parts = urlsplit(value := _required(name))
     is_local = parts.scheme == "http" and parts.hostname in ("127.0.0.1", "::1", "localhost")
     if parts.scheme != "https" and not is_local:
         raise ImproperlyConfigured(f"{name} must begin with https://, not {value!r}.")

@@ -56,8 +56,8 @@ class Resource(StrEnum):
     STAFF = "staff"  # read access to real names, activity logs, grades and all code
     TEAMS = "teams"  # assigning students to teams; sending reminders
     MANAGE = "manage"  # tournaments, rosters, roles, baselines, layouts, volunteers
-    SEQUEL = "sequel"  # creating the course that follows this one
-    OWN = "own"  # archiving the course; deleting its students' accounts
+    CREATE_COURSE = "sequel"  # creating the course that follows this one
+    OWN_COURSE = "own"  # archiving the course; deleting its students' accounts
 
 
 EVERYBODY = frozenset(Audience)
@@ -65,7 +65,7 @@ SIGNED_IN = EVERYBODY - {Audience.ANONYMOUS}
 INSTRUCTORS = frozenset({Audience.INSTRUCTOR, Audience.OWNER})
 STAFF = INSTRUCTORS | {Audience.ASSISTANT}
 
-TABLE: dict[Resource, frozenset[Audience]] = {
+PERMISSIONS: dict[Resource, frozenset[Audience]] = {
     Resource.STANDINGS: EVERYBODY,
     Resource.REPLAY: EVERYBODY,
     Resource.GIF: EVERYBODY,
@@ -80,10 +80,10 @@ TABLE: dict[Resource, frozenset[Audience]] = {
     Resource.STAFF: STAFF,
     Resource.TEAMS: STAFF,
     Resource.MANAGE: INSTRUCTORS,
-    Resource.SEQUEL: INSTRUCTORS,
-    Resource.OWN: frozenset({Audience.OWNER}),
+    Resource.CREATE_COURSE: INSTRUCTORS,
+    Resource.OWN_COURSE: frozenset({Audience.OWNER}),
 }
-CHANGES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.MANAGE})
+WRITE_RESOURCES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.MANAGE})
 """Resources that modify a course. They are denied to everyone once the course is archived."""
 
 
@@ -91,43 +91,43 @@ class SignInNeeded(Exception):
     """The visitor must sign in before their permissions can be determined."""
 
 
-Where = Course | Team | None
+Scope = Course | Team | None
 """The course, or the team and its course, that a permission applies to. With None,
 nobody is staff.
 """
 
 
-def allowed(user: Person, resource: Resource, where: Where = None) -> bool:
+def allowed(user: Person, resource: Resource, scope: Scope = None) -> bool:
     """Return True if `user` may access `resource` in the given course or team."""
-    if resource in CHANGES and where and _part(user, where).course.archived_at:
+    if resource in WRITE_RESOURCES and scope and _access_to(user, scope).course.archived_at:
         return False
-    return not TABLE[resource].isdisjoint(audiences(user, where))
+    return not PERMISSIONS[resource].isdisjoint(audiences(user, scope))
 
 
-def audiences(user: Person, where: Where = None) -> frozenset[Audience]:
+def audiences(user: Person, scope: Scope = None) -> frozenset[Audience]:
     """Return the audiences that `user` belongs to in the given course or team."""
     if not user.is_authenticated:
         return frozenset({Audience.ANONYMOUS})
-    if where is None:
+    if scope is None:
         return frozenset({Audience.STUDENT})
-    access = _part(user, where)
+    access = _access_to(user, scope)
     found = {Audience(access.role or Audience.STUDENT)}
-    if isinstance(where, Team) and access.team == where.pk:
+    if isinstance(scope, Team) and access.team == scope.pk:
         found.add(Audience.MEMBER)
     return frozenset(found)
 
 
-def _part(user: Person, scope: Course | Team) -> Part:
-    return parts_of(user)[scope.course_id if isinstance(scope, Team) else scope.pk]
+def _access_to(user: Person, scope: Course | Team) -> CourseAccess:
+    return course_access(user)[scope.course_id if isinstance(scope, Team) else scope.pk]
 
 
 def is_member(user: Person, team: Team) -> bool:
     return Audience.MEMBER in audiences(user, team)
 
 
-def require(user: Person, resource: Resource, where: Where = None) -> None:
+def require(user: Person, resource: Resource, scope: Scope = None) -> None:
     """Raise SignInNeeded or PermissionDenied unless `user` may access `resource`."""
-    if allowed(user, resource, where):
+    if allowed(user, resource, scope):
         return
     if not user.is_authenticated:
         raise SignInNeeded
@@ -139,7 +139,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class Part:
+class CourseAccess:
     """A user's role and team in one course.
 
     `role` is empty if the user is not enrolled. `team` is the team's primary key, or None.
@@ -150,18 +150,18 @@ class Part:
     team: int | None
 
 
-def parts_of(user: Person) -> dict[int, Part]:
+def course_access(user: Person) -> dict[int, CourseAccess]:
     """Return the user's role and team in every course, by course primary key, oldest course first.
 
     The result is cached on the user object, so it costs one query per request.
     """
-    found: dict[int, Part] | None = getattr(user, "_parts", None)
+    found: dict[int, CourseAccess] | None = getattr(user, "_parts", None)
     if found is None:
         own = {"course": OuterRef("pk"), "user": user.pk or 0}
         courses = Course.objects.annotate(
             role=Subquery(Enrolment.objects.filter(has_left=False, **own).values("role")),
             team=Subquery(Membership.objects.filter(**own).values("team")),
         )
-        found = {one.pk: Part(one, one.role or "", one.team) for one in courses}
+        found = {one.pk: CourseAccess(one, one.role or "", one.team) for one in courses}
         user._parts = found  # type: ignore[union-attr]
     return found

@@ -11,32 +11,32 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.job_documents import SPEC_FORMAT
 from pacman_engine.pinned_runtime import ImageMissing, RuntimeMissing, image_for
 from pacman_engine.rules import RULES_VERSION
-from pacman_engine.versions import is_played
-from tournament.core.files.images import BRING_IMAGE
-from tournament.core.sandbox_backends import not_allowed
+from pacman_engine.versions import is_supported
+from tournament.core.files.images import MISSING_IMAGE_ADVICE
+from tournament.core.sandbox_backends import disallowed_reason
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.selectors import HELD
+from tournament.domain.tournaments.selectors import AUTO_PAUSED
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import move
 
 
-def obstacle(spec: Mapping[str, Any]) -> str:
+def blocking_reason(spec: Mapping[str, Any]) -> str:
     """Return a message that explains why this server cannot play jobs with this spec.
 
     Return an empty string if no problem is known.
     """
-    return _other_version(spec) or not_allowed(spec["backend"]) or _no_runtime(spec)
+    return _version_mismatch(spec) or disallowed_reason(spec["backend"]) or _missing_runtime(spec)
 
 
-def _other_version(spec: Mapping[str, Any]) -> str:
+def _version_mismatch(spec: Mapping[str, Any]) -> str:
     for key, current in (
         ("format", SPEC_FORMAT),  # first, as older formats may lack the other keys
         ("rules_version", RULES_VERSION),
         ("engine_version", ENGINE_VERSION),
     ):
-        is_supported = key == "engine_version" and is_played(spec[key], spec["backend"])
-        if spec.get(key) != current and not is_supported:
+        supported = key == "engine_version" and is_supported(spec[key], spec["backend"])
+        if spec.get(key) != current and not supported:
             name = key.replace("_", " ")
             return (
                 "This server cannot play the tournament's matches. The tournament started with"
@@ -45,13 +45,13 @@ def _other_version(spec: Mapping[str, Any]) -> str:
     return ""
 
 
-def _no_runtime(spec: Mapping[str, Any]) -> str:
+def _missing_runtime(spec: Mapping[str, Any]) -> str:
     try:
         image_for(spec["backend"], spec["engine_version"], spec["runtime"])
     except ImageMissing:
         return (
             f"The tournament's runtime image {spec['runtime']['image']} is missing. Tell the"
-            f" site's operator: {BRING_IMAGE}"
+            f" site's operator: {MISSING_IMAGE_ADVICE}"
         )
     except RuntimeMissing as error:
         return str(error)
@@ -64,4 +64,4 @@ def pause(tournament: int, reason: str) -> None:
     row = Tournament.objects.select_for_update().get(pk=tournament)
     if row.state == TournamentState.RUNNING:
         move(row, TournamentState.PAUSED)
-        record(tournament=row, action=HELD, sentence=f"Paused automatically. {reason}")
+        record(tournament=row, action=AUTO_PAUSED, sentence=f"Paused automatically. {reason}")

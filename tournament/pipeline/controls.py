@@ -33,7 +33,7 @@ from tournament.domain.tournaments.models import (
     Match,
     Tournament,
 )
-from tournament.domain.tournaments.previous_result import former
+from tournament.domain.tournaments.previous_result import result_summary
 from tournament.domain.tournaments.states import (
     OPEN_JOB_STATES,
     EntryState,
@@ -42,14 +42,14 @@ from tournament.domain.tournaments.states import (
 )
 from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
 from tournament.pipeline.job_specs import with_new_seeds
-from tournament.results.notices.results import tell_of_job, tell_places
-from tournament.results.replays.services import draw_all
-from tournament.results.totals import keep_totals
+from tournament.results.notices.results import notify_job_change, notify_ranks
+from tournament.results.replays.services import render_all
+from tournament.results.totals import update_totals
 
 Actor = User | None
 
 # Field values that reset a job to its unplayed state.
-FRESH: dict[str, Any] = {
+UNPLAYED_FIELDS: dict[str, Any] = {
     "owner": "",
     "lease_until": None,
     "started_at": None,
@@ -68,25 +68,25 @@ FRESH: dict[str, Any] = {
     "second_logs": "",
 }
 NO_REASON = "no reason was given."
-STOPPED = {"owner": "", "lease_until": None, "progress": 0.0}
+STOPPED_FIELDS = {"owner": "", "lease_until": None, "progress": 0.0}
 
 
 class ExtensionActive(Refusal, IllegalTransition):
     """Source code cannot be published, because a team with an extension could still copy it."""
 
-    def __init__(self, sentence: str) -> None:
-        Exception.__init__(self, sentence)
+    def __init__(self, message: str) -> None:
+        Exception.__init__(self, message)
 
 
 def pause(*, tournament: Tournament, actor: Actor) -> None:
     """Pause the tournament so that no new job starts. Running jobs still finish and count."""
-    with changing(tournament) as row:
+    with locked_tournament(tournament) as row:
         move(row, TournamentState.PAUSED)
         record(tournament=row, actor=actor, action="pause", sentence="Paused the tournament.")
 
 
 def resume(*, tournament: Tournament, actor: Actor) -> None:
-    with changing(tournament) as row:
+    with locked_tournament(tournament) as row:
         if row.state != TournamentState.PAUSED:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.RUNNING)
         move(row, TournamentState.RUNNING)
@@ -98,15 +98,15 @@ def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
 
     Unfinished jobs are cancelled. The results of finished jobs remain available.
     """
-    with changing(tournament) as row:
+    with locked_tournament(tournament) as row:
         move(row, TournamentState.CANCELLED, finished_at=timezone.now())
-        dropped = _drop(row.jobs.all(), OPEN_JOB_STATES)
+        dropped = _cancel_jobs(row.jobs.all(), OPEN_JOB_STATES)
         detail = why or f"This left {counted(dropped, 'pairing')} unplayed."
         message = f"Cancelled the tournament. {detail}"
         record(tournament=row, actor=actor, action="cancel", sentence=message)
 
 
-def show(
+def set_visibility(
     *,
     tournament: Tournament,
     actor: Actor,
@@ -118,7 +118,7 @@ def show(
     Results are frozen from the time `shown_until`. Pass `HIDDEN` to hide all results, or None to
     make them public. Frozen or hidden results become public at `public_at`, if given.
     """
-    with changing(tournament) as row:
+    with locked_tournament(tournament) as row:
         row.shown_until, row.public_at = shown_until, shown_until and public_at
         row.save(update_fields=["shown_until", "public_at"])
         clock = partial(format_moment, zone=row.course.zone)
@@ -140,14 +140,14 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
         if published and row.state != TournamentState.FINISHED:
             raise IllegalTransition(what=str(row), old=row.state, new="published")
         if published:
-            refuse_during_extension(Tournament.objects.filter(pk=row.pk))
+            reject_during_extension(Tournament.objects.filter(pk=row.pk))
         agents = list(row.entries.filter(team__is_baseline=False).values_list("agent", flat=True))
         publishing.publish(agents=agents, published=published)
         message = "Published the source code." if published else "Made the source code private."
         record(tournament=row, actor=actor, action="publish", sentence=message)
 
 
-def refuse_during_extension(tournaments: QuerySet[Tournament]) -> None:
+def reject_during_extension(tournaments: QuerySet[Tournament]) -> None:
     """Raise ExtensionActive if a team can still submit to one of these tournaments."""
     running = active_extensions().filter(
         tournament__in=tournaments.exclude(state=TournamentState.CANCELLED),
@@ -168,11 +168,11 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
     `new_seeds`, an annulled job also counts again. `why` is appended to the message in the activity
     log.
     """
-    with changing(job.tournament) as row:
+    with locked_tournament(job.tournament) as row:
         if row.state == TournamentState.CANCELLED:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.RUNNING)
         locked = Job.objects.select_for_update().get(pk=job.pk)
-        before = former(locked)
+        before = result_summary(locked)
         Fault.objects.filter(match__job=locked).delete()
         Match.objects.filter(job=locked).delete()
         was = locked.get_state_display().lower()
@@ -182,7 +182,7 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
             changes["spec"] = with_new_seeds(locked.spec, row, f"{locked.key}#{again}")
         if new_seeds or locked.state == JobState.CANCELLED:
             changes["annulled"] = ""
-        move(locked, JobState.WAITING, **FRESH, **changes)
+        move(locked, JobState.WAITING, **UNPLAYED_FIELDS, **changes)
         reopen(row)
         seeds = " with new seeds" if new_seeds else ""
         message = f"Requeued pairing {locked.key}{seeds} (previous status: {was}). {why}".rstrip()
@@ -201,10 +201,10 @@ def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
     Fault.objects.filter(match__job__in=locked).delete()
     Match.objects.filter(job__in=locked).delete()
     jobs = Job.objects.filter(pk__in=[job.pk for job in locked])
-    move_all(jobs, set(JobState) - {JobState.WAITING}, JobState.WAITING, **FRESH)
+    move_all(jobs, set(JobState) - {JobState.WAITING}, JobState.WAITING, **UNPLAYED_FIELDS)
     jobs.update(generation=F("generation") + 1, former=None, annulled="")
     out = list(entry.tournament.entries.exclude(state=EntryState.ACTIVE))
-    _drop(jobs.filter(Q(first__in=out) | Q(second__in=out)), OPEN_JOB_STATES)
+    _cancel_jobs(jobs.filter(Q(first__in=out) | Q(second__in=out)), OPEN_JOB_STATES)
 
 
 def unpair(entry: Entry) -> None:
@@ -227,13 +227,13 @@ def unpair(entry: Entry) -> None:
     _jobs_of(entry).delete()
 
 
-def play_afresh(*, job: Job, actor: Actor, why: str) -> None:
+def reset_job(*, job: Job, actor: Actor, why: str) -> None:
     """Requeue a job so that nothing computed for it so far can become its result.
 
     Unlike `requeue`, this also accepts a waiting job, which gets a new generation. Otherwise the
     next master process would reattach to a BOINC workunit left by a previous master.
     """
-    with changing(job.tournament) as row:
+    with locked_tournament(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.WAITING:
             return requeue(job=locked, actor=actor, why=why)
@@ -243,31 +243,31 @@ def play_afresh(*, job: Job, actor: Actor, why: str) -> None:
         record(tournament=row, actor=actor, action="requeue", sentence=message, job=locked)
 
 
-def drop(*, job: Job, actor: Actor, reason: str = "") -> None:
+def annul_job(*, job: Job, actor: Actor, reason: str = "") -> None:
     """Annul a played or undecided job, so that it counts for neither team.
 
     Both teams are notified of the `reason`.
     """
     reason = reason.strip()[:MAX_REASON] or NO_REASON
-    with changing(job.tournament) as row:
+    with locked_tournament(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.DONE:
             if locked.state != JobState.UNDECIDED:
                 raise IllegalTransition(what=str(locked), old=locked.state, new=JobState.CANCELLED)
             move(locked, JobState.CANCELLED, annulled=reason)
         else:
-            refuse_after_cancel(row)
+            reject_if_cancelled(row)
             locked.annulled = reason
             locked.save(update_fields=["annulled"])
         message = f"Annulled pairing {locked.key}: {reason}"
         record(tournament=row, actor=actor, action="drop", sentence=message, job=locked)
-        tell_of_job(locked, f"The pairing was annulled and does not count: {reason}")
+        notify_job_change(locked, f"The pairing was annulled and does not count: {reason}")
 
 
-def count_again(*, job: Job, actor: Actor) -> None:
+def restore_job(*, job: Job, actor: Actor) -> None:
     """Undo the annulment of a played job, so that its result counts again."""
-    with changing(job.tournament) as row:
-        refuse_after_cancel(row)
+    with locked_tournament(job.tournament) as row:
+        reject_if_cancelled(row)
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.DONE or not locked.annulled:
             raise IllegalTransition(what=str(locked), old=locked.state, new="restored")
@@ -275,18 +275,18 @@ def count_again(*, job: Job, actor: Actor) -> None:
         locked.save(update_fields=["annulled"])
         message = f"Restored pairing {locked.key}."
         record(tournament=row, actor=actor, action="count", sentence=message, job=locked)
-        tell_of_job(locked, "The pairing was restored and counts again.")
+        notify_job_change(locked, "The pairing was restored and counts again.")
 
 
-def take_out(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> None:
+def remove_entry(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> None:
     """Withdraw or disqualify a team.
 
     The team's results stop counting and its unfinished jobs are cancelled.
     """
-    with changing(entry.tournament) as row:
-        refuse_after_cancel(row)
+    with locked_tournament(entry.tournament) as row:
+        reject_if_cancelled(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
-        _drop(_jobs_of(locked), (*OPEN_JOB_STATES, JobState.UNDECIDED))
+        _cancel_jobs(_jobs_of(locked), (*OPEN_JOB_STATES, JobState.UNDECIDED))
         move(locked, state, reason=reason[:MAX_REASON])
         word = EntryState(state).label.lower()
         message = f"{locked.team.name} was {word}" + (f": {reason}" if reason else ".")
@@ -295,10 +295,10 @@ def take_out(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> N
 
 def reinstate(*, entry: Entry, actor: Actor) -> None:
     """Reinstate a removed team. Its results count again and its cancelled jobs are requeued."""
-    with changing(entry.tournament) as row:
-        refuse_after_cancel(row)
+    with locked_tournament(entry.tournament) as row:
+        reject_if_cancelled(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
-        queued = _queue_again(locked)
+        queued = _requeue_cancelled(locked)
         move(locked, EntryState.ACTIVE, reason="")
         missed_rounds = row.system == System.SWISS
         if queued or missed_rounds:
@@ -312,7 +312,7 @@ def finish_if_complete(*, tournament: Tournament) -> bool:
 
     Return True if this call finished the tournament. Repeated calls change nothing.
     """
-    with changing(tournament) as row:
+    with locked_tournament(tournament) as row:
         if not row.is_live or row.unpaired or row.jobs.filter(state__in=OPEN_JOB_STATES).exists():
             return False
         move(row, TournamentState.FINISHED, finished_at=timezone.now())
@@ -320,21 +320,21 @@ def finish_if_complete(*, tournament: Tournament) -> bool:
         undecided = f", with {counted(left, 'pairing')} awaiting a decision" if left else ""
         message = f"The tournament finished{undecided}."
         record(tournament=row, action="finish", sentence=message)
-        draw_all(tournament=row)
+        render_all(tournament=row)
     return True
 
 
-def _queue_again(entry: Entry) -> int:
+def _requeue_cancelled(entry: Entry) -> int:
     """Requeue a reinstated team's cancelled jobs against active teams, and return their number."""
     still_in = entry.tournament.entries.filter(state=EntryState.ACTIVE)
     against = Q(first=entry, second__in=still_in) | Q(second=entry, first__in=still_in)
     jobs = Job.objects.filter(against, annulled="")
-    anew = {**FRESH, "generation": F("generation") + 1}
+    anew = {**UNPLAYED_FIELDS, "generation": F("generation") + 1}
     return move_all(jobs, [JobState.CANCELLED], JobState.WAITING, **anew)
 
 
 @contextmanager
-def changing(tournament: Tournament) -> Iterator[Tournament]:
+def locked_tournament(tournament: Tournament) -> Iterator[Tournament]:
     """Lock the tournament in a transaction, yield its row, and update derived data on exit.
 
     When the block exits without an exception, the same transaction updates the tournament's stored
@@ -344,11 +344,11 @@ def changing(tournament: Tournament) -> Iterator[Tournament]:
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         yield row
-        keep_totals(row)
-        tell_places(row)
+        update_totals(row)
+        notify_ranks(row)
 
 
-def refuse_after_cancel(tournament: Tournament) -> None:
+def reject_if_cancelled(tournament: Tournament) -> None:
     if tournament.state == TournamentState.CANCELLED:
         raise IllegalTransition(what=str(tournament), old="cancelled", new="changed")
 
@@ -357,8 +357,8 @@ def _jobs_of(entry: Entry) -> QuerySet[Job]:
     return Job.objects.filter(Q(first=entry) | Q(second=entry), tournament=entry.tournament_id)
 
 
-def _drop(jobs: QuerySet[Job], states: tuple[JobState, ...]) -> int:
-    return move_all(jobs, states, JobState.CANCELLED, **STOPPED)
+def _cancel_jobs(jobs: QuerySet[Job], states: tuple[JobState, ...]) -> int:
+    return move_all(jobs, states, JobState.CANCELLED, **STOPPED_FIELDS)
 
 
 def reopen(tournament: Tournament, *, pair: bool = False) -> None:

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
-from tournament.core.sandbox_backends import Standing
+from tournament.core.sandbox_backends import BackendStatus
 from tournament.domain.tournaments.formats import (
     MAX_JOBS,
     MAX_TEAMS,
     Schedule,
     System,
     job_count,
-    most_teams,
+    max_teams,
 )
 from tournament.domain.tournaments.models import Backend
 
@@ -27,17 +27,17 @@ class CannotStart(Refusal):
     """The tournament cannot start with its current settings or teams."""
 
 
-TOO_FEW = "A tournament needs at least two teams with an active submission."
+TOO_FEW_TEAMS = "A tournament needs at least two teams with an active submission."
 
 
-class ChangedMeanwhile(CannotStart):
+class ConcurrentChange(CannotStart):
     """A concurrent request changed the tournament first. The start can simply be retried."""
 
     def __init__(self) -> None:
         super().__init__("The tournament has just been changed. Review it and try again.")
 
 
-def not_here(backend: Standing) -> str:
+def backend_unavailable_message(backend: BackendStatus) -> str:
     """Return the message for an instructor who chose a backend that this server lacks.
 
     Instructors cannot fix the server, so the message asks them to contact the operator.
@@ -48,13 +48,17 @@ def not_here(backend: Standing) -> str:
     )
 
 
-def wrong_size(schedule: Schedule, teams: int, baselines: int) -> str:
+def size_error(schedule: Schedule, teams: int, baselines: int) -> str:
     """Return an error message if the number of teams does not suit the schedule, or else ""."""
     if schedule.system == System.ROUND_ROBIN:
-        return TOO_FEW if teams + baselines < 2 else too_many(teams + baselines, schedule.rounds)
+        return (
+            TOO_FEW_TEAMS
+            if teams + baselines < 2
+            else round_robin_size_error(teams + baselines, schedule.rounds)
+        )
     if teams < 2:
-        return TOO_FEW
-    maximum = schedule.most_teams(baselines)
+        return TOO_FEW_TEAMS
+    maximum = schedule.max_teams(baselines)
     if teams <= maximum:
         return ""
     remedy = "fewer teams" if teams > MAX_TEAMS else "fewer rounds, baselines or finalists"
@@ -64,13 +68,13 @@ def wrong_size(schedule: Schedule, teams: int, baselines: int) -> str:
     )
 
 
-def too_many(teams: int, rounds: int) -> str:
+def round_robin_size_error(teams: int, rounds: int) -> str:
     """Return an error message if a round robin of this size needs too many jobs, or else ""."""
     if job_count(teams, rounds) <= MAX_JOBS:
         return ""
-    if teams > most_teams():
+    if teams > max_teams():
         return (
-            f"This tournament has {teams} teams, but a round robin allows at most {most_teams()}."
+            f"This tournament has {teams} teams, but a round robin allows at most {max_teams()}."
             f" Choose Swiss or groups, which allow up to {MAX_TEAMS} teams."
         )
     maximum = MAX_JOBS // job_count(teams, 1)

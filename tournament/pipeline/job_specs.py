@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from pacman_engine.job import job_spec
-from pacman_engine.job_random import Lots
+from pacman_engine.job_random import JobRandom
 from pacman_engine.layout import Layout, LayoutError
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -34,8 +34,8 @@ def spec_of(
     spec = job_spec(
         tournament=tournament.slug,
         job=key,
-        red=_side(first),
-        blue=_side(second),
+        red=_team_spec(first),
+        blue=_team_spec(second),
         layouts=layouts,
         length=tournament.length,
         rules=tournament.rules,
@@ -55,7 +55,7 @@ def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> d
     The layouts and sides stay the same. The random values are derived from `name`, which must not
     have been used before.
     """
-    rng = Lots(tournament.secret, tournament.slug, name)
+    rng = JobRandom(tournament.secret, tournament.slug, name)
     matches = [
         {**match, "seed": rng.seed(match["number"]), "starter": rng.starter(match["number"])}
         for match in spec["matches"]
@@ -63,5 +63,5 @@ def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> d
     return {**spec, "matches": matches}
 
 
-def _side(entry: Entry) -> Mapping[str, Any]:
+def _team_spec(entry: Entry) -> Mapping[str, Any]:
     return {"name": entry.team.name, "sha256": entry.agent.sha256, "options": {}}

@@ -5,13 +5,13 @@ from __future__ import annotations
 from django.db import transaction
 from django.db.models import F
 
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.labels import REASSIGNED, alternatives
+from tournament.domain.tournaments.labels import REASSIGNED, computed_by_alternatives
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
 from tournament.domain.tournaments.transitions import move_all
-from tournament.pipeline.controls import STOPPED, Actor
+from tournament.pipeline.controls import STOPPED_FIELDS, Actor
 
 
 class CannotReassign(Exception):
@@ -27,15 +27,15 @@ def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -
     is already selected or is not available.
     """
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
-    if computed_by not in alternatives(row):
+    if computed_by not in computed_by_alternatives(row):
         raise CannotReassign(
             f"“{computed_by.label}” is already selected or is not available on this site."
         )
     row.computed_by = computed_by
     row.save(update_fields=["computed_by"])
     jobs = row.jobs.filter(state__in=OPEN_JOB_STATES)
-    hold(jobs)
-    move_all(jobs, [JobState.RUNNING], JobState.WAITING, **STOPPED)
+    lock_rows(jobs)
+    move_all(jobs, [JobState.RUNNING], JobState.WAITING, **STOPPED_FIELDS)
     jobs.update(generation=F("generation") + 1)
     message = f"Changed where matches may run to “{computed_by.label}”."
     record(tournament=row, actor=actor, action=REASSIGNED, sentence=message)

@@ -14,16 +14,20 @@ from django.core.checks import CheckMessage, Error, Info, Tags, Warning, registe
 from django.db import DatabaseError, connection
 
 from tournament.core.bind import is_loopback
-from tournament.core.database.pool import ALLOWED, Room
-from tournament.core.files.images import BRING_IMAGE, store
-from tournament.core.lab import LAB
-from tournament.core.sandbox_backends import lines as backend_lines
-from tournament.core.sandbox_backends import standing
+from tournament.core.database.pool import LIMITS_QUERY, ConnectionLimit
+from tournament.core.files.images import MISSING_IMAGE_ADVICE, store
+from tournament.core.lab import LAB_INTERFACE
+from tournament.core.sandbox_backends import backend_status
+from tournament.core.sandbox_backends import status_report as backend_lines
 from tournament.domain.tournaments.selectors import pinned_images
-from tournament.processes.migrate import NEWER, WHAT_TO_DO, unknown_migrations
+from tournament.processes.migrate import (
+    NEWER_DATABASE_ERROR,
+    NEWER_DATABASE_HINT,
+    unknown_migrations,
+)
 
 
-def demo_accounts_in_danger(host: str | None = None) -> str:
+def demo_accounts_error(host: str | None = None) -> str:
     """Return an error message if active demo accounts make it unsafe to start the site, or "".
 
     Demo accounts are allowed only if `DEBUG` is on and the site is reachable only from this
@@ -55,7 +59,7 @@ def check_demo_accounts(
 ) -> list[CheckMessage]:
     if not databases:
         return []
-    message = demo_accounts_in_danger()
+    message = demo_accounts_error()
     return [Error(message, id="tournament.E001")] if message else []
 
 
@@ -73,8 +77,8 @@ def check_database_version(
         unknown = unknown_migrations()
     except DatabaseError:  # Other checks report an unavailable database.
         return []
-    found = NEWER.format(", ".join(unknown))
-    return [Error(found, hint=WHAT_TO_DO, id="tournament.E010")] if unknown else []
+    found = NEWER_DATABASE_ERROR.format(", ".join(unknown))
+    return [Error(found, hint=NEWER_DATABASE_HINT, id="tournament.E010")] if unknown else []
 
 
 @register(Tags.database)
@@ -86,8 +90,8 @@ def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> 
         return []
     try:
         with connection.cursor() as cursor:
-            cursor.execute(ALLOWED)
-            limit = Room.of(*cursor.fetchone())
+            cursor.execute(LIMITS_QUERY)
+            limit = ConnectionLimit.of(*cursor.fetchone())
     except DatabaseError:  # Other checks report an unavailable database.
         return []
     if limit.allowed >= limit.needed:
@@ -120,7 +124,7 @@ def check_images(databases: Sequence[str] | None = None, **kwargs: Any) -> list[
         Warning(
             f"The runtime image {image} is missing. These tournaments cannot finish without it: "
             f"{', '.join(names)}.",
-            hint=BRING_IMAGE,
+            hint=MISSING_IMAGE_ADVICE,
             id="tournament.W011",
         )
         for image, names in pinned.items()
@@ -175,7 +179,7 @@ def check_backends(**kwargs: Any) -> list[CheckMessage]:
     required = {settings.SANDBOX: "tournament.W002"}
     if settings.NATIVE_TRUSTED:
         required.setdefault("native", "tournament.W005")
-    found = [(standing(name), code) for name, code in required.items()]
+    found = [(backend_status(name), code) for name, code in required.items()]
     return [
         Warning(
             f"The {status.name} backend is not available. {status.missing}",
@@ -190,7 +194,7 @@ def check_backends(**kwargs: Any) -> list[CheckMessage]:
 
 
 @register(Tags.security, deploy=True)
-def tell_backends(**kwargs: Any) -> list[CheckMessage]:
+def report_backends(**kwargs: Any) -> list[CheckMessage]:
     """List the status of every backend, available or not, in the output of `check --deploy`."""
     return [Info(line, id="tournament.I001") for line in backend_lines()]
 
@@ -240,7 +244,9 @@ def check_debug(**kwargs: Any) -> list[CheckMessage]:
 @register(Tags.security)
 def check_lab(**kwargs: Any) -> list[CheckMessage]:
     """Report a file-based broker if matches are to run on lab machines, which cannot reach it."""
-    if settings.PYMW_INTERFACE != LAB or not settings.CELERY_BROKER_URL.startswith("filesystem:"):
+    if settings.PYMW_INTERFACE != LAB_INTERFACE or not settings.CELERY_BROKER_URL.startswith(
+        "filesystem:"
+    ):
         return []
     return [
         Error(

@@ -62,24 +62,24 @@ class Child:
         except BlockingIOError:
             return None
 
-    def ask_to_end(self) -> None:
+    def terminate(self) -> None:
         """Send SIGTERM to the process but not to its group, so that it can stop its children in
         order.
         """
         self._process.terminate()
 
-    def bury(self) -> tuple[list[str], int]:
+    def reap(self) -> tuple[list[str], int]:
         """Kill the remaining processes of the group, and return
         `(last output lines, exit code)`.
         """
-        subprocesses.end_group(self._process, signal.SIGKILL)
+        subprocesses.signal_group(self._process, signal.SIGKILL)
         code = self._process.wait()
         lines, _ = self.lines()
         os.close(self._output)
         return lines, code
 
 
-def ending(code: int) -> str:
+def describe_exit(code: int) -> str:
     """Describe an exit code, for example "exited with code 1" or "was killed by SIGKILL"."""
     if code < 0:
         return f"was killed by {signal.Signals(-code).name}"

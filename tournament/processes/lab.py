@@ -28,8 +28,8 @@ def run_lab_worker(*, processes: int) -> None:
 
     Raises `InterfaceException` if the broker cannot be used.
     """
-    from pymw_bridge.celery.broker import broker_at
+    from pymw_bridge.celery.broker import get_broker
     from pymw_bridge.celery.worker import run_worker
 
-    broker = broker_at(settings.CELERY_BROKER_URL, lab.PROGRAM)
-    run_worker(broker, processes=processes, images=settings.IMAGES, entries=lab.ENTRIES)
+    broker = get_broker(settings.CELERY_BROKER_URL, lab.PROGRAM_ID)
+    run_worker(broker, processes=processes, images=settings.IMAGES, entries=lab.ENTRY_POINTS)

@@ -16,15 +16,15 @@ from django.conf import settings
 from django.db import OperationalError
 
 from pymw_bridge import InterfaceException, Master, get_interface
-from tournament.classroom.disputes.rerun import Replayer
-from tournament.classroom.practice.runner import Practiser
-from tournament.core.lab import LAB
+from tournament.classroom.disputes.rerun import DisputeRunner
+from tournament.classroom.practice.runner import PracticeRunner
+from tournament.core.lab import LAB_INTERFACE
 from tournament.domain.tournaments import master_lease
-from tournament.domain.tournaments.labels import TO_PROJECT
-from tournament.pipeline.dispatch.dispatcher import Dispatcher, Stopped
+from tournament.domain.tournaments.labels import PROJECT_INTERFACE
+from tournament.pipeline.dispatch.dispatcher import Dispatcher, MasterStopped
 from tournament.pipeline.dispatch.validate import Validator
 from tournament.processes.lab import lab_interface
-from tournament.processes.periodic import Timetable
+from tournament.processes.periodic import PeriodicTasks
 from tournament.volunteers.jobs.interface import (
     VOLUNTEER_INTERFACES,
     computed_by,
@@ -36,9 +36,9 @@ log = logging.getLogger(__name__)
 
 NICE = 5
 # PyMW interfaces that play on this machine, and so accept a number of workers.
-LOCAL = ("multicore", "generic")
+LOCAL_INTERFACES = ("multicore", "generic")
 # PyMW interfaces that play on remote hosts of which this site has no record.
-ELSEWHERE = (TO_PROJECT, LAB)
+REMOTE_INTERFACES = (PROJECT_INTERFACE, LAB_INTERFACE)
 
 
 def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = False) -> None:
@@ -49,12 +49,12 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
     had claimed.
     """
     workers = workers or os.cpu_count() or 1
-    owner = master_lease.take(interface=settings.PYMW_INTERFACE, workers=workers)
-    practice_runner = Practiser(workers, wake=lambda: dispatcher.wake())
+    owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
+    practice_runner = PracticeRunner(workers, wake=lambda: dispatcher.wake())
     try:
         with (
-            _checker(workers) as checker,
-            _pymw(workers, checker) as pymw,
+            _validator(workers) as checker,
+            _pymw_master(workers, checker) as pymw,
             closing(practice_runner),
         ):
             dispatcher = Dispatcher(
@@ -63,7 +63,7 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
                 owner=owner,
                 workers=workers,
                 computed_by=_computed_by(),
-                duties=(Timetable(), Replayer(pymw), practice_runner),
+                loop_tasks=(PeriodicTasks(), DisputeRunner(pymw), practice_runner),
             )
             log.info(
                 "Master process started and ready to schedule matches (PyMW interface: %s, "
@@ -73,16 +73,16 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
             )
             dispatcher.run(stop, until_idle=until_idle)
     finally:
-        _leave(owner)
+        _release_lease(owner)
 
 
 @contextmanager
-def _pymw(workers: int, checker: Validator) -> Iterator[Master]:
+def _pymw_master(workers: int, checker: Validator) -> Iterator[Master]:
     # The job rows record what has been done, so PyMW does not need to keep results.
     try:
         pymw = Master(_interface(settings.PYMW_INTERFACE, workers, checker), remember=0)
     except InterfaceException as error:
-        raise Stopped(f"{error}.") from error
+        raise MasterStopped(f"{error}.") from error
     try:
         yield pymw
     finally:
@@ -94,7 +94,7 @@ def _has_volunteers() -> bool:
 
 
 def _computed_by() -> Callable[[str], list[int]] | None:
-    if settings.PYMW_INTERFACE in ELSEWHERE:
+    if settings.PYMW_INTERFACE in REMOTE_INTERFACES:
         return lambda key: []
     return computed_by if _has_volunteers() else None
 
@@ -102,18 +102,18 @@ def _computed_by() -> Callable[[str], list[int]] | None:
 def _interface(name: str, workers: int, checker: Validator) -> Any:
     if _has_volunteers():
         return volunteer_interface(name, workers=workers, checker=checker)
-    if name == TO_PROJECT:
+    if name == PROJECT_INTERFACE:
         return official_interface(workers=workers, nice=NICE, checker=checker)
-    if name == LAB:
+    if name == LAB_INTERFACE:
         return lab_interface(workers=workers, nice=NICE)
-    options: dict[str, Any] = {"workers": workers, "nice": NICE} if name in LOCAL else {}
+    options: dict[str, Any] = {"workers": workers, "nice": NICE} if name in LOCAL_INTERFACES else {}
     return get_interface(name, **options)
 
 
 @contextmanager
-def _checker(workers: int) -> Iterator[Validator]:
+def _validator(workers: int) -> Iterator[Validator]:
     # Results from remote hosts arrive faster than one process can validate them.
-    is_remote = _has_volunteers() or settings.PYMW_INTERFACE in ELSEWHERE
+    is_remote = _has_volunteers() or settings.PYMW_INTERFACE in REMOTE_INTERFACES
     checker = Validator(workers if is_remote else 1)
     checker.start()
     try:
@@ -122,9 +122,9 @@ def _checker(workers: int) -> Iterator[Validator]:
         checker.close()
 
 
-def _leave(owner: str) -> None:
+def _release_lease(owner: str) -> None:
     try:
-        master_lease.leave(owner)
+        master_lease.release(owner)
     except OperationalError:
         log.warning(
             "Could not release the lock that prevents a second master process from running. The "

@@ -14,8 +14,12 @@ from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 from django.template.defaultfilters import pluralize
 
-NEWER = "This database has been upgraded by a newer version of the site (unknown migrations: {})."
-WHAT_TO_DO = "Install the newer version again, or restore the backup from before the upgrade."
+NEWER_DATABASE_ERROR = (
+    "This database has been upgraded by a newer version of the site (unknown migrations: {})."
+)
+NEWER_DATABASE_HINT = (
+    "Install the newer version again, or restore the backup from before the upgrade."
+)
 
 
 def unknown_migrations() -> list[str]:
@@ -28,20 +32,22 @@ def unknown_migrations() -> list[str]:
     return sorted(f"{app}.{name}" for app, name in applied if app in loader.migrated_apps)
 
 
-def bring_up_to_date(say: Callable[[str], object]) -> None:
+def bring_up_to_date(write: Callable[[str], object]) -> None:
     """Apply pending migrations, first making a backup copy if the database is an SQLite file.
 
     `write` receives progress messages, including the path of the copy. Raises `CommandError` if a
     newer version of the site has migrated the database.
     """
     if unknown := unknown_migrations():
-        raise CommandError(f"{NEWER.format(unknown[0])} {WHAT_TO_DO}", returncode=2)
+        raise CommandError(
+            f"{NEWER_DATABASE_ERROR.format(unknown[0])} {NEWER_DATABASE_HINT}", returncode=2
+        )
     executor = MigrationExecutor(connection)
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
     if plan and executor.loader.applied_migrations:  # The database is neither new nor up to date.
         if connection.vendor == "sqlite":
-            say(f"Saved a copy of the database as {_back_up_sqlite(plan[0][0].name)}")
-        say(f"Upgrading the database: applying {len(plan)} migration{pluralize(len(plan))}")
+            write(f"Saved a copy of the database as {_back_up_sqlite(plan[0][0].name)}")
+        write(f"Upgrading the database: applying {len(plan)} migration{pluralize(len(plan))}")
     call_command("migrate", verbosity=0)
 
 

@@ -24,19 +24,19 @@ log = logging.getLogger(__name__)
 INTERVAL = 5.0
 
 _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...] = (
-    (series.due, series.make_nights),
-    (start.due, start.start_due),
-    (extensions.ended, extensions.settle),
+    (series.due, series.create_due_tournaments),
+    (start.drafts_due_to_start, start.request_auto_start),
+    (extensions.unsettled_extensions, extensions.settle),
     (deadlines.due, deadlines.remind),
     (deadlines.due_extensions, deadlines.remind_of_extension),
     (
         lambda: Tournament.objects.filter(public_at__lte=timezone.now()),
-        lambda tournament: controls.show(tournament=tournament, actor=None),
+        lambda tournament: controls.set_visibility(tournament=tournament, actor=None),
     ),
 )
 
 
-class Timetable:
+class PeriodicTasks:
     """A task in the master's loop that runs the due actions every `INTERVAL` seconds."""
 
     def __init__(self) -> None:
@@ -45,11 +45,11 @@ class Timetable:
     def step(self) -> bool:
         if time.monotonic() >= self._next:
             self._next = time.monotonic() + INTERVAL
-            do_what_is_due()
+            run_due_actions()
         return False
 
 
-def do_what_is_due() -> None:
+def run_due_actions() -> None:
     """Run every scheduled action that is due.
 
     An action that fails is logged and retried on the next call. It does not block other actions.

@@ -18,11 +18,11 @@ from pymw_bridge.interpreter import wasm
 from tournament.core.sandbox_backends import current_image_or_none
 from tournament.processes import subprocesses
 
-Say = Callable[[str], object]
-BUILD = [sys.executable, "-m", "pacman_engine", "image", "build"]
+WriteLine = Callable[[str], object]
+BUILD_COMMAND = [sys.executable, "-m", "pacman_engine", "image", "build"]
 
 
-def prepare(say: Say) -> None:
+def prepare_image(write: WriteLine) -> None:
     """Build and compile the runtime image if necessary, passing each progress line to `write`.
 
     Does nothing unless the site uses the `wasm` backend. If the build fails, raises `CommandError`
@@ -32,17 +32,21 @@ def prepare(say: Say) -> None:
         return
     lines = []
     with subprocess.Popen(  # noqa: S603 - our own command
-        BUILD, cwd=settings.BASE_DIR, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True
+        BUILD_COMMAND,
+        cwd=settings.BASE_DIR,
+        stdin=subprocess.DEVNULL,
+        stderr=subprocess.PIPE,
+        text=True,
     ) as building:
         assert building.stderr is not None  # noqa: S101 - stderr is a pipe
         for line in building.stderr:
             lines.append(line.rstrip())
-            say(lines[-1])
+            write(lines[-1])
     if building.returncode != 0:
         raise CommandError(_failure_message(lines), returncode=2)
 
 
-class NumpyForOthers:
+class NumpyBuilder:
     """Builds the numpy runtime image on request, in a child process that dies with this process.
 
     Creating a builder clears any earlier failure, so that the next request tries again.
@@ -53,7 +57,7 @@ class NumpyForOthers:
         self._building: subprocess.Popen[bytes] | None = None
         forget()
 
-    def look(self) -> None:
+    def start_if_requested(self) -> None:
         """Start the build if it has been requested and is not already running.
 
         The calling thread must stay alive, because the build process is terminated when it exits.
@@ -62,7 +66,7 @@ class NumpyForOthers:
             return
         if settings.NUMPY and standing().phase == Phase.WANTED:
             self._building = subprocesses.start(
-                [*BUILD, "--numpy"],
+                [*BUILD_COMMAND, "--numpy"],
                 cwd=settings.BASE_DIR,
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,

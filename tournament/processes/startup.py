@@ -20,7 +20,7 @@ from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, Course, InvitationMail
-from tournament.domain.tournaments.visibility import shown
+from tournament.domain.tournaments.visibility import public_jobs
 from tournament.pipeline.submissions import checks, trials
 from tournament.results.notices import mail as notifications
 from tournament.results.notices.models import NoticeMail
@@ -28,7 +28,7 @@ from tournament.results.ratings import queue, recompute
 from tournament.results.ratings.models import Refresh
 from tournament.results.replays import services as gifs
 from tournament.results.replays.models import Gif
-from tournament.results.totals import keep_missing
+from tournament.results.totals import store_missing_totals
 
 
 def register_work() -> None:
@@ -37,30 +37,32 @@ def register_work() -> None:
         password_reset.KIND,
         PasswordResetMail,
         password_reset.compose,
-        words="password reset emails",
+        label="password reset emails",
     )
     mail.register(
         course_invitations.KIND,
         InvitationMail,
         course_invitations.compose,
-        words="course invitation emails",
+        label="course invitation emails",
     )
-    work.register(checks.KIND, Check, checks.run_check, words="submission checks")
-    work.register(trials.KIND, Trial, trials.run_trial, words="trial matches", due=trials.due)
+    work.register(checks.KIND, Check, checks.run_check, label="submission checks")
+    work.register(
+        trials.KIND, Trial, trials.run_trial, label="trial matches", due=trials.startable_trials
+    )
     mail.register(
         team_invitations.KIND,
         TeamInvitationMail,
         team_invitations.compose,
-        words="team invitation emails",
+        label="team invitation emails",
     )
     work.register(queue.KIND, Refresh, recompute.refresh)
-    work.register(gifs.KIND, Gif, gifs.run_gif, words="GIFs", due=gifs.due)
+    work.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
     mail.register(
         notifications.KIND,
         NoticeMail,
         notifications.compose,
-        words="notification emails",
-        only=shown("notice__"),  # An email about hidden results waits until they are public.
+        label="notification emails",
+        only=public_jobs("notice__"),  # An email about hidden results waits until they are public.
     )
 
 
@@ -71,7 +73,7 @@ def connect_signals() -> None:
     """
     post_migrate.connect(_restore_first_course, sender=apps.get_app_config("courses"))
     post_migrate.connect(_store_missing_totals, sender=apps.get_app_config("standings"))
-    post_save.connect(enrolment.into_the_only_course, sender=settings.AUTH_USER_MODEL)
+    post_save.connect(enrolment.enrol_in_only_course, sender=settings.AUTH_USER_MODEL)
 
 
 def _restore_first_course(*, plan: Any = None, **_: Any) -> None:
@@ -92,5 +94,5 @@ def _store_missing_totals(*, plan: Any = None, **_: Any) -> None:
         return
     executor = MigrationExecutor(connection)
     if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
-        keep_missing()
-        queue.for_missing()
+        store_missing_totals()
+        queue.enqueue_missing()

@@ -33,7 +33,7 @@ def start(
     )
 
 
-def tie_forks() -> None:
+def kill_forks_on_exit() -> None:
     """Ensure that every child that this process forks later is killed when this process dies.
 
     This also applies if the process dies immediately after the fork. Grandchildren are not
@@ -57,7 +57,7 @@ def _die_with_parent(parent: int, death_signal: int = signal.SIGTERM) -> Callabl
     return tie
 
 
-def end_group(child: subprocess.Popen[bytes], signal_number: int) -> None:
+def signal_group(child: subprocess.Popen[bytes], signal_number: int) -> None:
     """Send a signal to a child's process group. Do nothing if the group no longer exists."""
     try:
         os.killpg(child.pid, signal_number)
@@ -65,9 +65,9 @@ def end_group(child: subprocess.Popen[bytes], signal_number: int) -> None:
         return
 
 
-def manage(*words: str) -> list[str]:
+def manage_command(*args: str) -> list[str]:
     """Return the command line for `manage.py ARGS`, in a checkout or an installed package."""
     script = settings.BASE_DIR / "manage.py"
     # -P keeps a folder named `tournament` in the working directory from shadowing the package.
     program = [str(script)] if script.is_file() else ["-P", "-m", "tournament"]
-    return [sys.executable, "-u", *program, *words]
+    return [sys.executable, "-u", *program, *args]

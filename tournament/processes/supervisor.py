@@ -14,9 +14,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from types import FrameType
 
-from tournament.processes.child import Child, ending
+from tournament.processes.child import Child, describe_exit
 
-Say = Callable[[str, str], None]
+WriteLine = Callable[[str, str], None]
 """An output callback that takes a process label and one line of text without its newline."""
 
 INITIAL_RESTART_DELAY, MAX_RESTART_DELAY = 1.0, 30.0
@@ -33,18 +33,18 @@ class Service:
     name: str
     argv: Sequence[str]
     child: Child | None = None
-    pause: float = INITIAL_RESTART_DELAY
-    due: float = 0.0
+    restart_delay: float = INITIAL_RESTART_DELAY
+    restart_at: float = 0.0
 
 
 class Supervisor:
     """Keeps a list of commands running. They are started and stopped in the given order."""
 
-    def __init__(self, commands: Sequence[tuple[str, Sequence[str]]], say: Say) -> None:
-        self._posts = [Service(name, argv) for name, argv in commands]
-        self._say = say
+    def __init__(self, commands: Sequence[tuple[str, Sequence[str]]], write: WriteLine) -> None:
+        self._services = [Service(name, argv) for name, argv in commands]
+        self._write = write
         self._selector = selectors.DefaultSelector()
-        self._stops = 0
+        self._stop_signals = 0
 
     def run(self) -> None:
         """Run until SIGINT, SIGTERM or SIGHUP, then stop all children.
@@ -59,61 +59,63 @@ class Supervisor:
                 wake_reader, selectors.EVENT_READ, lambda: wake_reader.recv(4096)
             )
             signal.set_wakeup_fd(wake_writer.fileno(), warn_on_full_buffer=False)
-            self._take_signals()
+            self._install_signal_handlers()
             try:
                 self._keep_running()
             finally:
-                self._end_all()
+                self._stop_all()
                 signal.set_wakeup_fd(-1)
 
-    def _take_signals(self) -> None:
+    def _install_signal_handlers(self) -> None:
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, self._on_stop)
         signal.signal(signal.SIGCHLD, lambda *_: None)  # A handler makes SIGCHLD wake the selector.
 
     def _on_stop(self, number: int, frame: FrameType | None) -> None:
-        self._stops += 1
+        self._stop_signals += 1
 
     def _keep_running(self) -> None:
-        while not self._stops:
-            for service in self._posts:
-                self._attend(service)
-            waiting = [service.due for service in self._posts if service.child is None]
+        while not self._stop_signals:
+            for service in self._services:
+                self._check_service(service)
+            waiting = [service.restart_at for service in self._services if service.child is None]
             self._listen(min(waiting) if waiting else None)
 
-    def _attend(self, service: Service) -> None:
+    def _check_service(self, service: Service) -> None:
         if service.child is None:
-            if time.monotonic() >= service.due:
+            if time.monotonic() >= service.restart_at:
                 self._start(service)
         elif service.child.exit_code() is not None:
-            self._replace(service, service.child)
+            self._schedule_restart(service, service.child)
 
     def _start(self, service: Service) -> None:
         child = service.child = Child(service.argv)
         self._selector.register(child, selectors.EVENT_READ, lambda: self._relay(service, child))
-        self._say(service.name, f"started (process {child.pid})")
+        self._write(service.name, f"started (process {child.pid})")
 
-    def _replace(self, service: Service, child: Child) -> None:
+    def _schedule_restart(self, service: Service, child: Child) -> None:
         """Clean up after a child that exited unexpectedly, and schedule its restart."""
         if child.age >= STABLE_UPTIME:
-            service.pause = INITIAL_RESTART_DELAY
-        code = self._bury(service, child)
-        self._say(service.name, f"{ending(code)}; restarting in {service.pause:.0f} s")
-        service.due = time.monotonic() + service.pause
-        service.pause = min(2 * service.pause, MAX_RESTART_DELAY)
+            service.restart_delay = INITIAL_RESTART_DELAY
+        code = self._reap(service, child)
+        self._write(
+            service.name, f"{describe_exit(code)}; restarting in {service.restart_delay:.0f} s"
+        )
+        service.restart_at = time.monotonic() + service.restart_delay
+        service.restart_delay = min(2 * service.restart_delay, MAX_RESTART_DELAY)
 
-    def _bury(self, service: Service, child: Child) -> int:
+    def _reap(self, service: Service, child: Child) -> int:
         self._stop_listening(child)
-        lines, code = child.bury()
+        lines, code = child.reap()
         for line in lines:
-            self._say(service.name, line)
+            self._write(service.name, line)
         service.child = None
         return code
 
     def _relay(self, service: Service, child: Child) -> None:
         lines, more = child.lines()
         for line in lines:
-            self._say(service.name, line)
+            self._write(service.name, line)
         if not more:
             self._stop_listening(child)
 
@@ -126,17 +128,17 @@ class Supervisor:
         for key, _ in self._selector.select(timeout):
             key.data()
 
-    def _end_all(self) -> None:
+    def _stop_all(self) -> None:
         deadline = time.monotonic() + SHUTDOWN_TIMEOUT
-        for service in self._posts:
+        for service in self._services:
             if service.child is not None:
-                self._end(service, service.child, deadline)
+                self._stop(service, service.child, deadline)
 
-    def _end(self, service: Service, child: Child, deadline: float) -> None:
+    def _stop(self, service: Service, child: Child, deadline: float) -> None:
         """Stop one child with SIGTERM. Kill it at the deadline or on a second Ctrl-C."""
-        child.ask_to_end()
-        while child.exit_code() is None and self._stops < 2 and time.monotonic() < deadline:
+        child.terminate()
+        while child.exit_code() is None and self._stop_signals < 2 and time.monotonic() < deadline:
             self._listen(deadline)
         late = child.exit_code() is None
-        self._bury(service, child)
-        self._say(service.name, "killed because it did not stop in time" if late else "stopped")
+        self._reap(service, child)
+        self._write(service.name, "killed because it did not stop in time" if late else "stopped")

@@ -11,7 +11,7 @@ from threading import Event, Thread
 from django.db import connections
 
 from tournament.core.background import work
-from tournament.processes.sandbox import NumpyForOthers
+from tournament.processes.sandbox import NumpyBuilder
 from tournament.web.stalls.background import record_sweep
 
 log = logging.getLogger(__name__)
@@ -19,7 +19,7 @@ INTERVAL = 10.0
 """Seconds between two sweeps."""
 
 
-def start_sweeper(stop: Event, numpy: NumpyForOthers) -> Thread:
+def start_sweeper(stop: Event, numpy: NumpyBuilder) -> Thread:
     """Start and return a thread that resends pending work until `stop` is set.
 
     The first successful sweep covers all queued work. Later sweeps run every `INTERVAL` seconds and
@@ -30,11 +30,11 @@ def start_sweeper(stop: Event, numpy: NumpyForOthers) -> Thread:
     return thread
 
 
-def _sweep_until(stop: Event, numpy: NumpyForOthers) -> None:
+def _sweep_until(stop: Event, numpy: NumpyBuilder) -> None:
     everything = True
     while True:
         try:
-            numpy.look()
+            numpy.start_if_requested()
         except Exception:
             log.exception("Could not start building the numpy image; retrying in %.0f s", INTERVAL)
         everything = not _sweep(everything) and everything

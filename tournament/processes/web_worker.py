@@ -6,12 +6,12 @@ from typing import Any
 
 from gunicorn.workers.gthread import ThreadWorker
 
-from tournament.core.http.arrival_time import taken
+from tournament.core.http.arrival_time import track_arrival
 
 
 class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
     """A threaded worker that records when each request arrived, before it waited for a thread."""
 
     def handle(self, conn: Any) -> Any:
-        with taken(conn.sock):
+        with track_arrival(conn.sock):
             return super().handle(conn)

@@ -17,32 +17,32 @@ from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.models import Entry, Fault, Job
 from tournament.domain.tournaments.states import STARTED_STATES
-from tournament.domain.tournaments.visibility import not_hidden, shown
+from tournament.domain.tournaments.visibility import not_hidden, public_jobs
 from tournament.results.standings.aggregates import COUNTED_FAULTS
 
-BROKEN, FAILING = "unchecked", "failing"
+CHECK_FAILED, FAILING = "unchecked", "failing"
 """Display statuses in addition to `AgentState`: the check itself broke; the agent often
 forfeits.
 """
-OFTEN = 0.1
+MAX_FORFEIT_SHARE = 0.1
 """A submission counts as failing if it forfeits more than this share of its matches."""
-MATCHES_OF_A_JOB = 3
+MATCHES_PER_JOB = 3
 Counts = tuple[int, int, int]  # (submission ID, matches played, matches forfeited)
 
 
-def condition(agent: Agent, failing: Collection[int]) -> str:
+def display_status(agent: Agent, failing: Collection[int]) -> str:
     """Return the status to display for a submission: `CHECK_FAILED`, `FAILING` or its state.
 
     `failing` contains the primary keys of the submissions that often forfeit.
     """
     check = getattr(agent, "check_row", None)
     if check is not None and check.state == WorkState.FAILED:
-        return BROKEN
+        return CHECK_FAILED
     fails = agent.state == AgentState.READY and agent.pk in failing
     return FAILING if fails else str(agent.state)
 
 
-def failing(agents: Iterable[Agent]) -> frozenset[int]:
+def failing_ids(agents: Iterable[Agent]) -> frozenset[int]:
     """Return the primary keys of the submissions that often forfeit trial or tournament matches.
 
     Takes two queries, and three more while any of the submissions is in a live tournament.
@@ -53,7 +53,9 @@ def failing(agents: Iterable[Agent]) -> frozenset[int]:
     for key, played, forfeited in (*_in_trials(keys), *_in_tournaments(keys)):
         matches[key] += played
         forfeits[key] += forfeited
-    return frozenset(key for key, number in forfeits.items() if number > OFTEN * matches[key])
+    return frozenset(
+        key for key, number in forfeits.items() if number > MAX_FORFEIT_SHARE * matches[key]
+    )
 
 
 def _in_trials(keys: list[int]) -> Iterator[Counts]:
@@ -74,17 +76,19 @@ def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
         if jobs is None:
             live[entry] = key
         else:
-            yield key, jobs * MATCHES_OF_A_JOB, faults
+            yield key, jobs * MATCHES_PER_JOB, faults
     if not live:
         return
     for entry, number in _count_by_entry(
-        Fault.objects.filter(COUNTED_FAULTS, shown("match__job__"), entry__in=live), "entry"
+        Fault.objects.filter(COUNTED_FAULTS, public_jobs("match__job__"), entry__in=live), "entry"
     ):
         yield live[entry], 0, number
     for side in ("first", "second"):
-        done = Job.objects.filter(shown(), outcome__gt="", annulled="", **{f"{side}__in": live})
+        done = Job.objects.filter(
+            public_jobs(), outcome__gt="", annulled="", **{f"{side}__in": live}
+        )
         for entry, number in _count_by_entry(done, side):
-            yield live[entry], number * MATCHES_OF_A_JOB, 0
+            yield live[entry], number * MATCHES_PER_JOB, 0
 
 
 def _count_by_entry(rows: QuerySet[Any], entry: str) -> Iterator[tuple[int, int]]:

@@ -26,13 +26,13 @@ from tournament.results.standings.models import (
 from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.statistics import Statistics, count_matches
 
-BATCH = 100
-NOTHING = Tally().numbers
+BATCH_SIZE = 100
+ZERO_TALLY = Tally().numbers
 Numbers = dict[str, Any]
 
 
 @transaction.atomic
-def keep_totals(tournament: Tournament) -> None:
+def update_totals(tournament: Tournament) -> None:
     """Store the tournament's totals if it is finished and public; otherwise delete them.
 
     Call this at the end of every transaction that changes which results count. The caller must hold
@@ -44,10 +44,10 @@ def keep_totals(tournament: Tournament) -> None:
     if not finished and not stored.exists():
         return
     site = SiteTotals.locked()
-    before = _forget(tournament)
-    after = _entries(finished) if finished else []
-    EntryTotals.objects.bulk_create(after, batch_size=BATCH)
-    _change_teams(before, after, counts=tournament.counts)
+    before = _delete_entry_totals(tournament)
+    after = _compute_entry_totals(finished) if finished else []
+    EntryTotals.objects.bulk_create(after, batch_size=BATCH_SIZE)
+    _update_team_totals(before, after, counts=tournament.counts)
     course = str(tournament.course_id)
     total = Statistics.of(site.statistics.get(course, {}))
     for row in stored:
@@ -59,10 +59,10 @@ def keep_totals(tournament: Tournament) -> None:
         total += matches
     site.statistics[course] = total.document()
     site.save()
-    queue.after_results(tournament)
+    queue.enqueue_for_tournament(tournament)
 
 
-def keep_missing() -> int:
+def store_missing_totals() -> int:
     """Store totals for the finished, public tournaments that lack them, and return how many did.
 
     Totals are missing for data from a release that did not store them, including imported rows.
@@ -71,11 +71,11 @@ def keep_missing() -> int:
     pks = list(missing.order_by("pk").values_list("pk", flat=True))
     for pk in pks:
         with transaction.atomic():
-            keep_totals(Tournament.objects.select_for_update().get(pk=pk))
+            update_totals(Tournament.objects.select_for_update().get(pk=pk))
     return len(pks)
 
 
-def _forget(tournament: Tournament) -> list[EntryTotals]:
+def _delete_entry_totals(tournament: Tournament) -> list[EntryTotals]:
     """Delete the totals of the tournament's entries, and return the deleted rows."""
     stored = EntryTotals.objects.filter(entry__tournament=tournament)
     before = list(stored.select_related("entry"))
@@ -83,13 +83,13 @@ def _forget(tournament: Tournament) -> list[EntryTotals]:
     return before
 
 
-def _entries(tournament: Tournament) -> list[EntryTotals]:
+def _compute_entry_totals(tournament: Tournament) -> list[EntryTotals]:
     """Return unsaved `EntryTotals` for the tournament's entries, computed from the
     current results.
     """
     entries = {entry.pk: entry for entry in tournament.entries.select_related("team")}
-    jobs = aggregates.played(tournament)
-    places = {p.key: p for p in systems.places(tournament, [*entries.values()], jobs)}
+    jobs = aggregates.counted_results(tournament)
+    places = {p.key: p for p in systems.rank_entries(tournament, [*entries.values()], jobs)}
     against: defaultdict[int, Numbers] = defaultdict(dict)
     for job in jobs:
         first, second = entries[job.first], entries[job.second]
@@ -107,7 +107,7 @@ def _entries(tournament: Tournament) -> list[EntryTotals]:
     return rows
 
 
-def _change_teams(
+def _update_team_totals(
     before: Iterable[EntryTotals], after: Iterable[EntryTotals], *, counts: bool
 ) -> None:
     """Update the teams' totals by subtracting a tournament's old entry totals and adding the new.
@@ -125,7 +125,7 @@ def _change_teams(
         if counts and row.rank is not None:
             team.tournaments = change(team.tournaments, 1)
             team.tally = change(team.tally, row.tally)
-    TeamTotals.objects.bulk_create(teams.values(), batch_size=BATCH)
+    TeamTotals.objects.bulk_create(teams.values(), batch_size=BATCH_SIZE)
 
 
 def _merge(table: Numbers, other: Mapping[str, Any], change: Any) -> None:
@@ -134,6 +134,6 @@ def _merge(table: Numbers, other: Mapping[str, Any], change: Any) -> None:
     An opponent with no jobs left is removed from `table`.
     """
     for key, numbers in other.items():
-        table[key] = list(map(change, table.get(key, NOTHING), numbers))
+        table[key] = list(map(change, table.get(key, ZERO_TALLY), numbers))
         if not table[key][0]:
             del table[key]

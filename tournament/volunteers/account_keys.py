@@ -16,9 +16,9 @@ from django.conf import settings
 
 from .models import NONCE, Device, Volunteer
 
-_KEY = re.compile(r"([0-9a-f]{8})([0-9a-f]{32})")
+_KEY_PATTERN = re.compile(r"([0-9a-f]{8})([0-9a-f]{32})")
 _ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789"  # omits easily confused characters
-_GROUPS, _GROUP = 4, 5
+_GROUPS, _GROUP_LENGTH = 4, 5
 
 
 def project_secret() -> bytes:
@@ -38,16 +38,16 @@ def device_key(device: Device) -> str:
     return _key(device.pk, device.nonce)
 
 
-def device_of_key(key: str) -> int | None:
+def device_id_from_key(key: str) -> int | None:
     """Return the device ID encoded in an account key, or None if the key is malformed.
 
     The key is not verified. Use `verify_key` for that.
     """
-    found = _KEY.fullmatch(key)
+    found = _KEY_PATTERN.fullmatch(key)
     return int(found[1], 16) if found else None
 
 
-def is_key_of(key: str, *, number: int, nonce: str) -> bool:
+def verify_key(key: str, *, number: int, nonce: str) -> bool:
     """Check in constant time that `key` belongs to the device with this ID and nonce."""
     return hmac.compare_digest(key.encode(), _key(number, nonce).encode())
 
@@ -58,8 +58,10 @@ def email_password(volunteer: Volunteer) -> str:
     The password grants no access to the rest of the site.
     """
     digest = _hmac(project_secret(), f"password|{volunteer.user_id}|{volunteer.nonce}").digest()
-    letters = [_ALPHABET[byte % len(_ALPHABET)] for byte in digest[: _GROUPS * _GROUP]]
-    groups = ("".join(letters[at * _GROUP : (at + 1) * _GROUP]) for at in range(_GROUPS))
+    letters = [_ALPHABET[byte % len(_ALPHABET)] for byte in digest[: _GROUPS * _GROUP_LENGTH]]
+    groups = (
+        "".join(letters[at * _GROUP_LENGTH : (at + 1) * _GROUP_LENGTH]) for at in range(_GROUPS)
+    )
     return "-".join(groups)
 
 

@@ -11,13 +11,13 @@ from django.db import DatabaseError
 
 from pacman_engine import ENGINE_VERSION
 from pymw_bridge.boinc.protocol.account_rpc import check_master_url
-from tournament.domain.tournaments.labels import to_project
+from tournament.domain.tournaments.labels import uses_external_project
 
 from .keyring import UnusableKeyring, keyring
 from .models import AppVersion
 from .project import APPS, master_url, programs
 
-MOST_OF_A_KEY = 10_000  # bytes
+MAX_KEY_FILE_SIZE = 10_000  # bytes
 BOINC_INTERFACES = ("boinc", "fallback")
 
 
@@ -26,13 +26,15 @@ def check_project(**kwargs: Any) -> list[CheckMessage]:
     """Check the project's URL and public key, if this site sends jobs to volunteers."""
     if settings.PYMW_INTERFACE not in BOINC_INTERFACES:
         return []
-    return [*_address(), *_public_key()]
+    return [*_check_url(), *_check_public_key()]
 
 
 @register(Tags.security)
 def check_official(**kwargs: Any) -> list[CheckMessage]:
     """Check that the external BOINC project's URL and account key are set, if the site uses one."""
-    if not to_project() or (settings.PYMW_OFFICIAL_PROJECT and settings.PYMW_OFFICIAL_KEY):
+    if not uses_external_project() or (
+        settings.PYMW_OFFICIAL_PROJECT and settings.PYMW_OFFICIAL_KEY
+    ):
         return []
     return [
         Error(
@@ -90,7 +92,7 @@ def check_private_key(**kwargs: Any) -> list[CheckMessage]:
     ]
 
 
-def _address() -> list[CheckMessage]:
+def _check_url() -> list[CheckMessage]:
     try:
         check_master_url(master_url())
     except ValueError as error:
@@ -99,7 +101,7 @@ def _address() -> list[CheckMessage]:
     return []
 
 
-def _public_key() -> list[CheckMessage]:
+def _check_public_key() -> list[CheckMessage]:
     try:
         if keyring().public_key:
             return []
@@ -116,4 +118,4 @@ def _public_key() -> list[CheckMessage]:
 
 
 def _is_private_key(path: Path) -> bool:
-    return path.stat().st_size < MOST_OF_A_KEY and b"PRIVATE KEY" in path.read_bytes()
+    return path.stat().st_size < MAX_KEY_FILE_SIZE and b"PRIVATE KEY" in path.read_bytes()

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from django.conf import settings
 
-from pymw_bridge.atomic_file import write_whole
+from pymw_bridge.atomic_file import write_atomically
 
 FORMAT = "boinc-keyring/1"
 
@@ -58,7 +58,7 @@ def save_keyring(keys: Keyring) -> None:
         "public_key": keys.public_key,
         "introductions": dict(keys.introductions),
     }
-    write_whole(path, json.dumps(content, indent=1).encode("ascii"))
+    write_atomically(path, json.dumps(content, indent=1).encode("ascii"))
 
 
 @lru_cache(maxsize=2)

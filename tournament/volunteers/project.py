@@ -20,13 +20,13 @@ from .account_keys import project_secret
 from .boinc_store import DjangoStore
 from .keyring import keyring
 from .models import TAB, AppVersion, Host
-from .selectors import admitted, here
+from .selectors import admitted, online_filter
 
 PREFIX = "/boinc/"
 APP_NAME, FRIENDLY_NAME = "pacman", "Pacman matches"
 APPS = {version: APP_NAME if version == "1" else f"{APP_NAME}_{version}" for version in VERSIONS}
 """The BOINC app name for each engine version, so that hosts get only jobs that they can play."""
-FORMER_APPS = (APPS["1"], APPS["2"])
+LEGACY_APPS = (APPS["1"], APPS["2"])
 """The BOINC apps of older releases, whose single-file volunteer app includes the engine."""
 _WITHOUT_PROGRAM = frozenset({"1"})
 """Engine versions whose runtime images can run only the teams' code, not a whole job."""
@@ -79,7 +79,7 @@ def playable_apps() -> set[str]:
 
     Takes one query.
     """
-    tabs = Host.objects.filter(here(), admitted("user"), platform=TAB, distrusted="")
+    tabs = Host.objects.filter(online_filter(), admitted("user"), platform=TAB, distrusted="")
     usable = AppVersion.objects.filter(~Q(platform=TAB) | Exists(tabs), deprecated=False).order_by()
     published = set(usable.values_list("app_name", flat=True))
     return {app for app, choices in programs().items() if published.intersection(choices)}

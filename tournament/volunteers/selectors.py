@@ -37,7 +37,7 @@ def admitted_to(course: AnyCourse) -> Q:
     return (Q(user__in=teaching) | Q(user__in=approved)) & Q(user__is_active=True)
 
 
-def known_to(course: AnyCourse) -> Q:
+def visible_to(course: AnyCourse) -> Q:
     """Return a filter for rows whose `user` is visible to this course's instructors.
 
     The filter excludes users who are enrolled only in other active courses, unless they may compute
@@ -56,24 +56,24 @@ def batches_for(user: int) -> frozenset[str]:
     return frozenset(tournaments.filter(state__in=LIVE_STATES).values_list("slug", flat=True))
 
 
-def foreign_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
+def other_courses_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
     """Return a subquery for the slugs of other courses' tournaments."""
     return Tournament.objects.exclude(course=course).values("slug")
 
 
-SHORTEST = 300.0
+MIN_OFFLINE_SECONDS = 300.0
 """A host is offline after this many seconds without a request, or four poll intervals if longer."""
 
 
-def is_here(last_rpc: float) -> bool:
+def is_online(last_rpc: float) -> bool:
     """Return True if a host whose last request was at `last_rpc` (a Unix timestamp) is online."""
-    return last_rpc > _limit()
+    return last_rpc > _online_cutoff()
 
 
-def here() -> Q:
+def online_filter() -> Q:
     """Return a filter for hosts that are online."""
-    return Q(last_rpc__gt=_limit())
+    return Q(last_rpc__gt=_online_cutoff())
 
 
-def _limit() -> float:
-    return time.time() - max(SHORTEST, 4.0 * settings.VOLUNTEER_POLL)
+def _online_cutoff() -> float:
+    return time.time() - max(MIN_OFFLINE_SECONDS, 4.0 * settings.VOLUNTEER_POLL)

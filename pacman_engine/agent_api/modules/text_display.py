@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pacman_engine.agent_api.aliases import BothSpellings, add_snake_names
+from pacman_engine.agent_api.aliases import SnakeCaseAliases, add_snake_names
 
 DRAW_EVERY = 1
 SLEEP_TIME = 0
@@ -12,7 +12,7 @@ DISPLAY_MOVES = False
 QUIET = False
 
 
-class NullGraphics(BothSpellings):
+class NullGraphics(SnakeCaseAliases):
     """A display that ignores all updates."""
 
     def initialize(self, state: Any, isBlue: bool = False) -> None:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import NamedTuple
 
-MAX_HINT = 1_000
+MAX_HINT_LENGTH = 1_000
 """The maximum length of a stored hint, including its code."""
 
 
@@ -129,7 +129,7 @@ _BY_SUFFIX = {f"{code}]": code for code in HintCode}
 def format_hint(hint: Hint) -> str:
     """Return the string to store. A long text is shortened so that the code always fits."""
     suffix = f" [{hint.code}]"
-    max_length = MAX_HINT - len(suffix)
+    max_length = MAX_HINT_LENGTH - len(suffix)
     text = hint.text if len(hint.text) <= max_length else f"{hint.text[: max_length - 1]}…"
     return text + suffix
 

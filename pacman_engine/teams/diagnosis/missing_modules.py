@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from pacman_engine.agent_api.importing import FLAT_NAMES
 from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
-from pacman_engine.teams.diagnosis.python2 import renamed
-from pacman_engine.teams.interface import Missing, TeamFault
+from pacman_engine.teams.diagnosis.python2 import renamed_module_advice
+from pacman_engine.teams.interface import MissingModule, TeamFault
 
 _AVAILABLE = (
     "Agents can import their own files, the game's modules and most of Python's standard library."
@@ -71,7 +71,7 @@ def missing_hint(fault: TeamFault) -> Hint | None:
     return Hint(code, " ".join([*sentences, _AVAILABLE]))
 
 
-def idle_imports(spared: Iterable[Missing]) -> str:
+def unused_imports_note(spared: Iterable[MissingModule]) -> str:
     """Return a note about failed imports that were tolerated, or "" if there are none."""
     lines: dict[str, list[str]] = {}
     for each in spared:
@@ -87,7 +87,7 @@ def idle_imports(spared: Iterable[Missing]) -> str:
     )
 
 
-def lacks_in_sandbox(modules: list[str]) -> str:
+def missing_in_sandbox_note(modules: list[str]) -> str:
     """Return a message explaining where a submission can play if the sandbox lacks `modules`."""
     if modules == ["numpy"]:
         return (
@@ -100,11 +100,11 @@ def lacks_in_sandbox(modules: list[str]) -> str:
     )
 
 
-def _without_location(module: str) -> Missing:
-    return Missing(module=module, file="", line=0, used_in="", used_line=0)
+def _without_location(module: str) -> MissingModule:
+    return MissingModule(module=module, file="", line=0, used_in="", used_line=0)
 
 
-def _location_text(each: Missing) -> str:
+def _location_text(each: MissingModule) -> str:
     if not each["line"]:
         return ""
     place = f"{each['file']}, line {each['line']}"
@@ -130,8 +130,8 @@ def _advice(module: str) -> str:
         return _TRAINING_ONLY
     if package in _REMOVED:
         return f"This module has been removed from Python. Try {_REMOVED[package]} instead."
-    if renamed(package):
-        return renamed(package)
+    if renamed_module_advice(package):
+        return renamed_module_advice(package)
     if package in sys.stdlib_module_names and module == package:
         return _NEEDS_FULL_OS
     from difflib import get_close_matches  # Imported only after a fault, to save start-up time.

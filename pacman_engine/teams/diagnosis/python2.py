@@ -149,7 +149,7 @@ def python2_hint(fault: TeamFault) -> Hint | None:
     return Hint(HintCode.CHANGED_IN_PYTHON_3, form) if form else None
 
 
-def renamed(module: str) -> str:
+def renamed_module_advice(module: str) -> str:
     """Return advice that gives the Python 3 name of a renamed module, or an empty string."""
     new = _MODULES.get(module)
     return _in_python_3(f"use {new} instead of the {module} module") if new else ""

@@ -13,10 +13,10 @@ from typing import Any
 
 from pacman_engine.agent_api.importing import names_of
 from pacman_engine.teams.interface import Frame
-from pacman_engine.teams.loader.stub_module import REFUSING
+from pacman_engine.teams.loader.stub_module import STUB_FILENAME
 
-MAX_MESSAGE = 2_000
-MAX_CODE = 200
+MAX_MESSAGE_LENGTH = 2_000
+MAX_CODE_LENGTH = 200
 _HEAD_FRAMES, _TAIL_FRAMES = 10, 20
 _OUR_MODULE = re.compile(r"pacman_engine(?:\.\w+)+")
 _PATH_SUFFIX = re.compile(r" \((?:[^()]*[/\\][^()]*|unknown location)\)$")
@@ -95,7 +95,7 @@ def _text(error: BaseException) -> str:
             error, lookup_lines=False, compact=True
         )
         text += "".join(_SUGGESTION.findall("".join(formatted.format_exception_only()))[-1:])
-    return text if len(text) <= MAX_MESSAGE else text[:MAX_MESSAGE] + "…"
+    return text if len(text) <= MAX_MESSAGE_LENGTH else text[:MAX_MESSAGE_LENGTH] + "…"
 
 
 def _is_disguised_memory_error(error: BaseException) -> bool:
@@ -131,17 +131,17 @@ def _frames(error: BaseException, folder: str) -> list[Frame]:
     summary = traceback.StackSummary.extract(
         traceback.walk_tb(error.__traceback__), lookup_lines=False, limit=-1_000
     )
-    if summary and summary[-1].filename == REFUSING:
+    if summary and summary[-1].filename == STUB_FILENAME:
         summary.pop()
     frames = [_frame(s.filename, s.lineno or 0, s.name, folder) for s in summary]
     kept = [f for f in frames[:-1] if f["own"]] + frames[-1:]
     if isinstance(error, SyntaxError) and error.filename:
         location = _frame(error.filename, error.lineno or 0, "", folder)
-        location["code"] = (error.text or "").strip()[:MAX_CODE]
+        location["code"] = (error.text or "").strip()[:MAX_CODE_LENGTH]
         kept = [f for f in kept if f["own"]] + [location]
     for frame, found in zip(frames, summary, strict=True):
         if frame["own"]:
-            frame["code"] = (found.line or "")[:MAX_CODE]
+            frame["code"] = (found.line or "")[:MAX_CODE_LENGTH]
     return (
         kept
         if len(kept) <= _HEAD_FRAMES + _TAIL_FRAMES

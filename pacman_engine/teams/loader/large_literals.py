@@ -16,7 +16,7 @@ from itertools import pairwise
 from types import CodeType, ModuleType
 from typing import Any
 
-LARGE = 200_000
+LARGE_SOURCE_SIZE = 200_000
 _CHUNK_SIZE = 50_000
 _NAME = "__tables__"
 # Matches `Q = {` or `Q = Counter({` at the start of a line, so any names in the literal are global.
@@ -46,7 +46,7 @@ class Table:
         return tuple(whole) if self._bracket == "(" else whole
 
 
-def without_tables(source: str) -> tuple[str, list[tuple[str, list[str]]]]:
+def extract_large_literals(source: str) -> tuple[str, list[tuple[str, list[str]]]]:
     """Replace each large literal in `source` with a call, preserving line numbers.
 
     Return the new source and a list of `(opening bracket, chunks of source text)`, one per literal.
@@ -54,10 +54,10 @@ def without_tables(source: str) -> tuple[str, list[tuple[str, list[str]]]]:
     kept: list[str] = []
     found: list[tuple[str, list[str]]] = []
     end = 0
-    for match in _TABLE.finditer(source) if len(source) > LARGE else ():
+    for match in _TABLE.finditer(source) if len(source) > LARGE_SOURCE_SIZE else ():
         begin = match.end()
         cuts = _split_offsets(source, begin) if begin >= end else []
-        if len(cuts) < 3 or cuts[-1] - begin < LARGE:
+        if len(cuts) < 3 or cuts[-1] - begin < LARGE_SOURCE_SIZE:
             continue
         lines = "\n" * source.count("\n", begin, cuts[-1])
         kept += [source[end:begin], f"{_NAME}[{len(found)}](globals(){lines})"]
@@ -96,7 +96,7 @@ class TableLoader(SourceFileLoader):
         """
         source = decode_source(self.get_data(self.path))
         try:
-            short, found = without_tables(source)
+            short, found = extract_large_literals(source)
             tables = [self._table(*each) for each in found]
         except SyntaxError:  # Split at a bad comma, as in `lambda a, b:`.
             short, tables = source, []
@@ -129,7 +129,7 @@ class TableFinder:
 
 def loader_of(name: str, path: str) -> TableLoader | None:
     """Return a `TableLoader` if `path` is a large Python file, otherwise None."""
-    large = path.endswith(".py") and os.path.getsize(path) > LARGE
+    large = path.endswith(".py") and os.path.getsize(path) > LARGE_SOURCE_SIZE
     return TableLoader(name, path) if large else None
 
 

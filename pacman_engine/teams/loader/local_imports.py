@@ -36,7 +36,7 @@ _DEFINED = re.compile(
 _METHOD = re.compile(r"^[ \t]+def[ \t]+([^\W_]\w*)", re.MULTILINE)
 
 
-class OwnImports:
+class LocalImporter:
     """Replacement for `__import__` that handles name clashes and relative imports in a team's
     files.
 
@@ -50,10 +50,12 @@ class OwnImports:
         self._folders = list(dict.fromkeys((os.path.dirname(main), top)))
         self._main = main
         self._real = builtins.__import__
-        self._made: dict[str, ModuleType] = {}
+        self._loaded: dict[str, ModuleType] = {}
         self._sources = [path for folder, _, _ in os.walk(top) for path in _modules(folder)]
         self._namesakes = dict(self._find_namesakes())
-        self._wanted = {name for name, path in self._namesakes.items() if self._wants(name, path)}
+        self._wanted = {
+            name for name, path in self._namesakes.items() if self._needs_team_module(name, path)
+        }
         self._packages = dict(self._find_packages())
 
     def install(self) -> None:
@@ -82,42 +84,46 @@ class OwnImports:
         if globals is not None and file.startswith(self._top):
             package = str(globals.get("__package__") or "")
             if level > (package.count(".") + 1 if package else 0):
-                return self._beside(name, fromlist or ())
+                return self._import_relative(name, fromlist or ())
             whole = bool(fromlist) or "." not in name
             if not level and whole and name in self._wanted and file != self._namesakes[name]:
-                return self._own(name)
+                return self._team_module(name)
             if not level and self._is_in_package(name, fromlist or ()):
                 self._open_package(name.partition(".")[0])
                 return self._real(f"team_{name}", globals, locals, fromlist or (), 0)
         return self._real(name, globals, locals, fromlist or (), level)
 
-    def _beside(self, name: str, fromlist: Sequence[str]) -> ModuleType:
+    def _import_relative(self, name: str, fromlist: Sequence[str]) -> ModuleType:
         """Resolve a relative import in a file that is not part of a package."""
         if name:
             known = name in self._namesakes
-            found = self._own(name) if known else self._real(name, None, None, fromlist or ("",))
+            found = (
+                self._team_module(name)
+                if known
+                else self._real(name, None, None, fromlist or ("",))
+            )
             return found
         folder = ModuleType("__init__")
         for each in fromlist:
             if any(_is_module(place, each) for place in self._folders):
-                setattr(folder, each, self._beside(each, ()))
+                setattr(folder, each, self._import_relative(each, ()))
             else:
                 init = vars(import_module("__init__"))
                 vars(folder).update({n: v for n, v in init.items() if each in ("*", n)})
         return folder
 
-    def _own(self, name: str) -> ModuleType:
+    def _team_module(self, name: str) -> ModuleType:
         """Return the team's module that shadows the standard module `name`.
 
         Attributes that the team's module lacks fall back to the standard module.
         """
-        if name not in self._made:
+        if name not in self._loaded:
             known = _standard_module(name)
             try:
-                self._made[name] = self._run(name, known)
+                self._loaded[name] = self._run(name, known)
             except Exception:  # Perhaps written for another Python version.
-                self._made[name] = known
-        return self._made[name]
+                self._loaded[name] = known
+        return self._loaded[name]
 
     def _run(self, name: str, known: ModuleType) -> ModuleType:
         path, module_name = self._namesakes[name], f"team_{name.rpartition('.')[2]}"
@@ -132,7 +138,7 @@ class OwnImports:
             del sys.modules[module_name]
             raise
         if name.removeprefix(_CONTEST) in FLAT_NAMES:  # The game's own definitions take priority.
-            larger = self._enlarged(_text(path), known)
+            larger = self._extended_classes(_text(path), known)
             for each, value in vars(known).items():
                 if not each.startswith("__") and each not in larger:
                     setattr(module, each, value)
@@ -191,30 +197,30 @@ class OwnImports:
         spec = None if "." in name else find_spec(name)
         return spec is not None and not str(spec.origin).startswith(self._top)
 
-    def _wants(self, name: str, path: str) -> bool:
+    def _needs_team_module(self, name: str, path: str) -> bool:
         """Return True if the team's code uses a name that its file `path` has but the module `name`
         lacks.
 
         Only files that the main file imports, directly or indirectly, are searched.
         """
-        asked = {each for file, text in self._reached.items() if file != path
-                 for each in names_taken(name, text)}  # fmt: skip
+        asked = {each for file, text in self._imported_sources.items() if file != path
+                 for each in names_used_from(name, text)}  # fmt: skip
         if not asked:
             return False
         text, known = _text(path), _standard_module(name)
         defined = {each for pair in _DEFINED.findall(text) for each in pair}
         return any(not hasattr(known, each) for each in asked & defined) or bool(
-            asked & self._enlarged(text, known)
+            asked & self._extended_classes(text, known)
         )
 
-    def _enlarged(self, text: str, known: ModuleType) -> set[str]:
+    def _extended_classes(self, text: str, known: ModuleType) -> set[str]:
         """Return the names of the classes in source `text` that extend their namesakes in module
         `known`.
 
         A class counts if it defines a method that the team's code uses and that the standard class
         lacks.
         """
-        used = set(re.findall(r"\.(\w+)", "\n".join(self._reached.values())))
+        used = set(re.findall(r"\.(\w+)", "\n".join(self._imported_sources.values())))
         found = set()
         for block in re.split(r"^(?=class\b)", text, flags=re.MULTILINE)[1:]:
             name = re.findall(r"\w+", block)[1]
@@ -225,7 +231,7 @@ class OwnImports:
         return found
 
     @cached_property
-    def _reached(self) -> dict[str, str]:
+    def _imported_sources(self) -> dict[str, str]:
         """The source text of the main file and every team file that it imports, keyed by path."""
         by_name = {os.path.basename(path)[:-3]: path for path in self._sources}
         found: dict[str, str] = {}
@@ -240,7 +246,7 @@ class OwnImports:
         return found
 
 
-def names_taken(module: str, text: str) -> set[str]:
+def names_used_from(module: str, text: str) -> set[str]:
     """Return the names that the source `text` imports from `module` or accesses as its
     attributes.
     """

@@ -16,7 +16,7 @@ from typing import Any
 from pacman_engine.teams.loader.root_package import contents
 
 
-class SavedByMain(ModuleType):
+class MainModuleProxy(ModuleType):
     """A replacement for the `__main__` module that looks up missing names in the team's files."""
 
     def __init__(self, top: str) -> None:

@@ -30,7 +30,7 @@ def strip(trees: Sequence[ast.Module]) -> None:
     calls = _CallGraph()
     for tree in trees:
         calls.read(tree)
-    for node in calls.idle():
+    for node in calls.unreachable():
         if isinstance(node, ast.ClassDef):
             node.bases, node.keywords = [], []
         else:
@@ -106,9 +106,9 @@ class _CallGraph:
 
     def read(self, tree: ast.Module) -> None:
         """Scan the code that runs when a file is imported."""
-        self._take_in(tree, None)
+        self._scan(tree, None)
 
-    def idle(self) -> list[Function | ast.ClassDef]:
+    def unreachable(self) -> list[Function | ast.ClassDef]:
         """Return the unreachable functions and classes. Call this after `read` has seen
         every file.
         """
@@ -117,7 +117,7 @@ class _CallGraph:
                 block.runs = True
                 if isinstance(block.node, Function):
                     for statement in block.node.body:
-                        self._take_in(statement, None)
+                        self._scan(statement, None)
         return [block.node for block in self._blocks if not block.runs]
 
     def _runs(self, block: _Block) -> bool:
@@ -140,7 +140,7 @@ class _CallGraph:
             for base in bases
         )
 
-    def _take_in(self, top: ast.AST, owner: _Block | None) -> None:
+    def _scan(self, top: ast.AST, owner: _Block | None) -> None:
         waiting: list[tuple[ast.AST, _Block | None]] = [(top, owner)]
         while waiting:
             node, owner = waiting.pop()

@@ -18,7 +18,7 @@ from pacman_engine.teams.loader.reachability import strip
 from pacman_engine.teams.loader.source_scan import STAR, Import, Source
 
 
-class Needs:
+class RequiredImports:
     """The imports of a team and their uses.
 
     `main` is the main file's path under the directory `top`.
@@ -36,15 +36,15 @@ class Needs:
     def use_of(self, each: Import) -> tuple[str, int] | None:
         """Return the `(file, line)` where an imported name is used, or None if it is unused."""
         home = self._sources[each.file]
-        line = self._use_of_all(home) if each.name == STAR else home.use_of(each)
+        line = self._use_of_star_import(home) if each.name == STAR else home.use_of(each)
         if line:
             return home.file, line
-        for file, taken in self._taken.items():
+        for file, taken in self._cross_file_uses.items():
             if file != each.file and each.bound in taken:
                 return file, taken[each.bound]
         return None
 
-    def _use_of_all(self, source: Source) -> int:
+    def _use_of_star_import(self, source: Source) -> int:
         """Return the first line that reads a name which may come from an `import *`, or 0.
 
         These are the names that are not defined in the file, built in, or exported by a known
@@ -53,10 +53,10 @@ class Needs:
         known = source.sets | set(dir(builtins)) | {"__file__", "__path__"}
         for each in source.imports:
             if each.name == STAR:
-                known |= self._offered(each)
+                known |= self._exported_names(each)
         return min((line for name, line in source.reads.items() if name not in known), default=0)
 
-    def _offered(self, each: Import) -> set[str]:
+    def _exported_names(self, each: Import) -> set[str]:
         own = [self._sources[file].sets for file in self._files_of(each)]
         name = each.module.removeprefix("contest.")
         if name in FLAT_NAMES or name in sys.modules:
@@ -64,13 +64,13 @@ class Needs:
         return set().union(*own)
 
     @cached_property
-    def _taken(self) -> dict[str, dict[str, int]]:
+    def _cross_file_uses(self) -> dict[str, dict[str, int]]:
         """For each file, the names that it uses from the team's other files, mapped to line
         numbers.
         """
-        return {file: self._taken_by(source) for file, source in self._sources.items()}
+        return {file: self._cross_file_uses_in(source) for file, source in self._sources.items()}
 
-    def _taken_by(self, source: Source) -> dict[str, int]:
+    def _cross_file_uses_in(self, source: Source) -> dict[str, int]:
         own = [each for each in source.imports if self._files_of(each)]
         taken = {each.name: each.line for each in own}
         if STAR in taken:

@@ -20,7 +20,7 @@ from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
 _INIT = "__init__.py"
 
 
-class WrapperFinder:
+class RootPackageFinder:
     """A finder that imports the team's root directory `top` under the package name that its files
     use.
     """

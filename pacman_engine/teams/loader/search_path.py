@@ -15,17 +15,17 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 
 from pacman_engine.teams.loader import large_literals
-from pacman_engine.teams.loader.local_imports import OwnImports
-from pacman_engine.teams.loader.pickle_main import SavedByMain
-from pacman_engine.teams.loader.root_package import WrapperFinder, sources
-from pacman_engine.teams.loader.unused_imports import SparingFinder
+from pacman_engine.teams.loader.local_imports import LocalImporter
+from pacman_engine.teams.loader.pickle_main import MainModuleProxy
+from pacman_engine.teams.loader.root_package import RootPackageFinder, sources
+from pacman_engine.teams.loader.unused_imports import UnusedImportFinder
 
 Link = Callable[[str, str], None]
 _PATH = re.compile(rb"[\"'](?:\./)?((?:[^\"'\n/\\]+[/\\]+)+([^\"'\n/\\]+))[\"']")
 _FIRST_PART = re.compile(rb"[\"'](?:\./)?([^\"'/\n]+)")
 
 
-def settle(top: str, main: str, link: Link) -> None:
+def enter_team_folder(top: str, main: str, link: Link) -> None:
     """Make the main file's folder the working directory and prepare imports from it. Idempotent.
 
     `main` is relative to the team's root directory `top`. `link(target, path)` must create a
@@ -39,10 +39,10 @@ def settle(top: str, main: str, link: Link) -> None:
         _link_top_level_paths(top, here, link)
     _link_longer_paths(top, here, link)
     _find_library_first()
-    OwnImports(top, os.path.join(top, main)).install()
+    LocalImporter(top, os.path.join(top, main)).install()
     large_literals.install(top)
-    sys.modules["__main__"] = SavedByMain(top)
-    sys.meta_path += [WrapperFinder(top), SparingFinder(top, main)]
+    sys.modules["__main__"] = MainModuleProxy(top)
+    sys.meta_path += [RootPackageFinder(top), UnusedImportFinder(top, main)]
     sys.path[:0] = dict.fromkeys((here, top))
 
 

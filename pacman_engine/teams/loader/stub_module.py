@@ -6,7 +6,7 @@ from types import ModuleType
 from typing import Any, NoReturn
 
 
-class Unavailable(ModuleType):
+class StubModule(ModuleType):
     """A placeholder for an unavailable module or one of its attributes.
 
     It supports the uses that appear around unreachable code: importing names from it, annotations
@@ -18,14 +18,14 @@ class Unavailable(ModuleType):
         super().__init__(name)
         self.__path__: list[str] = []
 
-    def __getattr__(self, name: str) -> Unavailable:
+    def __getattr__(self, name: str) -> StubModule:
         if name.startswith("__") and name.endswith("__"):
             raise AttributeError(name)
-        part = Unavailable(f"{self.__name__}.{name}")
+        part = StubModule(f"{self.__name__}.{name}")
         setattr(self, name, part)
         return part
 
-    def __getitem__(self, key: object) -> Unavailable:
+    def __getitem__(self, key: object) -> StubModule:
         return self
 
     __or__ = __ror__ = __getitem__
@@ -44,7 +44,7 @@ def _refuse(part: ModuleType, *arguments: object, **options: object) -> NoReturn
     )
 
 
-REFUSING = _refuse.__code__.co_filename
+STUB_FILENAME = _refuse.__code__.co_filename
 """The path of this file, whose frames are removed from the tracebacks shown to students."""
 _USES = (
     *("call", "bool", "len", "iter", "next", "contains", "enter", "exit", "instancecheck"),
@@ -53,6 +53,6 @@ _USES = (
     *("rfloordiv", "mod", "rmod", "pow", "rpow", "matmul", "rmatmul", "and", "rand"),
     *("neg", "pos", "abs", "invert", "round"),
 )
-_class: Any = Unavailable
+_class: Any = StubModule
 for _use in _USES:
     setattr(_class, f"__{_use}__", _refuse)

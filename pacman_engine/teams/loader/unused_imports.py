@@ -13,10 +13,10 @@ from types import ModuleType
 from typing import TYPE_CHECKING
 
 from pacman_engine.agent_api.importing import names_of
-from pacman_engine.teams.interface import Missing
-from pacman_engine.teams.loader.required_imports import Needs
+from pacman_engine.teams.interface import MissingModule
+from pacman_engine.teams.loader.required_imports import RequiredImports
 from pacman_engine.teams.loader.source_scan import Import
-from pacman_engine.teams.loader.stub_module import Unavailable
+from pacman_engine.teams.loader.stub_module import StubModule
 
 if TYPE_CHECKING:
     from importlib.abc import Loader
@@ -27,15 +27,15 @@ _MAX_REPORTED = 20
 _NO_NAME = re.compile(r"^cannot import name '(\w+)'")
 
 
-class SparingFinder(Loader):
+class UnusedImportFinder(Loader):
     """A finder and loader that supplies a `StubModule` for a missing module which the team never
     uses.
     """
 
     def __init__(self, top: str, main: str) -> None:
         self._top = top
-        self._needs = Needs(top, main)
-        self.spared: list[Missing] = []
+        self._needs = RequiredImports(top, main)
+        self.spared: list[MissingModule] = []
 
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
@@ -44,12 +44,12 @@ class SparingFinder(Loader):
 
         Runs after all other finders.
         """
-        within = isinstance(sys.modules.get(fullname.rpartition(".")[0]), Unavailable)
-        if within or self._can_do_without([fullname]):
+        within = isinstance(sys.modules.get(fullname.rpartition(".")[0]), StubModule)
+        if within or self._is_unused([fullname]):
             return ModuleSpec(fullname, self, is_package=True)
         return None
 
-    def stand_in_for_name(self, module: str, name: str) -> bool:
+    def stub_missing_name(self, module: str, name: str) -> bool:
         """Stub out a name that `module` lacks if the team never uses it, and return True on
         success.
 
@@ -60,7 +60,7 @@ class SparingFinder(Loader):
         written = [f"{each}.{name}" for each in names_of(module) or [module]]
         return self._replace(whole, written)
 
-    def stand_in_for_incomplete(self, error: ImportError) -> bool:
+    def stub_broken_module(self, error: ImportError) -> bool:
         """Stub out an unused installed module whose own import failed, and return True on success.
 
         For example, `turtle` fails to import on a machine without `tkinter`.
@@ -75,17 +75,17 @@ class SparingFinder(Loader):
         return False
 
     def _replace(self, name: str, written: list[str]) -> bool:
-        if name in sys.modules or not self._can_do_without(written):
+        if name in sys.modules or not self._is_unused(written):
             return False
-        sys.modules[name] = self._stand_in(name)
+        sys.modules[name] = self._make_stub(name)
         return True
 
     def create_module(self, spec: ModuleSpec) -> ModuleType:
         """Return a new stub module for the spec."""
-        return self._stand_in(spec.name)
+        return self._make_stub(spec.name)
 
-    def _stand_in(self, name: str) -> Unavailable:
-        module = Unavailable(name)
+    def _make_stub(self, name: str) -> StubModule:
+        module = StubModule(name)
         # Mark the stub as a team file, so that other teams in this process do not see it.
         module.__file__ = os.path.join(self._top, name)
         return module
@@ -93,7 +93,7 @@ class SparingFinder(Loader):
     def exec_module(self, module: ModuleType) -> None:
         """Do nothing, because a stub has no code to run."""
 
-    def _can_do_without(self, names: list[str]) -> bool:
+    def _is_unused(self, names: list[str]) -> bool:
         """Return True if the team imports a module under any of `names` but never uses it.
 
         Return False if an import is guarded by `try`, because the team then handles the failure
@@ -108,9 +108,9 @@ class SparingFinder(Loader):
         self.spared += [_missing(name, each) for name, each in found]
         return True
 
-    def missing(self, module: str) -> list[Missing]:
+    def missing(self, module: str) -> list[MissingModule]:
         """Return all unavailable modules that the team needs, starting with `module`."""
-        found: dict[str, Missing] = {}
+        found: dict[str, MissingModule] = {}
         for each in sorted(self._needs.imports, key=lambda each: not each.brings(module)):
             name = missing_part(each.module)
             use = self._needs.use_of(each)
@@ -119,9 +119,11 @@ class SparingFinder(Loader):
         return list(found.values())
 
 
-def _missing(module: str, each: Import, use: tuple[str, int] | None = None) -> Missing:
+def _missing(module: str, each: Import, use: tuple[str, int] | None = None) -> MissingModule:
     used_in, line = use or ("", 0)
-    return Missing(module=module, file=each.file, line=each.line, used_in=used_in, used_line=line)
+    return MissingModule(
+        module=module, file=each.file, line=each.line, used_in=used_in, used_line=line
+    )
 
 
 def missing_part(module: str) -> str:
@@ -144,21 +146,23 @@ def missing_part(module: str) -> str:
 
 
 def _spec(name: str, path: Sequence[str] | None) -> ModuleSpec | None:
-    others = (finder for finder in sys.meta_path if not isinstance(finder, SparingFinder))
+    others = (finder for finder in sys.meta_path if not isinstance(finder, UnusedImportFinder))
     return next((spec for finder in others if (spec := finder.find_spec(name, path))), None)
 
 
-def _finder() -> SparingFinder | None:
-    return next((finder for finder in sys.meta_path if isinstance(finder, SparingFinder)), None)
+def _finder() -> UnusedImportFinder | None:
+    return next(
+        (finder for finder in sys.meta_path if isinstance(finder, UnusedImportFinder)), None
+    )
 
 
-def spared() -> list[Missing]:
+def tolerated_imports() -> list[MissingModule]:
     """Return the failed imports that have been tolerated so far."""
     finder = _finder()
     return finder.spared[:_MAX_REPORTED] if finder else []
 
 
-def can_go_on(error: ImportError) -> bool:
+def stub_failed_import(error: ImportError) -> bool:
     """Try to stub out the cause of an `ImportError`, and return True if loading should
     be retried.
     """
@@ -166,12 +170,12 @@ def can_go_on(error: ImportError) -> bool:
     if finder is None or not error.name:
         return False
     if found is not None:
-        return finder.stand_in_for_name(error.name, found[1])
+        return finder.stub_missing_name(error.name, found[1])
     # The modules in a runtime image have all their dependencies.
-    return sys.platform != "wasi" and finder.stand_in_for_incomplete(error)
+    return sys.platform != "wasi" and finder.stub_broken_module(error)
 
 
-def missing(error: BaseException) -> list[Missing]:
+def missing(error: BaseException) -> list[MissingModule]:
     """Return the modules that the team needs but lacks, or [] if `error` is not a
     missing module.
     """

@@ -14,9 +14,9 @@ from typing import Any
 
 from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.interface import TeamSetup
-from pacman_engine.teams.runners.process_state import Home
-from pacman_engine.teams.runners.rpc_client import CallingTeam, too_slow
-from pacman_engine.teams.runners.rpc_server import Guest
+from pacman_engine.teams.runners.process_state import ProcessState
+from pacman_engine.teams.runners.rpc_client import RpcTeam, timeout_fault
+from pacman_engine.teams.runners.rpc_server import TeamServer
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest.streams import text_stream
 from pymw_bridge.interpreter.native import workdir
@@ -43,7 +43,7 @@ class _AgentApiRefCount:
 _names = _AgentApiRefCount()
 
 
-class InProcessTeam(CallingTeam):
+class InProcessTeam(RpcTeam):
     """A `Team` that runs in the current process without isolation."""
 
     def __init__(self, archive: TeamArchive, setup: TeamSetup) -> None:
@@ -51,8 +51,8 @@ class InProcessTeam(CallingTeam):
         self._folder = workdir.make()
         archive.extract(self._folder)
         _names.enter()
-        self._home = Home(self._folder)
-        self._guest = Guest(str(self._folder))
+        self._home = ProcessState(self._folder)
+        self._guest = TeamServer(str(self._folder))
         self._random = random.getstate()
         self._stdout, self._stderr = text_stream(1, self._write), text_stream(2, self._write)
 
@@ -62,17 +62,17 @@ class InProcessTeam(CallingTeam):
         Timeouts are raised afterwards.
         """
         began = monotonic()
-        with self._at_home():
+        with self._team_context():
             reply = self._guest.reply(request)
         taken = monotonic() - began
         # After Ctrl-C the traceback shows where the agent was stuck, which a timeout would hide.
         interrupted = reply.get("fault", {}).get("error") == "KeyboardInterrupt"
         if taken > seconds and not interrupted:
-            raise too_slow(request[0], seconds, taken)
+            raise timeout_fault(request[0], seconds, taken)
         return reply, taken
 
     @contextlib.contextmanager
-    def _at_home(self) -> Iterator[None]:
+    def _team_context(self) -> Iterator[None]:
         """Switch to the team's process state, random state and output streams for the
         `with` block.
         """

@@ -19,10 +19,10 @@ from typing import Any
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
-from pacman_engine.teams.runners.rpc_client import CallingTeam, call_fault, too_slow
+from pacman_engine.teams.runners.rpc_client import RpcTeam, call_fault, timeout_fault
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.native.channel import Closed, Stalled, TooSlow
-from pymw_bridge.interpreter.native.client import Cell
+from pymw_bridge.interpreter.native.client import JailClient
 from pymw_bridge.interpreter.native.frames import BadFrame
 from pymw_bridge.interpreter.native.layers import LAYERS, missing_layers
 from pymw_bridge.interpreter.native.limits import ProcessLimits
@@ -35,7 +35,7 @@ _PROGRAM = Program("pacman_engine.teams.runners.native_guest", (_ENGINE,))
 _SPARE_SECONDS = 120
 
 
-class JailedTeam(CallingTeam):
+class JailedTeam(RpcTeam):
     """A `Team` that runs in a jailed child process with the given isolation `layers`.
 
     The constructor does not wait for the process, so both teams can start in parallel. A failure to
@@ -55,12 +55,12 @@ class JailedTeam(CallingTeam):
         self._late = False
         limits = limits or ProcessLimits()
         try:
-            self.cell = Cell(
+            self.cell = JailClient(
                 _PROGRAM,
                 archive.files,
                 replace(limits, cpu_seconds=ceil(setup.seconds) + _SPARE_SECONDS),
                 packages=packages_folder(),
-                patient=setup.patient,
+                exclude_cpu_wait=setup.patient,
                 outputs=self._output.outputs,
                 layers=layers,
             )
@@ -88,7 +88,7 @@ class JailedTeam(CallingTeam):
             return self.cell.ask(request, seconds)
         except TooSlow as error:
             self._late = True
-            raise too_slow(request[0], seconds, self.cell.seconds) from error
+            raise timeout_fault(request[0], seconds, self.cell.seconds) from error
         except Stalled as error:
             raise HostFault(
                 "The match has no result because this machine is overloaded: a team's process "

@@ -8,7 +8,7 @@ from typing import Any
 
 from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.diagnosis import tracebacks
-from pacman_engine.teams.runners.rpc_server import Guest
+from pacman_engine.teams.runners.rpc_server import TeamServer
 
 OUT_OF_MEMORY = {"fault": tracebacks.OUT_OF_MEMORY}
 
@@ -22,4 +22,4 @@ def prepare(folder: str, note: Callable[[str], None]) -> Callable[[list[Any]], d
     importing.install()
     for module in set(importing.FLAT_NAMES.values()):
         import_module(module)
-    return Guest(folder).reply
+    return TeamServer(folder).reply

@@ -5,14 +5,14 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass
 
-from pacman_engine.debug_draw import merged
+from pacman_engine.debug_draw import normalise_drawing
 from pacman_engine.teams.interface import CallOutput, Output
-from pymw_bridge.interpreter.output_buffer import Captured, Outputs
+from pymw_bridge.interpreter.output_buffer import OutputBuffer, Outputs
 
 OUTPUT_BYTES = 64_000
 """Bytes kept from the start and from the end of each stream, both per match and per call."""
 NOTES_BYTES = 8_000
-ROOM = 1_000_000
+CAPACITY = 1_000_000
 """Maximum JSON characters for the per-call output of one team in one match."""
 _NON_MOVE_CALLS = 6
 
@@ -28,32 +28,32 @@ class OutputByCall:
     def __init__(self, length: int) -> None:
         self.outputs = Outputs(OUTPUT_BYTES, NOTES_BYTES)
         self._calls: list[CallOutput] = []
-        self._room = ROOM // 2
-        self._more = ROOM // 2 // (length // 2 + _NON_MOVE_CALLS)
-        self._now = ("load", 0, 0)
+        self._available = CAPACITY // 2
+        self._allowance_per_call = CAPACITY // 2 // (length // 2 + _NON_MOVE_CALLS)
+        self._current_call = ("load", 0, 0)
 
     def begin(self, call: str, agent: int, move: int) -> None:
         """Finish the previous call's output and attribute further output to the given call."""
-        self._file()
-        self._now = (call, agent, move)
-        self._room += self._more
+        self._finish_call()
+        self._current_call = (call, agent, move)
+        self._available += self._allowance_per_call
 
     def so_far(self) -> Output:
         """Return all output captured so far."""
-        self._file()
+        self._finish_call()
         stdout, stderr = self.outputs.stdout, self.outputs.stderr
         truncated = stdout.truncated or stderr.truncated
         return Output(stdout.text(), stderr.text(), truncated, tuple(self._calls))
 
-    def _file(self) -> None:
+    def _finish_call(self) -> None:
         streams = self.outputs.stdout, self.outputs.stderr, self.outputs.notes
         if not any(stream.part.size for stream in streams):
             return
         stdout, stderr, notes = (stream.part for stream in streams)
         for stream in streams:
             stream.next_part()
-        call, agent, move = self._now
-        max_size = self._room // 4
+        call, agent, move = self._current_call
+        max_size = self._available // 4
         printed, errors, drawn = (
             _truncate_to_fit(stdout, max_size),
             _truncate_to_fit(stderr, max_size),
@@ -68,7 +68,7 @@ class OutputByCall:
             "drawn": drawn.text,
             "truncated": printed.truncated or errors.truncated or drawn.truncated,
         }
-        self._room -= printed.cost + errors.cost + drawn.cost
+        self._available -= printed.cost + errors.cost + drawn.cost
         self._calls.append(found)
 
 
@@ -85,7 +85,7 @@ class _Kept:
         return len(json.dumps(self.text)) - 2
 
 
-def _truncate_to_fit(stream: Captured, max_size: int) -> _Kept:
+def _truncate_to_fit(stream: OutputBuffer, max_size: int) -> _Kept:
     limit = OUTPUT_BYTES if stream.size <= max_size else max_size // 2
     while True:
         kept = _Kept(stream.text(limit), stream.size > 2 * limit)
@@ -96,9 +96,9 @@ def _truncate_to_fit(stream: Captured, max_size: int) -> _Kept:
         limit //= 2
 
 
-def _drawn(notes: Captured, max_size: int) -> _Kept:
+def _drawn(notes: OutputBuffer, max_size: int) -> _Kept:
     """Return a call's debug drawings, or none if they do not fit. A partial drawing
     would mislead.
     """
-    kept = _Kept(merged(notes.text()), notes.truncated)
+    kept = _Kept(normalise_drawing(notes.text()), notes.truncated)
     return kept if kept.cost <= max_size else _Kept("", truncated=True)

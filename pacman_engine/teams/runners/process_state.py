@@ -11,7 +11,7 @@ from pathlib import Path
 from types import ModuleType
 
 
-class Home:
+class ProcessState:
     """The working directory, import path, import hooks and modules of one team in a shared process.
 
     Two identical teams share one instance, so their helper modules are loaded only once, as in the

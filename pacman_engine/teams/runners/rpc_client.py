@@ -13,11 +13,11 @@ from typing import Any
 from pacman_engine.faults import FaultKind
 from pacman_engine.observation import Observation
 from pacman_engine.state import State
-from pacman_engine.teams.interface import Frame, Missing, Output, TeamFault, TeamSetup
+from pacman_engine.teams.interface import Frame, MissingModule, Output, TeamFault, TeamSetup
 from pacman_engine.teams.runners.output import OutputByCall
 from pacman_engine.teams.runners.wire import observation_message, state_message
 
-MAX_ACTION = 200
+MAX_ACTION_LENGTH = 200
 _MAX_FRAMES = 40
 MAX_MISSING = 20
 _TEXTS = {"error": 100, "message": 2_100, "module": 100}
@@ -29,9 +29,9 @@ def action_in(reply: Any) -> str | None:
     acceptable length.
     """
     action = reply.get("ok")
-    if not isinstance(action, str) or len(action) > MAX_ACTION:
+    if not isinstance(action, str) or len(action) > MAX_ACTION_LENGTH:
         return None
-    return _text(action, MAX_ACTION)
+    return _text(action, MAX_ACTION_LENGTH)
 
 
 def fault_in(reply: Any, kind: FaultKind, seconds: float) -> TeamFault | None:
@@ -68,21 +68,21 @@ def _read_fault(reply: Any, kind: FaultKind, seconds: float) -> TeamFault:
     )
 
 
-def missing_in(told: Any) -> tuple[Missing, ...]:
+def missing_in(entries: Any) -> tuple[MissingModule, ...]:
     """Parse a reply's list of missing modules.
 
     Return () if it is malformed or, in old images, absent.
     """
     try:
-        return tuple(_missing(each) for each in told[:MAX_MISSING])
+        return tuple(_missing(each) for each in entries[:MAX_MISSING])
     except (TypeError, KeyError, ValueError, AttributeError):
         return ()
 
 
-def _missing(entry: Any) -> Missing:
+def _missing(entry: Any) -> MissingModule:
     texts = {name: _text(entry[name], 200) for name in ("module", "file", "used_in")}
     line, used = _line(entry["line"]), _line(entry["used_line"])
-    return Missing(
+    return MissingModule(
         module=texts["module"],
         file=texts["file"],
         line=line,
@@ -134,7 +134,7 @@ _NAMES = {
 }
 
 
-class CallingTeam(ABC):
+class RpcTeam(ABC):
     """Base class for a `Team` that turns each call into one request and one reply."""
 
     _python: tuple[int, int] | None = sys.version_info[:2]
@@ -146,7 +146,7 @@ class CallingTeam(ABC):
         self._main = main
         self._files = files or {}
         self._output = OutputByCall(setup.length)
-        self._spared: tuple[Missing, ...] = ()
+        self._spared: tuple[MissingModule, ...] = ()
 
     @property
     def fuel(self) -> int | None:
@@ -154,7 +154,7 @@ class CallingTeam(ABC):
         return None
 
     @property
-    def spared(self) -> tuple[Missing, ...]:
+    def spared(self) -> tuple[MissingModule, ...]:
         """The imports that failed while the team was loading and were tolerated."""
         return self._spared
 
@@ -254,7 +254,7 @@ def call_fault(call: str, kind: FaultKind, message: str, seconds: float) -> Team
     return TeamFault(FaultKind.FINAL if call == "final" else kind, message, seconds=seconds)
 
 
-def too_slow(call: str, limit: float, seconds: float) -> TeamFault:
+def timeout_fault(call: str, limit: float, seconds: float) -> TeamFault:
     """Return the `TeamFault` for a call that did not finish within `limit` seconds."""
     kind = FaultKind.MOVE_TIME if call == "act" else KIND_OF_CALL[call]
     return call_fault(call, kind, f"{_NAMES[call]} was not done after {limit:.1f} s.", seconds)

@@ -17,13 +17,13 @@ from pacman_engine.agent_api.hooks import make_team
 from pacman_engine.layout import Layout
 from pacman_engine.rules import Rules
 from pacman_engine.teams.diagnosis.tracebacks import describe
-from pacman_engine.teams.interface import Missing
+from pacman_engine.teams.interface import MissingModule
 from pacman_engine.teams.loader import search_path, unused_imports
 from pacman_engine.teams.loader.large_literals import loader_of
 from pacman_engine.teams.runners import written_files_guest
 from pacman_engine.teams.runners.wire import Message, read_observation, read_state
 
-MAX_SHOWN = 80
+MAX_ACTION_TEXT = 80
 RESERVE = 3 * 1024 * 1024
 """Bytes set aside and freed after an error, so that running out of memory can still be reported.
 
@@ -31,7 +31,7 @@ CPython allocates a whole MiB even when it needs space for a small object.
 """
 
 
-class Guest:
+class TeamServer:
     """Handler for the referee's requests to one team, whose files are in `folder`.
 
     A request named `x` is dispatched to the method `_x`, so those method names are part of the
@@ -60,7 +60,7 @@ class Guest:
         finally:
             _flush_output()
 
-    def _load(self, setup: Mapping[str, Any]) -> list[Missing]:
+    def _load(self, setup: Mapping[str, Any]) -> list[MissingModule]:
         self.reserve = bytearray(RESERVE)
         self._setup = setup
         self._layout = Layout.stored(setup["layout"], setup["layout_name"])
@@ -69,9 +69,9 @@ class Guest:
             seed_all(setup["random_key"])
             try:
                 self._module = load_module(self.folder, setup["main"], self.link)
-                return unused_imports.spared()
+                return unused_imports.tolerated_imports()
             except ImportError as error:
-                if not unused_imports.can_go_on(error):
+                if not unused_imports.stub_failed_import(error):
                     raise
 
     def _create(self) -> None:
@@ -85,16 +85,16 @@ class Guest:
 
     def _act(self, agent: int, message: Message) -> str:
         seen = read_observation(message, agent, self._layout, self._rules)
-        return shown_action(self._agents[agent].act(observed_state(seen)))
+        return action_text(self._agents[agent].act(observed_state(seen)))
 
     def _final(self, agent: int, message: Message) -> None:
         self._agents[agent].final(full_state(self._state(message)))
 
     def _written(self, known: Mapping[str, str]) -> list[str]:
-        return written_files_guest.changed(self.folder, known)
+        return written_files_guest.changed_files(self.folder, known)
 
     def _piece(self, path: str, start: int) -> str:
-        return written_files_guest.piece(self.folder, path, start)
+        return written_files_guest.read_chunk(self.folder, path, start)
 
     def _state(self, message: Message) -> Any:
         return read_state(message, self._layout, self._rules)
@@ -123,18 +123,18 @@ def _flush_output() -> None:
             continue
 
 
-def shown_action(action: object) -> str:
+def action_text(action: object) -> str:
     """Convert an agent's return value to short text. Only a string can yield a legal action."""
     if isinstance(action, str):
-        return str(action)[:MAX_SHOWN]
-    return f"{action!r:.{MAX_SHOWN}} ({type(action).__name__})"
+        return str(action)[:MAX_ACTION_TEXT]
+    return f"{action!r:.{MAX_ACTION_TEXT}} ({type(action).__name__})"
 
 
 def load_module(folder: str, main: str, link: search_path.Link = os.symlink) -> ModuleType:
     """Import the team's main file under its own module name, with its folder as working
     directory.
     """
-    search_path.settle(folder, main, link)
+    search_path.enter_team_folder(folder, main, link)
     path = os.path.join(folder, main)
     name = os.path.splitext(os.path.basename(path))[0]
     if name in sys.modules:

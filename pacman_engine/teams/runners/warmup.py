@@ -16,7 +16,7 @@ from pacman_engine.layout import Layout, load_layout
 from pacman_engine.observation import match_noise, observe
 from pacman_engine.rules import CLASSIC, MODERN, Rules, successor
 from pacman_engine.state import AGENTS, State
-from pacman_engine.teams.runners.rpc_server import Guest
+from pacman_engine.teams.runners.rpc_server import TeamServer
 from pacman_engine.teams.runners.wire import observation_message, state_message
 
 MOVES = 60
@@ -25,7 +25,7 @@ TEAM = b"from baselineTeam import createTeam\n"
 _BOARDS = ("RANDOM1", "RANDOM2")  # Generated mazes, so cached data favours no real layout.
 
 
-def rehearse(folder: str) -> None:
+def warm_up(folder: str) -> None:
     """Play the baseline team in `folder` against itself, through the same code path as
     real teams.
     """
@@ -51,8 +51,8 @@ def _play(folder: str, layout: Layout, rules: Rules) -> None:
         state = successor(state, agent, _ask(guests[agent % 2], ["act", agent, seen]))
 
 
-def _guest(folder: str, layout: Layout, rules: Rules, red: bool) -> Guest:
-    guest = Guest(folder)
+def _guest(folder: str, layout: Layout, rules: Rules, red: bool) -> TeamServer:
+    guest = TeamServer(folder)
     setup = {
         "main": MAIN,
         "red": red,
@@ -68,7 +68,7 @@ def _guest(folder: str, layout: Layout, rules: Rules, red: bool) -> Guest:
     return guest
 
 
-def _ask(guest: Guest, request: list[Any]) -> Any:
+def _ask(guest: TeamServer, request: list[Any]) -> Any:
     reply = guest.reply(request)
     if "fault" in reply:
         raise RuntimeError(f"The warm-up match failed: {reply['fault']}")

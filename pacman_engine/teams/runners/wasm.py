@@ -13,7 +13,7 @@ from typing import Any
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
-from pacman_engine.teams.runners.rpc_client import KIND_OF_CALL, CallingTeam, call_fault, too_slow
+from pacman_engine.teams.runners.rpc_client import KIND_OF_CALL, RpcTeam, call_fault, timeout_fault
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.versions import VERSIONS, version_of
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
@@ -31,7 +31,7 @@ from pymw_bridge.interpreter.wasm import Guest
 REPLY_CHARACTERS = 64_000
 
 
-class IsolatedTeam(CallingTeam):
+class WasmTeam(RpcTeam):
     """A `Team` that runs in its own WebAssembly sandbox. It must be used from a guest thread."""
 
     _python = None
@@ -40,13 +40,13 @@ class IsolatedTeam(CallingTeam):
         super().__init__(setup, archive.main, archive.files)
         self._archive = archive
         try:
-            self._guest = self._born(image)
+            self._guest = self._start_guest(image)
         except ImageError as error:
             raise BackendUnavailable(str(error)) from error
         except InterpreterError as error:
             raise HostFault(f"The sandbox could not be started: {error}") from error
 
-    def _born(self, image: Image) -> Guest:
+    def _start_guest(self, image: Image) -> Guest:
         """Start a sandboxed guest with the settings of the engine version that built `image`."""
         version = VERSIONS.get(version_of(image))
         if version is None:
@@ -100,11 +100,11 @@ class IsolatedTeam(CallingTeam):
 
     def _fault(self, call: str, error: Interrupted, seconds: float) -> TeamFault:
         if isinstance(error, OutOfFuel):
-            return too_slow(call, seconds, error.fuel / FUEL_PER_SECOND)
+            return timeout_fault(call, seconds, error.fuel / FUEL_PER_SECOND)
         if isinstance(error, StackExhausted):
             why = f"{error} Is there a recursion without end?"
             return call_fault(call, KIND_OF_CALL[call], why, 0)
-        if isinstance(error, OutOfMemory) and self._version.tells_memory:
+        if isinstance(error, OutOfMemory) and self._version.reports_memory_faults:
             return call_fault(call, FaultKind.MEMORY, f"{error} It had no memory left.", 0)
         return call_fault(call, FaultKind.EXIT, str(error), 0)
 
@@ -125,12 +125,12 @@ def _text(request: list[Any]) -> str:
 
 
 @dataclass(frozen=True)
-class IsolatedOpener:
+class WasmOpener:
     """A team factory that runs `archive` in a new WebAssembly sandbox created from `image`."""
 
     image: Image
     archive: TeamArchive
     needs_guest_thread = True
 
-    def __call__(self, setup: TeamSetup) -> IsolatedTeam:
-        return IsolatedTeam(self.image, self.archive, setup)
+    def __call__(self, setup: TeamSetup) -> WasmTeam:
+        return WasmTeam(self.image, self.archive, setup)

@@ -13,12 +13,12 @@ from typing import Any, Protocol
 from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.diagnosis.tracebacks import OUT_OF_MEMORY
 from pacman_engine.teams.runners import warmup
-from pacman_engine.teams.runners.rpc_server import Guest
+from pacman_engine.teams.runners.rpc_server import TeamServer
 from pacman_engine.teams.runners.wire import PROTOCOL
 
 HOME = "/home"
 _OUT_OF_MEMORY = json.dumps({"fault": OUT_OF_MEMORY})
-_guest = Guest(HOME)
+_guest = TeamServer(HOME)
 
 
 class _Files(Protocol):
@@ -60,7 +60,7 @@ def rehearse(machine: _Machine) -> None:
     """
     path = f"{HOME}/{warmup.MAIN}"
     machine.files.mount(path, warmup.TEAM)
-    warmup.rehearse(HOME)
+    warmup.warm_up(HOME)
     machine.files.remove(path)
 
 

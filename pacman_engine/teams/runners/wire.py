@@ -23,7 +23,7 @@ Each runtime image supports exactly one version.
 Message = str
 _LastMove = tuple[Cell | None, tuple[Cell, ...], Cell | None, int, int | None, bool]
 _NUMBER = {direction: number for number, direction in enumerate(DIRECTIONS)}
-_REMEMBERED = 512
+_CACHE_SIZE = 512
 
 
 def state_message(state: State) -> Message:
@@ -90,7 +90,7 @@ def _state(parts: list[str], layout: Layout, rules: Rules) -> State:
 # -- agents: x, y, direction, is Pacman, scared timer, carrying, returned, position is float
 
 
-@lru_cache(maxsize=_REMEMBERED)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _agent_text(agent: AgentState) -> str:
     seen = agent.visible
     x, y, direction = (agent.x, agent.y, agent.direction) if seen else (-1, -1, "Stop")
@@ -100,7 +100,7 @@ def _agent_text(agent: AgentState) -> str:
     )
 
 
-@lru_cache(maxsize=_REMEMBERED)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _read_agent(text: str) -> AgentState:
     x, y, direction, pacman, scared, carrying, returned, real = map(int, text.split(","))
     heading = DIRECTIONS[direction]
@@ -110,12 +110,12 @@ def _read_agent(text: str) -> AgentState:
 # -- cells: x.y, separated by spaces
 
 
-@lru_cache(maxsize=_REMEMBERED)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _cells_text(cells: tuple[Cell, ...]) -> str:
     return " ".join(f"{x}.{y}" for x, y in cells)
 
 
-@lru_cache(maxsize=_REMEMBERED)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _read_cells(text: str) -> tuple[Cell, ...]:
     return tuple(_read_cell(cell) for cell in text.split())
 
@@ -128,7 +128,7 @@ def _read_cell(text: str) -> Cell:
 # -- last move: food eaten, capsule eaten, food added, score change, agent moved, game over
 
 
-@lru_cache(maxsize=_REMEMBERED)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _last_move_text(
     eaten: Cell | None,
     added: tuple[Cell, ...],
@@ -142,7 +142,7 @@ def _last_move_text(
     return "/".join((*cells, _cells_text(added), str(change), who, f"{over:d}"))
 
 
-@lru_cache(maxsize=_REMEMBERED)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _read_last_move(text: str) -> _LastMove:
     eaten, capsule, added, change, moved, over = text.split("/")
     return (

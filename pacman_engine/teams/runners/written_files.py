@@ -12,8 +12,8 @@ from typing import Any, cast
 
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode, format_hint
 from pacman_engine.teams.interface import HostFault, Team, TeamFault, TeamSetup
-from pacman_engine.teams.runners.rpc_client import CallingTeam
-from pacman_engine.teams.runners.written_files_guest import MOST, digest
+from pacman_engine.teams.runners.rpc_client import RpcTeam
+from pacman_engine.teams.runners.written_files_guest import MAX_FILES, digest
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.safe_paths import check_name
@@ -23,10 +23,10 @@ _MAX_DEPTH = 8
 _REQUEST_TIMEOUT = 3.0
 _MAX_LISTED = 5
 Open = Callable[[TeamSetup], Team]
-Visit = Callable[[CallingTeam], None]
+Visit = Callable[[RpcTeam], None]
 
 
-class Visiting:
+class BeforeClose:
     """A team factory wrapper that calls `visit(team)` on each team just before it is closed."""
 
     def __init__(self, open_team: Open, visit: Visit) -> None:
@@ -54,22 +54,22 @@ class _BeforeCloseTeam:
         visit, self._visit = self._visit, None
         try:
             if visit is not None:
-                visit(cast(CallingTeam, self._team))
+                visit(cast(RpcTeam, self._team))
         finally:
             self._team.close()
 
 
-def names_written(team: CallingTeam, archive: TeamArchive) -> list[str]:
+def names_written(team: RpcTeam, archive: TeamArchive) -> list[str]:
     """Return the paths of the files that a team created or changed, or [] if it no
     longer responds.
     """
     known = {name: digest(data) for name, data in archive.files.items()}
     found = _try_request(team, ["written", known])
-    names = found[:MOST] if isinstance(found, list) else []
+    names = found[:MAX_FILES] if isinstance(found, list) else []
     return [name for name in names if isinstance(name, str) and _is_safe_path(name)]
 
 
-def files_written(team: CallingTeam, archive: TeamArchive) -> dict[str, bytes]:
+def files_written(team: RpcTeam, archive: TeamArchive) -> dict[str, bytes]:
     """Return the contents of the files that a team created or changed, by path, up to
     `MAX_BYTES`.
     """
@@ -85,7 +85,7 @@ def files_written(team: CallingTeam, archive: TeamArchive) -> dict[str, bytes]:
     return found
 
 
-def _try_request(team: CallingTeam, request: list[Any]) -> Any:
+def _try_request(team: RpcTeam, request: list[Any]) -> Any:
     try:
         reply, _ = team.ask(request, _REQUEST_TIMEOUT)
     except (TeamFault, HostFault):
@@ -105,25 +105,27 @@ def _is_safe_path(name: str) -> bool:
     return not any(part.startswith(".") for part in name.split("/"))
 
 
-def telling_of_files(open_team: Open, archive: TeamArchive, tell: Callable[[str], None]) -> Open:
+def warn_about_written_files(
+    open_team: Open, archive: TeamArchive, notify: Callable[[str], None]
+) -> Open:
     """Wrap a team factory so that `notify` receives a hint if a team writes files that will be
     lost.
     """
 
-    def visit(team: CallingTeam) -> None:
+    def visit(team: RpcTeam) -> None:
         names = names_written(team, archive)
         if names:
             text = (
-                f"Your agent writes to {listed(names)}. On the site, everything that an agent "
-                "writes is deleted after the match. Train your agent on your own computer, and "
-                "include the saved files in your submission."
+                f"Your agent writes to {format_file_list(names)}. On the site, everything that an "
+                "agent writes is deleted after the match. Train your agent on your own computer, "
+                "and include the saved files in your submission."
             )
-            tell(format_hint(Hint(HintCode.FILES_NOT_SAVED, text)))
+            notify(format_hint(Hint(HintCode.FILES_NOT_SAVED, text)))
 
-    return Visiting(open_team, visit)
+    return BeforeClose(open_team, visit)
 
 
-def listed(names: list[str]) -> str:
+def format_file_list(names: list[str]) -> str:
     """Return the first few file names, comma-separated, followed by the number of
     remaining names.
     """

@@ -7,13 +7,13 @@ import hashlib
 import os
 from collections.abc import Mapping
 
-PIECE = 45_000
+CHUNK_BYTES = 45_000
 """Maximum bytes of a file sent in one reply."""
-MOST = 200
+MAX_FILES = 200
 """Maximum number of changed files that are reported."""
 
 
-def changed(top: str, known: Mapping[str, str]) -> list[str]:
+def changed_files(top: str, known: Mapping[str, str]) -> list[str]:
     """Return the relative paths of the files under `top` whose SHA-256 differs from that in
     `known`.
     """
@@ -25,7 +25,7 @@ def changed(top: str, known: Mapping[str, str]) -> list[str]:
             relative = os.path.relpath(path, top).replace(os.sep, "/")
             if not os.path.islink(path) and _digest(path) != known.get(relative):
                 found.append(relative)
-    return found[:MOST]
+    return found[:MAX_FILES]
 
 
 def _digest(path: str) -> str:
@@ -38,8 +38,8 @@ def digest(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()
 
 
-def piece(top: str, path: str, start: int) -> str:
+def read_chunk(top: str, path: str, start: int) -> str:
     """Return the base64-encoded chunk of a file at offset `start`, or "" at the end of the file."""
     with open(os.path.join(top, path), "rb") as file:
         file.seek(start)
-        return base64.b64encode(file.read(PIECE)).decode()
+        return base64.b64encode(file.read(CHUNK_BYTES)).decode()

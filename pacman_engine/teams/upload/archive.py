@@ -11,21 +11,28 @@ from pathlib import Path
 from pacman_engine.agents import team_names, team_path
 from pacman_engine.teams.upload import trim
 from pacman_engine.teams.upload.canonical_zip import TeamArchive, parse_archive, read_archive
-from pacman_engine.teams.upload.errors import ArchiveError, shown
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import cleaned, contents
 from pacman_engine.teams.upload.junk import is_junk_folder
-from pacman_engine.teams.upload.main_file import makes_team, named_file, playing_file
-from pacman_engine.teams.upload.source_encoding import readable
+from pacman_engine.teams.upload.main_file import choose_main_file, defines_team, named_file
+from pacman_engine.teams.upload.source_encoding import normalise_source
 from pacman_engine.teams.upload.untar import is_tar, tar_members
-from pacman_engine.teams.upload.unzip import MOST_LISTED, Limits, Member, link, megabytes, members
-from pacman_engine.teams.upload.zip_encoding import spelled
+from pacman_engine.teams.upload.unzip import (
+    MAX_ENTRIES_FACTOR,
+    Limits,
+    Member,
+    link_error,
+    megabytes,
+    members,
+)
+from pacman_engine.teams.upload.zip_encoding import decode_names
 
 __all__ = [
     "ArchiveError",
     "Limits",
     "TeamArchive",
+    "builtin_team",
     "find_team",
-    "our_team",
     "read_archive",
     "read_files",
     "read_upload",
@@ -61,12 +68,14 @@ def read_upload(
             "anything that your agents do not need, such as a virtual environment or videos.",
         )
     if data.startswith(_ZIP):
-        return _kept(data, limits, main) or _team(members(data, limits, spelled), limits, main)
+        return _read_canonical(data, limits, main) or _build_team(
+            members(data, limits, decode_names), limits, main
+        )
     if is_tar(data):
-        return _team(tar_members(data, limits), limits, main)
+        return _build_team(tar_members(data, limits), limits, main)
     if _SOURCE.search(filename):
         name = _module_name(_SOURCE.sub(".py", filename))
-        return _team([Member(name, len(data), lambda: data)], limits)
+        return _build_team([Member(name, len(data), lambda: data)], limits)
     raise _unsupported_file_error(data, filename)
 
 
@@ -89,7 +98,7 @@ def _unsupported_file_error(data: bytes, filename: str) -> ArchiveError:
         )
     if suffix == ".ipynb":
         return ArchiveError("notebook", f"This file {_NOTEBOOK}")
-    if makes_team(data):
+    if defines_team(data):
         return ArchiveError(
             "kind",
             "This looks like Python code, but the file's name does not end in .py. Rename the "
@@ -107,7 +116,7 @@ def _module_name(filename: str) -> str:
     return name if _MODULE_NAME.fullmatch(name) else "myTeam.py"
 
 
-def _kept(data: bytes, limits: Limits, main: str) -> TeamArchive | None:
+def _read_canonical(data: bytes, limits: Limits, main: str) -> TeamArchive | None:
     """Return the team if `data` is a canonical zip, otherwise None.
 
     The files are left unchanged, so a submission downloaded from the site keeps its identity when
@@ -123,7 +132,7 @@ def _kept(data: bytes, limits: Limits, main: str) -> TeamArchive | None:
     return TeamArchive(team.files, named_file(team.files, main)) if main else team
 
 
-def _team(found: list[Member], limits: Limits, main: str = "") -> TeamArchive:
+def _build_team(found: list[Member], limits: Limits, main: str = "") -> TeamArchive:
     found = cleaned(found)
     try:
         files, notes = contents(found, limits)
@@ -133,7 +142,7 @@ def _team(found: list[Member], limits: Limits, main: str = "") -> TeamArchive:
         raise _no_python_error(found)
     files, faults = _normalise_sources(files, notes)
     try:
-        main_path = named_file(files, main) if main else playing_file(files)
+        main_path = named_file(files, main) if main else choose_main_file(files)
     except ArchiveError as error:
         if error.choices or not faults:
             raise
@@ -151,7 +160,7 @@ def _trim_to_needed(
 
     Return `(files by path, notes for the student, main file)`.
     """
-    main_path, sources = trim.playing(found, limits, main, refusal)
+    main_path, sources = trim.find_main_and_sources(found, limits, main, refusal)
     for selection in trim.selections(found, main_path, sources, limits):
         try:
             files, notes = contents(selection, limits)
@@ -160,7 +169,7 @@ def _trim_to_needed(
         else:
             return (
                 files,
-                [trim.left_out(main_path, len(files), len(found), refusal), *notes],
+                [trim.skipped_files_note(main_path, len(files), len(found), refusal), *notes],
                 main_path,
             )
     raise refusal_of_needed
@@ -172,9 +181,9 @@ def _no_python_error(found: list[Member]) -> ArchiveError:
     """
     for member in found:
         if member.path.lower().endswith(".ipynb"):
-            return ArchiveError("notebook", f"{shown(member.path)} {_NOTEBOOK}")
+            return ArchiveError("notebook", f"{quote_name(member.path)} {_NOTEBOOK}")
         if member.path.lower().endswith((".zip", ".tar.gz", ".tgz", ".rar", ".7z")):
-            inner = shown(member.path)
+            inner = quote_name(member.path)
             return ArchiveError(
                 "nested",
                 f"The upload contains no .py file, only another archive, {inner}. Extract that "
@@ -197,7 +206,7 @@ def _normalise_sources(
     for name in sorted(files):
         if name.endswith(".py"):
             try:
-                read[name], note = readable(name, files[name])
+                read[name], note = normalise_source(name, files[name])
             except ArchiveError as error:
                 faults[name] = error
             else:
@@ -208,7 +217,7 @@ def _normalise_sources(
 def read_files(folder: Path, limits: Limits | None = None, main: str = "") -> TeamArchive:
     """Return the team in a local folder, applying the same rules as for uploads."""
     limits = limits or Limits()
-    return _team(_members_of(folder, limits), limits, main)
+    return _build_team(_members_of(folder, limits), limits, main)
 
 
 def _members_of(folder: Path, limits: Limits) -> list[Member]:
@@ -221,7 +230,7 @@ def _members_of(folder: Path, limits: Limits) -> list[Member]:
     for here, folders, names in os.walk(folder):
         folders[:] = [name for name in folders if not is_junk_folder(name, names)]
         seen += len(folders) + len(names)
-        if seen > MOST_LISTED * limits.files:
+        if seen > MAX_ENTRIES_FACTOR * limits.files:
             raise ArchiveError(
                 "unpacked",
                 f"The folder {folder} contains too many files for a submission. Choose the folder "
@@ -236,7 +245,7 @@ def _members_of(folder: Path, limits: Limits) -> list[Member]:
 
 def _member(path: Path, name: str, limits: Limits) -> Member:
     if path.is_symlink():
-        return Member(name, 0, bytes, link(str(path)))
+        return Member(name, 0, bytes, link_error(str(path)))
     size = path.stat().st_size
     return Member(name, size, partial(_read, path, limits.unpacked_bytes))
 
@@ -249,7 +258,7 @@ def _read(path: Path, limit: int) -> bytes:
         return file.read(limit + 1)
 
 
-def our_team(name: str) -> TeamArchive:
+def builtin_team(name: str) -> TeamArchive:
     """Return the built-in team called `name`, ignoring any local file or folder with that name."""
     return find_team(str(team_path(name)))
 
@@ -269,6 +278,6 @@ def find_team(text: str, main: str = "") -> TeamArchive:
         return read_upload(_read(path, Limits().upload_bytes), path.name, main=main)
     raise ArchiveError(
         "unknown_team",
-        f"Cannot find the team {shown(text)}. Give the path of a folder, a .zip file or a .py "
+        f"Cannot find the team {quote_name(text)}. Give the path of a folder, a .zip file or a .py "
         f"file, or the name of a built-in team: {', '.join(team_names())}.",
     )

@@ -20,7 +20,7 @@ class ArchiveError(ValueError):
         self.choices = choices
 
 
-def shown(name: str, limit: int = 80) -> str:
+def quote_name(name: str, limit: int = 80) -> str:
     """Quote an untrusted path for a message, shortening it in the middle so the file
     name survives.
     """
@@ -29,9 +29,9 @@ def shown(name: str, limit: int = 80) -> str:
     return plain if len(plain) <= limit else f"{plain[:head]}…{plain[head - limit :]}"
 
 
-def shown_apart(names: Sequence[str], limit: int = 80) -> list[str]:
+def quote_names(names: Sequence[str], limit: int = 80) -> list[str]:
     """Quote several names like `quote_name`, but keep the parts that distinguish them."""
-    short = [shown(name, limit) for name in names]
+    short = [quote_name(name, limit) for name in names]
     result = []
     for name, text in zip(names, short, strict=True):
         alike = [repr(other) for other, its in zip(names, short, strict=True) if its == text]

@@ -12,9 +12,14 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from itertools import takewhile
 
-from pacman_engine.teams.upload.errors import ArchiveError, shown, shown_apart
-from pacman_engine.teams.upload.junk import is_aside, is_hidden, is_program, without_junk
-from pacman_engine.teams.upload.safe_paths import check_clashes, check_name, is_odd, leads_out
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name, quote_names
+from pacman_engine.teams.upload.junk import is_attachment, is_hidden, is_program, without_junk
+from pacman_engine.teams.upload.safe_paths import (
+    check_clashes,
+    check_name,
+    is_unportable,
+    path_traversal_error,
+)
 from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, too_large, too_many
 
 _ROOT = re.compile(r"(?:[A-Za-z]:)?/+")
@@ -44,16 +49,21 @@ def contents(members: Sequence[Member], limits: Limits) -> tuple[dict[str, bytes
     code, others = _split(members, lambda m: m.path.endswith(".py") and not is_hidden(m.path))
     _check_limits(code, limits)
     read = [(member.path, _read(member)) for member in code]
-    references = Asked([data for _, data in read])
-    others = [m for m in others if not is_hidden(m.path) or references.for_it(m.path)]
-    aside, others = _split(others, lambda m: is_aside(m.path) and not references.for_kind(m.path))
+    references = FileReferences([data for _, data in read])
+    others = [m for m in others if not is_hidden(m.path) or references.mentions_file(m.path)]
+    aside, others = _split(
+        others, lambda m: is_attachment(m.path) and not references.mentions_extension(m.path)
+    )
     programs, others = _split(
         others, lambda m: is_program(m.path, b"") and not _is_needed(references, m)
     )
     prefix_length = _prefix_length(members, [*code, *others, *programs], references)
     odd, others = _split(
         others,
-        lambda m: is_odd(m.path[prefix_length:], limits.depth) and not references.for_it(m.path),
+        lambda m: (
+            is_unportable(m.path[prefix_length:], limits.depth)
+            and not references.mentions_file(m.path)
+        ),
     )
     kept = [*code, *others]
     names = [member.path[prefix_length:] for member in kept]
@@ -71,28 +81,28 @@ def contents(members: Sequence[Member], limits: Limits) -> tuple[dict[str, bytes
     return {path[prefix_length:]: data for path, data in read}, _notes([*aside, *programs], odd)
 
 
-class Asked:
+class FileReferences:
     """A text search of an agent's source code for references to other files in the upload."""
 
-    _MOST = 200  # Limits distinct searches, which are slow in a long text.
+    _MAX_SEARCHES = 200  # Limits distinct searches, which are slow in a long text.
 
     def __init__(self, sources: Iterable[bytes]) -> None:
         self._text = b"\n".join(sources).replace(b"\0", b"").lower()
         self._known: dict[bytes, bool] = {}
 
-    def for_it(self, path: str) -> bool:
+    def mentions_file(self, path: str) -> bool:
         """Return True if the code mentions the file's name, or the hidden folder that contains the
         file.
         """
         parts = path.split("/")
         return self._has(next((part for part in parts if part[:1] == "."), parts[-1]))
 
-    def for_kind(self, path: str) -> bool:
+    def mentions_extension(self, path: str) -> bool:
         """Return True if a string in the code ends with the file's extension."""
         suffix = path[path.rfind(".") :]
         return self._has(f'{suffix}"') or self._has(f"{suffix}'")
 
-    def for_folder(self, name: str) -> bool:
+    def mentions_folder(self, name: str) -> bool:
         """Return True if the code appears to import from the folder `name` or to use it
         in a path.
         """
@@ -101,13 +111,13 @@ class Asked:
             for text in (f"{name}.", f"{name}/", f"{name} import", f'{name}"', f"{name}'")
         )
 
-    def for_module(self, name: str) -> bool:
+    def imports_module(self, name: str) -> bool:
         """Return True if the code appears to import a module called `name`."""
         return any(self._has(f"{word} {name}") for word in ("import", "from"))
 
     def _has(self, text: str) -> bool:
         data = text.lower().encode("utf-8", "replace")
-        if data not in self._known and len(self._known) < self._MOST:
+        if data not in self._known and len(self._known) < self._MAX_SEARCHES:
             self._known[data] = data in self._text
         return self._known.get(data, False)
 
@@ -144,11 +154,13 @@ def _normalise_paths(members: Sequence[Member]) -> list[Member]:
 def _normalise_path(path: str) -> str:
     parts = [part for part in path.split("/") if part not in ("", ".")]
     if ".." in parts:
-        raise leads_out(path)
+        raise path_traversal_error(path)
     return ("/" if path.startswith("/") else "") + "/".join(parts)
 
 
-def _prefix_length(members: Sequence[Member], kept: Sequence[Member], references: Asked) -> int:
+def _prefix_length(
+    members: Sequence[Member], kept: Sequence[Member], references: FileReferences
+) -> int:
     """Return the length of the path prefix to strip: the enclosing folders that the code never
     names.
 
@@ -157,7 +169,7 @@ def _prefix_length(members: Sequence[Member], kept: Sequence[Member], references
     """
     whole = _common_folders(members)[:1]
     inner = takewhile(
-        lambda name: not references.for_folder(name), _common_folders(kept)[len(whole) :]
+        lambda name: not references.mentions_folder(name), _common_folders(kept)[len(whole) :]
     )
     return sum(len(name) + 1 for name in (*whole, *inner))
 
@@ -167,13 +179,13 @@ def _common_folders(members: Sequence[Member]) -> list[str]:
     return [names[0] for names in takewhile(lambda names: len(set(names)) == 1, levels)]
 
 
-def _is_needed(references: Asked, member: Member) -> bool:
+def _is_needed(references: FileReferences, member: Member) -> bool:
     """Return True if the code mentions the file's name, or imports it in the case of a compiled
     module.
     """
     stem = member.path.rpartition("/")[2].partition(".")[0]
-    return references.for_it(member.path) or (
-        is_program(member.path, b"") and references.for_module(stem)
+    return references.mentions_file(member.path) or (
+        is_program(member.path, b"") and references.imports_module(stem)
     )
 
 
@@ -181,12 +193,12 @@ def _check_limits(members: Sequence[Member], limits: Limits) -> None:
     if len(members) > limits.files:
         folders = Counter(member.path.rpartition("/")[0] for member in members)
         ((folder, count),) = folders.most_common(1)
-        hint = f" ({count} of them in {shown(folder)})" if folder else ""
+        hint = f" ({count} of them in {quote_name(folder)})" if folder else ""
         raise too_many(len(members), limits, hint)
     total = sum(member.size for member in members)
     if total > limits.unpacked_bytes:
         largest = max(members, key=lambda member: member.size)
-        hint = f" (the largest, {shown(largest.path)}, is {megabytes(largest.size)})"
+        hint = f" (the largest, {quote_name(largest.path)}, is {megabytes(largest.size)})"
         raise too_large(total, limits, hint)
 
 
@@ -197,8 +209,8 @@ def _read(member: Member) -> bytes:
     if is_program(member.path, data[:_SIGNATURE_BYTES]):
         raise ArchiveError(
             "compiled",
-            f"{shown(member.path)} is a compiled program. A submission can contain only Python "
-            "code and data, so remove this file.",
+            f"{quote_name(member.path)} is a compiled program. A submission can contain only "
+            "Python code and data, so remove this file.",
         )
     return data
 
@@ -218,6 +230,6 @@ def _notes(aside: list[Member], odd: list[Member]) -> list[str]:
 
 
 def _listed(members: list[Member]) -> str:
-    names = [name[1:-1] for name in shown_apart([member.path for member in members[:_MAX_LISTED]])]
+    names = [name[1:-1] for name in quote_names([member.path for member in members[:_MAX_LISTED]])]
     more = len(members) - _MAX_LISTED
     return ", ".join(names) + (f" and {more} more" if more > 0 else "")

@@ -27,7 +27,7 @@ _VENV_CONTENTS = re.compile(
     r"|lib/(python[\d.]*|pypy[\d.]*|site-packages))(/.*)?",
     re.IGNORECASE,
 )
-ASIDE_SUFFIXES = frozenset(
+ATTACHMENT_SUFFIXES = frozenset(
     {
         *(".pdf", ".doc", ".docx", ".odt", ".rtf", ".pages", ".ppt", ".pptx", ".odp", ".key"),
         *(".xls", ".xlsx", ".xlsm", ".ods", ".numbers", ".ipynb", ".epub", ".drawio", ".vsdx"),
@@ -93,11 +93,13 @@ def is_hidden(path: str) -> bool:
     return "/." in f"/{path}"
 
 
-def is_aside(path: str) -> bool:
+def is_attachment(path: str) -> bool:
     """Return True if the extension suggests a document, media file, log or archive, not
     agent data.
     """
-    return path[path.rfind(".") :].lower() in ASIDE_SUFFIXES or bool(_PACKED_FOLDER.fullmatch(path))
+    return path[path.rfind(".") :].lower() in ATTACHMENT_SUFFIXES or bool(
+        _PACKED_FOLDER.fullmatch(path)
+    )
 
 
 def is_program(path: str, head: bytes) -> bool:

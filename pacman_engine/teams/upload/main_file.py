@@ -11,7 +11,7 @@ import codecs
 import re
 from collections.abc import Mapping
 
-from pacman_engine.teams.upload.errors import ArchiveError, shown
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 
 PREFERRED = ("myTeam.py", "my_team.py")
 # Many uploads include a copy of the Berkeley contest's sample team.
@@ -33,9 +33,9 @@ def main_file(files: Mapping[str, bytes]) -> str:
     """
     sources = {name: data for name, data in files.items() if name.endswith(".py")}
     for name in PREFERRED:
-        if name in sources and (makes_team(sources[name]) or imports_all(sources[name])):
+        if name in sources and (defines_team(sources[name]) or imports_all(sources[name])):
             return name
-    candidates = [name for name, data in sources.items() if makes_team(data)]
+    candidates = [name for name, data in sources.items() if defines_team(data)]
     own = without_framework(candidates)
     top = [name for name in own if "/" not in name] or own
     if len(top) != 1:
@@ -48,7 +48,7 @@ def without_framework(candidates: list[str]) -> list[str]:
     return [name for name in candidates if name.rpartition("/")[2] not in FRAMEWORK] or candidates
 
 
-def makes_team(source: bytes) -> bool:
+def defines_team(source: bytes) -> bool:
     """Return True if a line of the source defines or imports `createTeam` or `create_team`."""
     return _MAKES_TEAM.search(source.replace(b"\r", b"\n")) is not None
 
@@ -71,7 +71,7 @@ _MAX_CHOICES = 50
 _MAX_LISTED = 5
 
 
-def playing_file(files: Mapping[str, bytes]) -> str:
+def choose_main_file(files: Mapping[str, bytes]) -> str:
     """Return the main file of a new upload.
 
     Raises `ArchiveError`, with `choices`, if it is ambiguous.
@@ -103,12 +103,12 @@ def _no_team_error(files: Mapping[str, bytes]) -> ArchiveError:
             line = files[name].count(b"\n", 0, found.start()) + 1
             return ArchiveError(
                 "no_factory",
-                f"{shown(name)}, line {line}: `def {found[1].decode()}` must be at the very start "
-                "of the line. Remove the indentation, or anything that was pasted with the code, "
-                "such as line numbers, prompts, diff markers or HTML.",
+                f"{quote_name(name)}, line {line}: `def {found[1].decode()}` must be at the very "
+                "start of the line. Remove the indentation, or anything that was pasted with the "
+                "code, such as line numbers, prompts, diff markers or HTML.",
             )
     as_text = next((name for name in sorted(files) if name.lower().endswith(".py.txt")), "")
-    fix = f"Rename {shown(as_text)} so that its name ends in .py, or add" if as_text else "Add"
+    fix = f"Rename {quote_name(as_text)} so that its name ends in .py, or add" if as_text else "Add"
     return ArchiveError(
         "no_factory",
         f"No Python file defines a team. {fix} the function {_WHAT_TO_ADD} to myTeam.py.",
@@ -125,7 +125,7 @@ def named_file(files: Mapping[str, bytes], path: str) -> str:
     others = f"Choose one of: {_listed(own)}" if own else "Try again without choosing a main file"
     raise ArchiveError(
         "no_such_main",
-        f"The upload has no file named {shown(path)}. {others}.",
+        f"The upload has no file named {quote_name(path)}. {others}.",
         tuple(own[:_MAX_CHOICES]),
     )
 
@@ -137,7 +137,7 @@ def _strip_bom(source: bytes) -> bytes:
 def _makes_team(source: bytes) -> bool:
     # Accept pasted no-break spaces. The file will not compile, but the upload check explains why.
     source = source.replace(_NO_BREAK_SPACE, b" ").replace(b"&nbsp;", b" ")
-    return makes_team(source) or _IN_BRACKETS.search(source) is not None
+    return defines_team(source) or _IN_BRACKETS.search(source) is not None
 
 
 def _is_my_team(name: str) -> bool:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from pacman_engine.teams.upload.errors import ArchiveError, shown, shown_apart
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name, quote_names
 
 _FORBIDDEN = frozenset('<>:"|?*')
 _DEVICES = frozenset(
     {"con", "prn", "aux", "nul"} | {f"{d}{n}" for d in ("com", "lpt") for n in range(1, 10)}
 )
-MAX_NAME = 200  # Characters in a whole path.
+MAX_PATH_LENGTH = 200  # Characters in a whole path.
 _MAX_PART = 255  # Bytes per path component that every file system allows.
 
 
@@ -21,12 +21,13 @@ def check_name(name: str, depth: int) -> None:
     """
     if "\\" in name:
         raise ArchiveError(
-            "backslash", f"The path {shown(name)} contains a backslash. Rename the file or folder."
+            "backslash",
+            f"The path {quote_name(name)} contains a backslash. Rename the file or folder.",
         )
     if name.startswith("/"):
         raise ArchiveError(
             "absolute",
-            f"The archive contains an absolute path, {shown(name)}. Create the archive again "
+            f"The archive contains an absolute path, {quote_name(name)}. Create the archive again "
             "from inside your team's folder.",
         )
     _check_characters(name)
@@ -36,12 +37,12 @@ def check_name(name: str, depth: int) -> None:
     if len(parts) > depth:
         raise ArchiveError(
             "depth",
-            f"The path {shown(name)} is {len(parts)} levels deep, and the limit is {depth} "
+            f"The path {quote_name(name)} is {len(parts)} levels deep, and the limit is {depth} "
             "levels. Move the file closer to the top folder.",
         )
 
 
-def is_odd(name: str, depth: int) -> bool:
+def is_unportable(name: str, depth: int) -> bool:
     """Return True if a path is invalid on some operating system or is nested more than `depth`
     deep.
     """
@@ -53,38 +54,39 @@ def is_odd(name: str, depth: int) -> bool:
 
 
 def _check_characters(name: str) -> None:
-    if not name.isprintable() or len(name) > MAX_NAME:
+    if not name.isprintable() or len(name) > MAX_PATH_LENGTH:
         raise ArchiveError(
             "name",
-            f"The name {shown(name)} is too long or contains control characters. Rename the file.",
+            f"The name {quote_name(name)} is too long or contains control characters. Rename the "
+            "file.",
         )
     bad = _FORBIDDEN & set(name)
     if bad:
         raise ArchiveError(
             "name",
-            f"The name {shown(name)} contains {' '.join(sorted(bad))}, which some operating "
+            f"The name {quote_name(name)} contains {' '.join(sorted(bad))}, which some operating "
             "systems do not allow. Rename the file.",
         )
 
 
 def _check_part(name: str, part: str) -> None:
     if part == "..":
-        raise leads_out(name)
+        raise path_traversal_error(name)
     unusual = part in {"", "."} or part[-1] in " ." or part[0] == " "
     if unusual or part.split(".")[0].lower() in _DEVICES or len(part.encode()) > _MAX_PART:
         raise ArchiveError(
             "name",
-            f"The path {shown(name)} contains a name that some operating systems do not "
+            f"The path {quote_name(name)} contains a name that some operating systems do not "
             "allow. Rename the file or folder.",
         )
 
 
-def leads_out(name: str) -> ArchiveError:
+def path_traversal_error(name: str) -> ArchiveError:
     """Return the error for a path that uses `..` to point outside the team's folder."""
     return ArchiveError(
         "parent",
-        f"The path {shown(name)} uses '..' to point outside the archive. Create the archive again "
-        "from inside your team's folder.",
+        f"The path {quote_name(name)} uses '..' to point outside the archive. Create the archive "
+        "again from inside your team's folder.",
     )
 
 
@@ -99,7 +101,8 @@ def check_clashes(names: Iterable[str]) -> None:
     for name in names:
         if name in files:
             raise ArchiveError(
-                "duplicate", f"{shown(name)} is in the archive twice. Remove one of the copies."
+                "duplicate",
+                f"{quote_name(name)} is in the archive twice. Remove one of the copies.",
             )
         files.add(name)
         parts = name.split("/")
@@ -108,7 +111,7 @@ def check_clashes(names: Iterable[str]) -> None:
             spelled = "/".join(parts[:end]) + kind
             other = seen.setdefault(spelled.rstrip("/").lower(), spelled)
             if other != spelled:
-                first, second = shown_apart([other, spelled])
+                first, second = quote_names([other, spelled])
                 raise ArchiveError(
                     "case",
                     f"{first} and {second} would have the same name on Windows and macOS, which "

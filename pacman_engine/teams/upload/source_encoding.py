@@ -9,7 +9,7 @@ from __future__ import annotations
 import codecs
 import re
 
-from pacman_engine.teams.upload.errors import ArchiveError, shown
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 
 # Encodings that need no conversion, because the sandbox has their codecs.
 _SANDBOX_ENCODINGS = frozenset({"utf-8", "utf-8-sig", "ascii", "iso8859-1", "iso8859-15", "cp1252"})
@@ -52,7 +52,7 @@ _TO_COMMENT = re.compile(
 _MAX_REPAIRS = 10_000  # Lines.
 
 
-def readable(name: str, data: bytes) -> tuple[bytes, str]:
+def normalise_source(name: str, data: bytes) -> tuple[bytes, str]:
     """Return `(source that the sandbox can read, note)`.
 
     The note is "" unless characters were lost.
@@ -88,7 +88,7 @@ def _check_kind(name: str, data: bytes) -> None:
     start = b"".join(data[:_HEAD].removeprefix(codecs.BOM_UTF8).split()[:2]).lower()
     for head, what in _OTHER_FORMATS.items():
         if start.startswith(head.replace(b" ", b"")):
-            raise ArchiveError("source_kind", f"{shown(name)} is not Python code but {what}.")
+            raise ArchiveError("source_kind", f"{quote_name(name)} is not Python code but {what}.")
 
 
 def _decode_utf16_or_utf32(data: bytes) -> str | None:
@@ -135,8 +135,8 @@ def _codec(declared: str) -> tuple[str, bool]:
 def _unsupported_encoding(name: str, declared: str) -> ArchiveError:
     return ArchiveError(
         "source_encoding",
-        f"{shown(name)} declares the encoding {shown(declared)}, which is not supported. Save the "
-        "file as UTF-8, and change the coding comment at the top to utf-8.",
+        f"{quote_name(name)} declares the encoding {quote_name(declared)}, which is not "
+        "supported. Save the file as UTF-8, and change the coding comment at the top to utf-8.",
     )
 
 
@@ -152,7 +152,7 @@ def _reject_null_bytes(name: str, data: bytes) -> bytes:
         return data
     raise ArchiveError(
         "source_encoding",
-        f"{shown(name)}, line {_line(data, data.index(0))}, contains null bytes, which Python "
+        f"{quote_name(name)}, line {_line(data, data.index(0))}, contains null bytes, which Python "
         "code cannot contain. Open the file in your editor and save it as UTF-8.",
     )
 
@@ -174,13 +174,13 @@ def _repair_comments(name: str, data: bytes) -> tuple[bytes, str]:
     except UnicodeDecodeError as error:
         raise ArchiveError(
             "source_encoding",
-            f"{shown(name)}, line {_line(repaired, error.start)}, is not valid UTF-8, and the file "
-            "does not declare another encoding. Open the file in your editor and save it as "
-            "UTF-8.",
+            f"{quote_name(name)}, line {_line(repaired, error.start)}, is not valid UTF-8, and "
+            "the file does not declare another encoding. Open the file in your editor and save "
+            "it as UTF-8.",
         ) from error
     return _reject_null_bytes(name, _as_utf8(text)), (
-        f"{shown(name)} is not saved as UTF-8. The code still works, but some characters in its "
-        "comments were lost. Save the file as UTF-8 to keep them."
+        f"{quote_name(name)} is not saved as UTF-8. The code still works, but some characters in "
+        "its comments were lost. Save the file as UTF-8 to keep them."
     )
 
 

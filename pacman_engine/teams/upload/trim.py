@@ -11,12 +11,12 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from pacman_engine.teams.upload.errors import ArchiveError
-from pacman_engine.teams.upload.junk import is_aside, is_program
-from pacman_engine.teams.upload.main_file import named_file, playing_file
-from pacman_engine.teams.upload.safe_paths import is_odd
+from pacman_engine.teams.upload.junk import is_attachment, is_program
+from pacman_engine.teams.upload.main_file import choose_main_file, named_file
+from pacman_engine.teams.upload.safe_paths import is_unportable
 from pacman_engine.teams.upload.unzip import Limits, Member
 
-MENDED = frozenset(
+RECOVERABLE_ERRORS = frozenset(
     {"count", "unpacked", "name", "depth", "duplicate", "case", "compiled", "link", "special"}
     | {"encrypted", "method"}
 )
@@ -29,7 +29,7 @@ _COMPUTED_EXTENSION = re.compile(
 )  # Extensions of computed file names.
 
 
-def playing(
+def find_main_and_sources(
     members: Sequence[Member], limits: Limits, main: str, refusal: ArchiveError
 ) -> tuple[str, dict[str, bytes]]:
     """Return `(main file path, Python sources by path)` for an upload that was rejected as a whole.
@@ -39,13 +39,15 @@ def playing(
     files.
     """
     bombs = (
-        m.fault for m in members if m.fault and m.fault.code == "ratio" and not is_aside(m.path)
+        m.fault
+        for m in members
+        if m.fault and m.fault.code == "ratio" and not is_attachment(m.path)
     )
-    if refusal.code not in MENDED or any(bombs):
+    if refusal.code not in RECOVERABLE_ERRORS or any(bombs):
         raise refusal
     sources = _sources(members, limits)
     try:
-        plays = named_file(sources, main) if main else playing_file(sources)
+        plays = named_file(sources, main) if main else choose_main_file(sources)
     except ArchiveError as error:
         raise error if error.choices else refusal from error
     if sum(m.path.lower() == plays.lower() for m in members) > 1:
@@ -54,7 +56,7 @@ def playing(
 
 
 def selections(
-    members: Sequence[Member], plays: str, sources: Mapping[str, bytes], limits: Limits
+    members: Sequence[Member], main_path: str, sources: Mapping[str, bytes], limits: Limits
 ) -> Iterator[list[Member]]:
     """Yield progressively smaller subsets of the upload's files to try.
 
@@ -62,8 +64,8 @@ def selections(
     and a stricter version of the last. Each includes the files that the agent needs. The final
     subset omits files that merely share their extension with a file named in the code.
     """
-    home = _folder(plays)
-    code = _mentioned_sources(plays, sources)
+    home = _folder(main_path)
+    code = _mentioned_sources(main_path, sources)
     text = "\n".join(_text(sources[path]) for path in sorted(code))
     named, endings = set(_QUOTED.findall(text)), set(_EXTENSION.findall(text))
     computed_endings = set(_COMPUTED_EXTENSION.findall(text))
@@ -84,7 +86,7 @@ def selections(
     needed = [member for member in members if needs(member, endings)]
     paths = {member.path for member in needed}
     others = [m for m in members if m.path not in paths]
-    sound = [m for m in others if not (m.fault or is_odd(m.path, limits.depth))]
+    sound = [m for m in others if not (m.fault or is_unportable(m.path, limits.depth))]
     yield [*needed, *_without_case_clashes(sound, paths)]
     yield [m for m in members if m.path.startswith(home) or m.path in paths]
     yield needed
@@ -156,9 +158,9 @@ def _name(path: str) -> str:
     return path.rpartition("/")[2]
 
 
-def left_out(plays: str, kept: int, found: int, refusal: ArchiveError) -> str:
+def skipped_files_note(main_path: str, kept: int, found: int, refusal: ArchiveError) -> str:
     """Return the note that explains to the student why only some files were kept."""
     return (
-        f"Only {kept} of the {found} files were kept: {plays} and any files that it uses. The "
+        f"Only {kept} of the {found} files were kept: {main_path} and any files that it uses. The "
         f"other files were skipped to avoid this error: {refusal.sentence}"
     )

@@ -8,8 +8,15 @@ import zlib
 from functools import partial
 from itertools import islice
 
-from pacman_engine.teams.upload.errors import ArchiveError, shown
-from pacman_engine.teams.upload.unzip import MOST_LISTED, Limits, Member, link, too_large, too_many
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name
+from pacman_engine.teams.upload.unzip import (
+    MAX_ENTRIES_FACTOR,
+    Limits,
+    Member,
+    link_error,
+    too_large,
+    too_many,
+)
 
 _GZIP = b"\x1f\x8b"
 _MAGIC = slice(257, 262)
@@ -37,10 +44,10 @@ def tar_members(data: bytes, limits: Limits) -> list[Member]:
             raise too_large(len(data), limits)
     try:
         archive = tarfile.TarFile(fileobj=io.BytesIO(data))
-        infos = list(islice(archive, MOST_LISTED * limits.files + 1))
+        infos = list(islice(archive, MAX_ENTRIES_FACTOR * limits.files + 1))
     except (*_BROKEN, RecursionError) as error:
         raise _damaged() from error
-    if len(infos) > MOST_LISTED * limits.files:
+    if len(infos) > MAX_ENTRIES_FACTOR * limits.files:
         raise too_many(len(infos), limits)
     return [
         Member(info.name, info.size, partial(_read, archive, info), _fault(info))
@@ -59,10 +66,10 @@ def _unpacked(data: bytes, max_bytes: int) -> bytes:
 
 def _fault(info: tarfile.TarInfo) -> ArchiveError | None:
     if info.islnk() or info.issym():
-        return link(info.name)
+        return link_error(info.name)
     if not info.isreg():
         return ArchiveError(
-            "special", f"{shown(info.name)} is not a regular file. Remove it from the archive."
+            "special", f"{quote_name(info.name)} is not a regular file. Remove it from the archive."
         )
     return None
 

@@ -11,10 +11,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from pacman_engine.teams.upload.errors import ArchiveError, shown
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 
 RATIO_FLOOR = 200_000  # Files up to this many bytes may have any compression ratio.
-MOST_LISTED = 100  # Cap on all entries, even skipped ones, as a multiple of `Limits.files`.
+MAX_ENTRIES_FACTOR = 100  # Cap on all entries, even skipped ones, as a multiple of `Limits.files`.
 _ENTRY = b"PK\x01\x02"
 _KNOWN_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 # Exceptions that `zipfile` can raise for malformed data.
@@ -68,7 +68,7 @@ def members(data: bytes, limits: Limits, names: Names = as_written) -> list[Memb
     Raises `ArchiveError` if the data is not a valid zip or has far too many entries.
     """
     entries = data.count(_ENTRY)  # Count before `zipfile` creates an object per entry.
-    if entries > MOST_LISTED * limits.files:
+    if entries > MAX_ENTRIES_FACTOR * limits.files:
         raise too_many(entries, limits)
     try:
         archive = zipfile.ZipFile(io.BytesIO(data))
@@ -101,14 +101,14 @@ def too_large(total: int, limits: Limits, hint: str = "") -> ArchiveError:
 
 
 def _fault(info: zipfile.ZipInfo, limits: Limits) -> ArchiveError | None:
-    name = shown(info.filename)
+    name = quote_name(info.filename)
     kind = stat.S_IFMT(info.external_attr >> 16)
     if info.flag_bits & 0x1:
         return ArchiveError(
             "encrypted", f"{name} is encrypted. Create the zip file again without a password."
         )
     if kind == stat.S_IFLNK:
-        return link(info.filename)
+        return link_error(info.filename)
     if kind not in (0, stat.S_IFREG, stat.S_IFDIR):
         return ArchiveError("special", f"{name} is not a regular file. Remove it from the archive.")
     if info.compress_type not in _KNOWN_METHODS:
@@ -126,11 +126,11 @@ def _fault(info: zipfile.ZipInfo, limits: Limits) -> ArchiveError | None:
     return None
 
 
-def link(name: str) -> ArchiveError:
+def link_error(name: str) -> ArchiveError:
     """Return the error for a link in an upload. Links are rejected whatever their target."""
     return ArchiveError(
         "link",
-        f"{shown(name)} is a link to another file. Replace the link with a copy of that file.",
+        f"{quote_name(name)} is a link to another file. Replace the link with a copy of that file.",
     )
 
 
@@ -144,7 +144,7 @@ def _read(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> bytes:
     if len(data) != info.file_size:
         raise ArchiveError(
             "damaged",
-            f"The zip file is damaged: {shown(info.filename)} has the wrong size. Create the "
+            f"The zip file is damaged: {quote_name(info.filename)} has the wrong size. Create the "
             "zip file again.",
         )
     return data

@@ -30,7 +30,7 @@ _MIXED = re.compile(r"[A-Za-z][^\0-\x7f]|[^\0-\x7f][A-Za-z]")
 _SAMPLE_SIZE = 100  # Maximum names, and bytes per name, sampled to guess the encoding.
 
 
-def spelled(infos: Sequence[ZipInfo]) -> list[str]:
+def decode_names(infos: Sequence[ZipInfo]) -> list[str]:
     """Return the entries' file names, decoded as the zip's creator most likely saw them.
 
     If the encoding is not declared, use the code page in which the most names look like real words.

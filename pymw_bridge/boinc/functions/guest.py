@@ -41,7 +41,7 @@ class _Machine(Protocol):
 
 
 _files: list[_Files] = []
-_pieces: dict[str, bytearray] = {}
+_file_contents: dict[str, bytearray] = {}
 
 
 def prepare(machine: _Machine) -> None:
@@ -64,22 +64,26 @@ def answer(request: str) -> str:
     try:
         kind, *content = json.loads(request)
         if kind == "file":
-            return _take(*content)
-        return _told(content[0])
+            return _append_chunk(*content)
+        return _run_task(content[0])
     except MemoryError:
         return '{"error":{"type":"MemoryError","message":"","traceback":""}}'
 
 
-def _take(name: str, chunk: str) -> str:
-    _pieces.setdefault(name, bytearray()).extend(base64.b64decode(chunk))
+def _append_chunk(name: str, chunk: str) -> str:
+    _file_contents.setdefault(name, bytearray()).extend(base64.b64decode(chunk))
     return '{"ok":null}'
 
 
-def _told(task: dict[str, Any]) -> str:
-    for name in list(_pieces):
-        _files[0].mount(f"{HOME}/{name}", bytes(_pieces.pop(name)))
+def _run_task(task: dict[str, Any]) -> str:
+    for name in list(_file_contents):
+        _files[0].mount(f"{HOME}/{name}", bytes(_file_contents.pop(name)))
     try:
-        reply = {"ok": _run(task["source"], task["function"], task["args"], task["kwargs"], _tell)}
+        reply = {
+            "ok": _run(
+                task["source"], task["function"], task["args"], task["kwargs"], _report_progress
+            )
+        }
         text = json.dumps(reply, allow_nan=False)
     except BaseException as error:
         text = json.dumps({"error": _error(error)})
@@ -108,7 +112,7 @@ def _run(
     return value
 
 
-def _tell(share: float) -> None:
+def _report_progress(share: float) -> None:
     from wit_world import host_write  # type: ignore[import-not-found]
 
     host_write(PROGRESS, f"{float(share):.6f}\n")

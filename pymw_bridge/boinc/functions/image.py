@@ -10,10 +10,10 @@ from pathlib import Path
 from pymw_bridge.interpreter.build import Progress, ensure
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.import_graph import module_file, sources
-from pymw_bridge.interpreter.nested import STAND_INS
+from pymw_bridge.interpreter.nested import REPLACEMENTS
 from pymw_bridge.interpreter.recipe import Recipe
 
-__all__ = ["function_image", "recipe", "users_folder"]
+__all__ = ["function_image", "recipe", "user_images_folder"]
 
 _log = logging.getLogger(__name__)
 
@@ -29,8 +29,8 @@ def recipe() -> Recipe:
 
 def _locate(module: str) -> Path | None:
     """Return the source file for a module of the image, or None for modules provided elsewhere."""
-    if module in STAND_INS:
-        return STAND_INS[module]
+    if module in REPLACEMENTS:
+        return REPLACEMENTS[module]
     return module_file(_ROOT, module) if module.startswith("pymw_bridge.") else None
 
 
@@ -43,7 +43,7 @@ def function_image(store: ImageStore, progress: Progress | None = None) -> Image
     return ensure(recipe(), store, progress or log_step)
 
 
-def users_folder() -> Path:
+def user_images_folder() -> Path:
     """Return the current user's image folder: `$IMAGES_DIR`, or a folder in the user's cache
     directory.
     """

@@ -19,7 +19,7 @@ from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 from pymw_bridge.interpreter.errors import Interrupted, OutOfFuel
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.interpreter.output_buffer import Captured
+from pymw_bridge.interpreter.output_buffer import OutputBuffer
 from pymw_bridge.interpreter.wasm import Guest
 from pymw_bridge.plain_json import check_plain
 
@@ -27,10 +27,10 @@ __all__ = ["DEFAULT_FUEL", "run_function"]
 
 DEFAULT_FUEL = 600 * FUEL_PER_SECOND
 """Fuel limit for a function whose document sets no limit: 600 reference seconds."""
-MOST_REPLY = 32_000_000
+MAX_REPLY_LENGTH = 32_000_000
 """Maximum length of a result's JSON, in characters."""
 _CAPTURED_BYTES = 32_000  # bytes kept from the start and from the end of each stream
-_PIECE = 3 << 20
+_CHUNK_SIZE = 3 << 20
 _FUEL_PER_CHUNK = 60 * FUEL_PER_SECOND
 Report = Callable[[float], None]
 
@@ -67,16 +67,16 @@ class _Call:
         self._document = document
         self._files = files
         self._report = report
-        self._streams = {1: Captured(_CAPTURED_BYTES), 2: Captured(_CAPTURED_BYTES)}
-        self._guest = Guest(image, seed=_seed(document), write=self._keep)
+        self._streams = {1: OutputBuffer(_CAPTURED_BYTES), 2: OutputBuffer(_CAPTURED_BYTES)}
+        self._guest = Guest(image, seed=_seed(document), write=self._on_write)
 
-    def _keep(self, stream: int, data: bytes) -> None:
+    def _on_write(self, stream: int, data: bytes) -> None:
         if stream in self._streams:
             self._streams[stream].feed(data)
         elif stream == PROGRESS:
-            self._tell(data)
+            self._report_progress(data)
 
-    def _tell(self, data: bytes) -> None:
+    def _report_progress(self, data: bytes) -> None:
         try:
             share = float(data)
         except ValueError:  # untrusted code can write anything to this stream
@@ -87,23 +87,23 @@ class _Call:
     def perform(self) -> ResultDocument:
         started = monotonic()
         try:
-            outcome = self._answer()
+            outcome = self._run()
         finally:
             self._guest.close()
         stdout, stderr = (_clean(self._streams[number].text()) for number in (1, 2))
         seconds = round(monotonic() - started, 3)
         return ResultDocument(**outcome, stdout=stdout, stderr=stderr, seconds=seconds)
 
-    def _answer(self) -> dict[str, Any]:
-        for request in self._requests():
-            outcome = self._ask(request, _FUEL_PER_CHUNK)
+    def _run(self) -> dict[str, Any]:
+        for request in self._file_requests():
+            outcome = self._send(request, _FUEL_PER_CHUNK)
             if not outcome["ok"]:
                 return outcome
-        return self._ask(self._order(), self._document.fuel or DEFAULT_FUEL)
+        return self._send(self._run_request(), self._document.fuel or DEFAULT_FUEL)
 
-    def _ask(self, request: str, fuel: int) -> dict[str, Any]:
+    def _send(self, request: str, fuel: int) -> dict[str, Any]:
         try:
-            return _read(self._guest.call(request, fuel))
+            return _parse_reply(self._guest.call(request, fuel))
         except OutOfFuel:
             seconds = fuel / FUEL_PER_SECOND
             return _failure(
@@ -112,12 +112,12 @@ class _Call:
         except Interrupted as error:
             return _failure(type(error).__name__, str(error))
 
-    def _requests(self) -> Iterator[str]:
+    def _file_requests(self) -> Iterator[str]:
         for name, path in sorted(self._files.items()):
-            for chunk in _pieces(path):
+            for chunk in _chunks(path):
                 yield json.dumps(["file", name, base64.b64encode(chunk).decode()])
 
-    def _order(self) -> str:
+    def _run_request(self) -> str:
         fields = ("source", "function", "args", "kwargs")
         return json.dumps(["run", {name: getattr(self._document, name) for name in fields}])
 
@@ -131,21 +131,21 @@ def _seed(document: WorkunitDocument) -> bytes:
     return f"function:{text}".encode()
 
 
-def _pieces(path: Path) -> Iterator[bytes]:
+def _chunks(path: Path) -> Iterator[bytes]:
     with path.open("rb") as file:
-        chunk = file.read(_PIECE)
+        chunk = file.read(_CHUNK_SIZE)
         yield chunk
-        while chunk := file.read(_PIECE):
+        while chunk := file.read(_CHUNK_SIZE):
             yield chunk
 
 
-def _read(reply: str) -> dict[str, Any]:
+def _parse_reply(reply: str) -> dict[str, Any]:
     """Parse the guest's untrusted reply into the `ok` and `value` or `error` fields of a
     `ResultDocument`.
     """
-    if len(reply) > MOST_REPLY:
+    if len(reply) > MAX_REPLY_LENGTH:
         return _failure(
-            "BadReply", f"The function's result is longer than {MOST_REPLY} characters."
+            "BadReply", f"The function's result is longer than {MAX_REPLY_LENGTH} characters."
         )
     try:
         content = json.loads(reply)

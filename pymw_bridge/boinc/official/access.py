@@ -10,16 +10,16 @@ import re
 
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.names import batch_name
-from pymw_bridge.boinc.official.replies import Refused, ServerAway
-from pymw_bridge.boinc.official.transport import Web
+from pymw_bridge.boinc.official.replies import RequestRejected, ServerAway
+from pymw_bridge.boinc.official.transport import Transport
 from pymw_bridge.errors import InterfaceException
 
-__all__ = ["advice", "client_of", "enter"]
+__all__ = ["advice", "check_access", "create_client"]
 
 _log = logging.getLogger(__name__)
 
-PROJECT = "PYMW_OFFICIAL_PROJECT"
-KEY = "PYMW_OFFICIAL_KEY"
+PROJECT_VARIABLE = "PYMW_OFFICIAL_PROJECT"
+KEY_VARIABLE = "PYMW_OFFICIAL_KEY"
 _KEY = re.compile(r"[0-9A-Za-z_]{8,255}")
 
 # Advice for each server error, keyed by the start of the error message.
@@ -44,39 +44,39 @@ _ADVICE = {
 }
 
 
-def client_of(project: str | None, key: str | None) -> Client:
+def create_client(project: str | None, key: str | None) -> Client:
     """Return a `Client` for the project URL and account key.
 
     Missing arguments are read from the environment. Raises InterfaceException if a value is still
     missing or is invalid.
     """
-    url = project or os.environ.get(PROJECT, "")
+    url = project or os.environ.get(PROJECT_VARIABLE, "")
     if not url:
         raise InterfaceException(
-            "the 'official' interface needs a project URL", f"pass one or set {PROJECT}"
+            "the 'official' interface needs a project URL", f"pass one or set {PROJECT_VARIABLE}"
         )
-    key = (key or os.environ.get(KEY, "")).strip()
+    key = (key or os.environ.get(KEY_VARIABLE, "")).strip()
     if not _KEY.fullmatch(key):
         raise InterfaceException(
             "the 'official' interface needs an account key",
-            f"set {KEY} to the key shown on your account page on the project's website",
+            f"set {KEY_VARIABLE} to the key shown on your account page on the project's website",
         )
     try:
-        return Client(Web(url), key)
+        return Client(Transport(url), key)
     except ValueError as error:
         raise InterfaceException(
             "the 'official' interface cannot use this project", str(error)
         ) from error
 
 
-def enter(client: Client, app: str) -> None:
+def check_access(client: Client, app: str) -> None:
     """Raise InterfaceException, with advice, if the account may not submit jobs to `app`.
 
     An unavailable server is only logged, because it may come back later.
     """
     try:
         client.discard_batch(client.create_batch(app, batch_name()))
-    except Refused as refusal:
+    except RequestRejected as refusal:
         client.close()
         raise InterfaceException(
             "the project is not accepting tasks", advice(refusal, app)
@@ -87,7 +87,7 @@ def enter(client: Client, app: str) -> None:
         )
 
 
-def advice(refusal: Refused, app: str) -> str:
+def advice(refusal: RequestRejected, app: str) -> str:
     """Return advice on how to fix a rejected request, or the server's own message for an unknown
     error.
     """

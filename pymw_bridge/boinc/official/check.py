@@ -13,27 +13,27 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from urllib.parse import urlsplit
 
-from pymw_bridge.boinc.official.access import advice, client_of
+from pymw_bridge.boinc.official.access import advice, create_client
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.names import batch_name, job_name
 from pymw_bridge.boinc.official.replies import (
-    NoAccess,
+    AccessDenied,
     NoServer,
-    Refused,
+    RequestRejected,
     ServerAway,
-    has_messages_of_php,
+    has_php_messages,
 )
 from pymw_bridge.errors import TaskError
 from pymw_bridge.interfaces.official import OfficialInterface
 from pymw_bridge.master import Master
 
-__all__ = ["check", "findings", "held_up"]
+__all__ = ["check", "explain_delay", "find_problems"]
 
 
 _LOCAL_HOSTS = ("127.0.0.1", "::1", "localhost")
 
 
-def findings(client: Client, app: str) -> Iterator[str]:
+def find_problems(client: Client, app: str) -> Iterator[str]:
     """Yield a message for each problem with the project's set-up.
 
     Yield nothing if tasks can be submitted.
@@ -41,7 +41,7 @@ def findings(client: Client, app: str) -> Iterator[str]:
     if urlsplit(client.url).scheme == "http" and urlsplit(client.url).hostname not in _LOCAL_HOSTS:
         yield "Your account key is being sent unencrypted. Use the project's https:// URL."
     try:
-        if has_messages_of_php(client.ping()):
+        if has_php_messages(client.ping()):
             yield (
                 "The server's replies contain PHP warnings. Ask the project's operator to set"
                 " `php_admin_flag display_errors off` in the web server configuration."
@@ -61,10 +61,10 @@ def _submission_problems(client: Client, app: str) -> Iterator[str]:
     for probe in probes:
         try:
             probe()
-        except NoAccess as refusal:
+        except AccessDenied as refusal:
             yield f"{_capitalise(advice(refusal, app))}."
             return
-        except Refused as refusal:
+        except RequestRejected as refusal:
             yield f"The project rejected a standard request: {refusal}."
             return
     if client.has_template(app):
@@ -75,7 +75,7 @@ def _submission_problems(client: Client, app: str) -> Iterator[str]:
         )
 
 
-def held_up(copies: Sequence[str], app: str) -> str:
+def explain_delay(copies: Sequence[str], app: str) -> str:
     """Explain why a job has not finished, given the states that the server reports for
     its copies.
     """
@@ -102,16 +102,16 @@ def _capitalise(text: str) -> str:
 
 
 PROBLEMS_FOUND = 1
-_KEPT = 30  # seconds to wait before checking that the project still has the output
+_RETENTION_WAIT = 30  # seconds to wait before checking that the project still has the output
 
 
 def check(options: argparse.Namespace) -> int:
     """Run the `check` command: print the project's set-up problems, and return 1 if
     there are any.
     """
-    client = client_of(options.project, None)
+    client = create_client(options.project, None)
     try:
-        found = list(findings(client, options.app))
+        found = list(find_problems(client, options.app))
     finally:
         client.close()
     print(*found, sep="\n", end="\n" * bool(found))
@@ -132,7 +132,7 @@ def _try_job(project: str, app: str, seconds: int) -> int:
         try:
             task.result(timeout=seconds)
         except TimeoutError:
-            print(interface.get_status()["trouble"] or held_up(interface.copies(task), app))
+            print(interface.get_status()["trouble"] or explain_delay(interface.copies(task), app))
             return PROBLEMS_FOUND
         except TaskError as error:
             print(f"The test task failed: {error.message}.")
@@ -144,12 +144,15 @@ def _try_job(project: str, app: str, seconds: int) -> int:
 
 
 def _try_output(project: str, key: str) -> int:
-    print(f"Waiting {_KEPT} seconds to check that the project keeps the task's output.", flush=True)
-    time.sleep(_KEPT)
-    with closing(client_of(project, None)) as client:
+    print(
+        f"Waiting {_RETENTION_WAIT} seconds to check that the project keeps the task's output.",
+        flush=True,
+    )
+    time.sleep(_RETENTION_WAIT)
+    with closing(create_client(project, None)) as client:
         try:
-            client.output(job_name(client.root_of(key), 1))
-        except Refused:
+            client.output(job_name(client.job_prefix(key), 1))
+        except RequestRejected:
             print(
                 "The project has already deleted the output, so programs would lose any result"
                 " that they do not fetch immediately. Ask the project's operator to set"

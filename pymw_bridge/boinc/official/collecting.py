@@ -16,11 +16,16 @@ from weakref import WeakKeyDictionary
 
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.ledger import Attempt, Batch, Ledger
-from pymw_bridge.boinc.official.quorum import Opinions, Unbelievable, Unusable
-from pymw_bridge.boinc.official.replies import BrokenReply, Failure, Refused, ServerAway
-from pymw_bridge.boinc.official.requests import MOST_ERRORS
+from pymw_bridge.boinc.official.quorum import InvalidOutput, Quorum, UnusableOutput
+from pymw_bridge.boinc.official.replies import BrokenReply, Failure, RequestRejected, ServerAway
+from pymw_bridge.boinc.official.requests import MAX_ERRORS
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.outcome import TIME_LIMIT_EXCEEDED, Ending, told, when_known
+from pymw_bridge.boinc.tasks.outcome import (
+    TIME_LIMIT_EXCEEDED,
+    TaskOutcome,
+    outcome_of_document,
+    when_final,
+)
 from pymw_bridge.errors import TaskTimeout, WorkunitFailed
 from pymw_bridge.task import Task
 
@@ -54,26 +59,28 @@ class Collector:
         client: Client,
         ledger: Ledger,
         tasks: OpenTasks,
-        opinions: Opinions,
-        helpers: Executor,
+        quorum: Quorum,
+        executor: Executor,
     ) -> None:
         self._client = client
         self._ledger = ledger
         self._tasks = tasks
-        self._opinions = opinions
-        self._helpers = helpers
+        self._quorum = quorum
+        self._executor = executor
         self._delivered: list[Attempt] = []
         self._finished: list[Batch] = []
         self._unusable: WeakKeyDictionary[Task, int] = WeakKeyDictionary()
-        self._stranded: WeakKeyDictionary[Task, int] = WeakKeyDictionary()  # failed copies per task
+        self._failed_copies: WeakKeyDictionary[Task, int] = (
+            WeakKeyDictionary()
+        )  # failed copies per task
 
     def end_dropped(self) -> bool:
         """Cancel the jobs of a limited number of dropped tasks. Return True if there were any."""
         numbers = self._tasks.dropped(_JOBS_PER_STEP)
-        dropped = [one for number in numbers if (one := self._ledger.numbered(number)) is not None]
+        dropped = [one for number in numbers if (one := self._ledger.by_id(number)) is not None]
         self._abort([attempt.name for attempt in dropped if attempt.state not in ("DONE", "ERROR")])
         for attempt in dropped:
-            self._end(attempt, over=attempt.state != "DONE")
+            self._end(attempt, spent=attempt.state != "DONE")
         self._tasks.ended(numbers)
         return bool(numbers)
 
@@ -97,7 +104,7 @@ class Collector:
         """
         delivered, self._delivered = self._delivered, []
         for attempt in delivered:
-            self._end(attempt, over=attempt.over)
+            self._end(attempt, spent=attempt.spent)
         busy = bool(self._finished)
         while self._finished:
             batch = self._finished[-1]
@@ -107,8 +114,8 @@ class Collector:
             self._finished.pop()
         return busy
 
-    def _end(self, attempt: Attempt, *, over: bool) -> None:
-        attempt.over = over
+    def _end(self, attempt: Attempt, *, spent: bool) -> None:
+        attempt.spent = spent
         batch = self._ledger.end(attempt)
         if batch is not None:
             self._finished.append(batch)
@@ -123,7 +130,7 @@ class Collector:
             try:
                 self._client.abort_jobs(left)
                 return
-            except Refused as refusal:
+            except RequestRejected as refusal:
                 unknown = [name for name in left if name in str(refusal)]
                 if not unknown:
                     raise
@@ -143,10 +150,10 @@ class Collector:
 
     def _collect_failure(self, task: Task, attempt: Attempt, failure: Failure) -> None:
         if attempt.failed and failure.reason == "cancelled":  # see `StalledJobCanceller`
-            count = self._stranded.pop(task, 0) + attempt.failed
-            if count <= MOST_ERRORS:
+            count = self._failed_copies.pop(task, 0) + attempt.failed
+            if count <= MAX_ERRORS:
                 _log.warning("resubmitting %s (failed copies so far: %s)", task.name, count)
-                self._stranded[task] = count
+                self._failed_copies[task] = count
                 self._renew(task, attempt)
                 return
             failure = Failure("too_many_error_results", failure.exit_statuses)
@@ -158,55 +165,55 @@ class Collector:
         unavailable = None
         pairs = [(tasks[attempt.id], attempt) for attempt in done]
         for (task, attempt), outcome in zip(
-            pairs, self._helpers.map(self._outcome, pairs), strict=True
+            pairs, self._executor.map(self._outcome, pairs), strict=True
         ):
             if isinstance(outcome, ServerAway):
                 unavailable = outcome
-            elif isinstance(outcome, Unusable):
+            elif isinstance(outcome, UnusableOutput):
                 self._try_again(task, attempt, str(outcome))
-            elif outcome.kind is not None and attempt.met:
+            elif outcome.kind is not None and attempt.finished_earlier:
                 self._renew(task, attempt)  # retry instead of reusing an error from an earlier run
             else:
                 self._settle(task, attempt, outcome)
         if unavailable is not None:
             raise unavailable
 
-    def _outcome(self, pair: tuple[Task, Attempt]) -> Ending | Unusable | ServerAway:
+    def _outcome(self, pair: tuple[Task, Attempt]) -> TaskOutcome | UnusableOutput | ServerAway:
         """Download the outcome of a task's job, or return the exception that prevented the
         download.
         """
         task, attempt = pair
         try:
-            return told(self._opinions.result(task, attempt.name))
-        except Unbelievable as problem:
-            return Ending(kind=WorkunitFailed, message=f"the result was rejected: {problem}")
-        except Unusable as problem:
+            return outcome_of_document(self._quorum.result(task, attempt.name))
+        except InvalidOutput as problem:
+            return TaskOutcome(kind=WorkunitFailed, message=f"the result was rejected: {problem}")
+        except UnusableOutput as problem:
             return problem
         except BrokenReply as problem:
             attempt.broken += 1
-            return problem if attempt.broken < _MAX_BROKEN_REPLIES else Unusable(str(problem))
+            return problem if attempt.broken < _MAX_BROKEN_REPLIES else UnusableOutput(str(problem))
         except ServerAway as problem:
             return problem
 
     def _try_again(self, task: Task, attempt: Attempt, problem: str) -> None:
-        self._unusable[task] = self._unusable.get(task, 0) + (not attempt.met)
+        self._unusable[task] = self._unusable.get(task, 0) + (not attempt.finished_earlier)
         if self._unusable[task] < _MAX_UNUSABLE_OUTPUTS:
             _log.warning("computing %s again: %s", task.name, problem)
             self._renew(task, attempt)
         else:
-            self._settle(task, attempt, Ending(kind=WorkunitFailed, message=problem))
+            self._settle(task, attempt, TaskOutcome(kind=WorkunitFailed, message=problem))
 
     def _renew(self, task: Task, attempt: Attempt) -> None:
         """End this attempt and queue the task for a new job."""
-        self._end(attempt, over=True)
+        self._end(attempt, spent=True)
         self._tasks.renew(task)
 
-    def _settle(self, task: Task, attempt: Attempt, outcome: Ending) -> None:
-        attempt.over = outcome.kind is not None
+    def _settle(self, task: Task, attempt: Attempt, outcome: TaskOutcome) -> None:
+        attempt.spent = outcome.kind is not None
         self._ledger.stop_waiting(attempt)
         if self._tasks.settle(task):
-            outcome.tell(task)
-            when_known(task, partial(self._deliver, attempt))
+            outcome.apply_to(task)
+            when_final(task, partial(self._deliver, attempt))
 
     def _deliver(self, attempt: Attempt) -> None:
         self._delivered.append(attempt)
@@ -218,12 +225,12 @@ def _ignore_missing_batch() -> Iterator[None]:
     """Ignore the server's "no such batch" error."""
     try:
         yield
-    except Refused as refusal:
+    except RequestRejected as refusal:
         if "no such batch" not in str(refusal):
             raise
 
 
-def _failed(failure: Failure) -> Ending:
+def _failed(failure: Failure) -> TaskOutcome:
     statuses = failure.exit_statuses
     reasons = [
         _FAILURE_MESSAGES.get(failure.reason, failure.reason[:100] or "the project gave no reason")
@@ -232,7 +239,7 @@ def _failed(failure: Failure) -> Ending:
         summary = ", ".join(f"{status} ({count}x)" for status, count in Counter(statuses).items())
         reasons.append(f"exit status on the hosts: {summary}")
     timed_out = bool(statuses) and set(statuses) == {TIME_LIMIT_EXCEEDED}
-    return Ending(
+    return TaskOutcome(
         kind=TaskTimeout if timed_out else WorkunitFailed,
         message=f"no host returned a valid result: {'; '.join(reasons)}",
     )

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from pymw_bridge.boinc.documents import IMAGE_NAME, RESULT_NAME, TASK_NAME
 from pymw_bridge.boinc.official.ledger import Attempt
-from pymw_bridge.boinc.official.quorum import Votes
+from pymw_bridge.boinc.official.quorum import QuorumSettings
 from pymw_bridge.boinc.official.requests import InputFile, Job, Template
 from pymw_bridge.boinc.official.staging import staged_name
 from pymw_bridge.boinc.scheduler.reply_builder import FLOPS
@@ -18,7 +18,7 @@ from pymw_bridge.boinc.tasks.payload import Packer
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.task import Task
 
-__all__ = ["Order", "make_order"]
+__all__ = ["JobRequest", "build_job_request"]
 
 _MAX_PRIORITY = 1 << 30
 # The project converts limits to time using each host's speed. A host may be up to this many times
@@ -27,7 +27,7 @@ _MAX_SPEED_FACTOR = 10
 
 
 @dataclass(frozen=True, slots=True)
-class Order:
+class JobRequest:
     """A task, the job to submit for it, and the files to upload first.
 
     `files` maps each file's name on the server to its local path. An empty `app` selects the
@@ -41,7 +41,9 @@ class Order:
     app: str = ""
 
 
-def make_order(packer: Packer, task: Task, attempt: Attempt, terms: Terms, votes: Votes) -> Order:
+def build_job_request(
+    packer: Packer, task: Task, attempt: Attempt, terms: Terms, votes: QuorumSettings
+) -> JobRequest:
     """Build the job request for one attempt at a task.
 
     Raises OSError if a data file cannot be read.
@@ -69,10 +71,10 @@ def make_order(packer: Packer, task: Task, attempt: Attempt, terms: Terms, votes
         template=_template(packer, task, terms, votes),
         output=RESULT_NAME,
     )
-    return Order(task, attempt, job, files, terms.app_name)
+    return JobRequest(task, attempt, job, files, terms.app_name)
 
 
-def _template(packer: Packer, task: Task, terms: Terms, votes: Votes) -> Template:
+def _template(packer: Packer, task: Task, terms: Terms, votes: QuorumSettings) -> Template:
     seconds = task.timeout or terms.seconds_bound
     return Template(
         delay_bound=terms.delay_bound,
@@ -80,7 +82,7 @@ def _template(packer: Packer, task: Task, terms: Terms, votes: Votes) -> Templat
         fpops_bound=max(seconds * FLOPS * _MAX_SPEED_FACTOR, 2 * terms.seconds_estimate * FLOPS),
         memory_bound=terms.memory_bound,
         disk_bound=terms.disk_bound,
-        max_output=packer.longest_output(task, terms),
+        max_output=packer.output_limit(task, terms),
         copies=votes.copies,
         quorum=votes.quorum,
     )

@@ -27,10 +27,10 @@ class Batch:
 
     id: int
     name: str
-    asked: bool = False
+    polled: bool = False
     jobs: set[str] = field(default_factory=set)
     wanted: set[str] = field(default_factory=set)
-    rest: set[str] = field(default_factory=set)  # names of the jobs that may still be needed
+    open_jobs: set[str] = field(default_factory=set)  # names of the jobs that may still be needed
 
 
 @dataclass(slots=True, eq=False)
@@ -48,23 +48,23 @@ class Attempt:
     """
 
     id: int
-    root: str
+    prefix: str
     number: int
     batch: Batch | None
     state: str = "UNSENT"
-    met: bool = False
-    over: bool = False
+    finished_earlier: bool = False
+    spent: bool = False
     broken: int = 0
     failed: int = 0
     failed_since: float = 0.0
     computing: bool = True
-    looked_at: float = field(default_factory=time.monotonic)
+    checked_at: float = field(default_factory=time.monotonic)
     since: float = field(default_factory=time.monotonic)
 
     @property
     def name(self) -> str:
         """The name of this attempt's job on the server."""
-        return job_name(self.root, self.number)
+        return job_name(self.prefix, self.number)
 
 
 class Ledger:
@@ -84,34 +84,34 @@ class Ledger:
         self._batches: dict[str, Batch] = {}
         self._spent: dict[str, int] = {}
 
-    def attempt(self, root: str, number: int = 0) -> Attempt:
+    def attempt(self, prefix: str, number: int = 0) -> Attempt:
         """Create an attempt without adding it to the ledger.
 
         A `number` of 0 selects the task's next attempt number.
         """
-        latest = self._latest.get(root)
-        last = latest.number if latest is not None else self._spent.get(root, 0)
-        return Attempt(next(self._numbers), root, number or last + 1, None)
+        latest = self._latest.get(prefix)
+        last = latest.number if latest is not None else self._spent.get(prefix, 0)
+        return Attempt(next(self._numbers), prefix, number or last + 1, None)
 
-    def spend(self, root: str, number: int) -> None:
+    def spend(self, prefix: str, number: int) -> None:
         """Record that a task's attempts up to `number` have ended without an outcome."""
         if len(self._spent) >= _MAX_SPENT_ENTRIES:
             self._spent.clear()  # safe, because the server rejects reused job names
-        self._spent[root] = number
+        self._spent[prefix] = number
 
-    def enter(self, attempt: Attempt, batch: Batch | None = None) -> None:
+    def add(self, attempt: Attempt, batch: Batch | None = None) -> None:
         """Add an attempt whose job exists on the server."""
         attempt.batch = batch
         self._by_id[attempt.id] = self._by_name[attempt.name] = attempt
-        latest = self._latest.get(attempt.root)
+        latest = self._latest.get(attempt.prefix)
         if latest is None or latest.number <= attempt.number:
-            self._latest[attempt.root] = attempt
+            self._latest[attempt.prefix] = attempt
         if batch is not None:
             self._batches[batch.name] = batch
             batch.jobs.add(attempt.name)
-            batch.rest.add(attempt.name)
+            batch.open_jobs.add(attempt.name)
 
-    def learn(self, batch: Batch, states: dict[str, str]) -> None:
+    def import_batch(self, batch: Batch, states: dict[str, str]) -> None:
         """Add the jobs of a batch that was created by another master or by an earlier run of this
         master.
         """
@@ -120,11 +120,11 @@ class Ledger:
             if parsed is not None and name not in self._by_name:
                 attempt = self.attempt(*parsed)
                 attempt.state = state
-                attempt.met = state == "DONE"
-                attempt.over = state == "ERROR"
-                self.enter(attempt, batch)
+                attempt.finished_earlier = state == "DONE"
+                attempt.spent = state == "ERROR"
+                self.add(attempt, batch)
 
-    def move(self, name: str, state: str) -> Attempt | None:
+    def update_state(self, name: str, state: str) -> Attempt | None:
         """Record a job state reported by the server.
 
         Return the attempt if it is known and its state changed.
@@ -132,25 +132,25 @@ class Ledger:
         attempt = self._by_name.get(name)
         if attempt is None or attempt.state == state:
             return None
-        attempt.state, attempt.looked_at = state, time.monotonic()
+        attempt.state, attempt.checked_at = state, time.monotonic()
         if state in ("IN_PROGRESS", "DONE"):
             self.newest_taken = max(self.newest_taken, attempt.since)
         if attempt.batch is not None and name in attempt.batch.wanted and state in _FINAL_STATES:
             self.ended[attempt.id] = attempt
         return attempt
 
-    def latest(self, root: str) -> Attempt | None:
+    def latest(self, prefix: str) -> Attempt | None:
         """Return the latest attempt whose job name has this prefix, or None."""
-        return self._latest.get(root)
+        return self._latest.get(prefix)
 
     def known(self, name: str) -> Attempt | None:
         """Return the attempt with this job name, or None."""
         return self._by_name.get(name)
 
-    def numbered(self, number: int) -> Attempt | None:
+    def by_id(self, number: int) -> Attempt | None:
         return self._by_id.get(number)
 
-    def want(self, attempt: Attempt) -> None:
+    def mark_wanted(self, attempt: Attempt) -> None:
         """Record that a task is waiting for the attempt's outcome."""
         if attempt.batch is not None:
             attempt.batch.wanted.add(attempt.name)
@@ -175,8 +175,8 @@ class Ledger:
         if batch is None:
             self._forget([attempt.name])
             return None
-        batch.rest.discard(attempt.name)
-        return None if batch.rest else batch
+        batch.open_jobs.discard(attempt.name)
+        return None if batch.open_jobs else batch
 
     def batch(self, name: str) -> Batch | None:
         """Return the batch with this name, or None."""
@@ -202,7 +202,7 @@ class Ledger:
             if attempt is None:
                 continue
             del self._by_id[attempt.id]
-            if self._latest.get(attempt.root) is attempt:
-                del self._latest[attempt.root]
-                if attempt.over:
-                    self.spend(attempt.root, attempt.number)
+            if self._latest.get(attempt.prefix) is attempt:
+                del self._latest[attempt.prefix]
+                if attempt.spent:
+                    self.spend(attempt.prefix, attempt.number)

@@ -10,13 +10,13 @@ import hashlib
 import re
 import secrets
 
-__all__ = ["batch_name", "is_ours", "job_name", "parse_job", "root_of"]
+__all__ = ["batch_name", "is_pymw_batch", "job_name", "job_prefix", "parse_job"]
 
 _JOB = re.compile(r"(pymw_[0-9a-f]{32})_([1-9][0-9]{0,8})")
 _BATCH = re.compile(r"pymw_[0-9a-f]{32}")
 
 
-def root_of(account_key: str, key: str | None) -> str:
+def job_prefix(account_key: str, key: str | None) -> str:
     """Return the prefix of all job names for the task with this key.
 
     A task without a key gets a random prefix.
@@ -26,9 +26,9 @@ def root_of(account_key: str, key: str | None) -> str:
     return f"pymw_{hashlib.sha256(f'{account_key} {key}'.encode()).hexdigest()[:32]}"
 
 
-def job_name(root: str, attempt: int) -> str:
+def job_name(prefix: str, attempt: int) -> str:
     """Return the job name for an attempt. Attempts are numbered from 1."""
-    return f"{root}_{attempt}"
+    return f"{prefix}_{attempt}"
 
 
 def parse_job(name: str) -> tuple[str, int] | None:
@@ -47,6 +47,6 @@ def batch_name() -> str:
     return f"pymw_{secrets.token_hex(16)}"
 
 
-def is_ours(batch: str) -> bool:
+def is_pymw_batch(batch: str) -> bool:
     """Return True if the batch name has the format that PyMW masters use."""
     return _BATCH.fullmatch(batch) is not None

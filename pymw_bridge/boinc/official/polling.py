@@ -11,10 +11,10 @@ from collections.abc import Callable, Sequence
 
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.ledger import Batch, Ledger
-from pymw_bridge.boinc.official.replies import Changes, Refused
+from pymw_bridge.boinc.official.replies import Changes, RequestRejected
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 
-__all__ = ["Follower", "Pace"]
+__all__ = ["PollInterval", "Poller"]
 
 
 # Seconds by which consecutive polls overlap. The server stores whole seconds, so it would never
@@ -23,7 +23,7 @@ _OVERLAP = 5.0
 _NEW_BATCHES_PER_REQUEST = 50
 
 
-class Follower:
+class Poller:
     """Polls the server for the states of the jobs that tasks are waiting for."""
 
     def __init__(self, client: Client, ledger: Ledger, tasks: OpenTasks) -> None:
@@ -31,18 +31,18 @@ class Follower:
         self._ledger = ledger
         self._tasks = tasks
         self._since = 0.0
-        self.last_begun = 0.0
+        self.last_started = 0.0
         """The monotonic time at which a poll last found that a job had started or ended."""
 
-    def follow(self) -> bool:
+    def poll(self) -> bool:
         """Poll all jobs that tasks are waiting for. Return True if any job's state changed."""
         wanted = self._ledger.wanted()
-        new = [batch for batch in wanted if not batch.asked]
+        new = [batch for batch in wanted if not batch.polled]
         queries = [
             (new[at : at + _NEW_BATCHES_PER_REQUEST], 0.0)
             for at in range(0, len(new), _NEW_BATCHES_PER_REQUEST)
         ]
-        polled = [batch for batch in wanted if batch.asked]
+        polled = [batch for batch in wanted if batch.polled]
         if polled:
             queries.append((polled, self._since))
         times, changed = [], False
@@ -50,19 +50,19 @@ class Follower:
             changes = self._changes(batches, since)
             times.append(changes.server_time)
             for batch in batches:
-                batch.asked = True
-            changed |= self._learn(changes)
+                batch.polled = True
+            changed |= self._apply_changes(changes)
         self._since = min(times, default=_OVERLAP) - _OVERLAP
         return changed
 
-    def _learn(self, changes: Changes) -> bool:
+    def _apply_changes(self, changes: Changes) -> bool:
         moved = [
             attempt
             for name, state in changes.states.items()
-            if (attempt := self._ledger.move(name, state)) is not None
+            if (attempt := self._ledger.update_state(name, state)) is not None
         ]
         if any(attempt.state != "UNSENT" for attempt in moved):
-            self.last_begun = time.monotonic()
+            self.last_started = time.monotonic()
         begun = [attempt.id for attempt in moved if attempt.state == "IN_PROGRESS"]
         for task in self._tasks.known(begun).values():
             task.task_started()
@@ -77,16 +77,16 @@ class Follower:
         while left:
             try:
                 return self._client.changes([batch.name for batch in left], since)
-            except Refused as refusal:
+            except RequestRejected as refusal:
                 gone = [batch for batch in left if batch.name in str(refusal)]
                 if not gone:
                     raise
                 for batch in gone:
-                    self._lose(batch)
+                    self._drop_batch(batch)
                     left.remove(batch)
         return Changes(since + _OVERLAP, {})
 
-    def _lose(self, batch: Batch) -> None:
+    def _drop_batch(self, batch: Batch) -> None:
         """Drop a batch that the server no longer has, and queue its tasks again.
 
         Each task then gets a new job, or its old outcome if that is still available.
@@ -102,7 +102,7 @@ _BACKOFF_FACTOR = 1.2
 _MAX_INTERVAL = 60.0
 
 
-class Pace:
+class PollInterval:
     """Schedules polls at an adaptive interval. Polling takes at most half of the elapsed time."""
 
     def __init__(self, poll: float) -> None:
@@ -111,7 +111,7 @@ class Pace:
         self._hurried = False  # `hurry` was called after the last poll started
 
     @property
-    def rest(self) -> float:
+    def remaining(self) -> float:
         """Seconds until the next poll is due."""
         return max(0.0, self._next - time.monotonic())
 
@@ -120,14 +120,14 @@ class Pace:
         self._next = 0.0
         self._hurried = True
 
-    def look(self, question: Callable[[], bool]) -> None:
+    def look(self, query: Callable[[], bool]) -> None:
         """Run one poll by calling `query`, and schedule the next.
 
         `query` returns True if anything changed.
         """
         self._hurried = False
         started = time.monotonic()
-        changed = question()
+        changed = query()
         now = time.monotonic()
         self._pause = self._poll if changed else min(_MAX_INTERVAL, self._pause * _BACKOFF_FACTOR)
         self._next = 0.0 if self._hurried else now + max(self._pause, now - started)

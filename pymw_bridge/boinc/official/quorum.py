@@ -6,19 +6,19 @@ from collections.abc import Callable, Iterator
 
 from pymw_bridge.boinc.documents import read_output
 from pymw_bridge.boinc.official.client import Client
-from pymw_bridge.boinc.official.replies import Refused
+from pymw_bridge.boinc.official.replies import RequestRejected
 from pymw_bridge.boinc.validation.output_check import Finding, result_digest
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import CodecError, InterfaceException
 from pymw_bridge.task import Task
 
-__all__ = ["Examine", "Opinions", "Unbelievable", "Unusable", "Votes", "examine"]
+__all__ = ["Examine", "InvalidOutput", "Quorum", "QuorumSettings", "UnusableOutput", "examine"]
 
 Examine = Callable[[Task, bytes], Finding]
 """A function that checks a task's output. The bytes are untrusted, and several threads call it."""
 
 MAX_OUTPUT_BYTES = 64 << 20
-_MOST_COPIES = 16
+_MAX_FETCHED_COPIES = 16
 _MAX_COPIES = 5
 _DELETED = (
     "the project had already deleted the output; ask its operator to set delete_delay_hours in"
@@ -26,7 +26,7 @@ _DELETED = (
 )
 
 
-class Votes:
+class QuorumSettings:
     """The number of `copies` to compute of each job, and the `quorum` of copies that must agree.
 
     Both can be changed later. Raises InterfaceException for values that a project would reject.
@@ -46,11 +46,11 @@ class Votes:
         self.quorum, self.copies = quorum, copies
 
 
-class Unusable(Exception):
+class UnusableOutput(Exception):
     """The job's output is missing or unusable. Another attempt may succeed."""
 
 
-class Unbelievable(Exception):
+class InvalidOutput(Exception):
     """The output makes a claim that hosts are not trusted to make. Another attempt
     would not help.
     """
@@ -64,10 +64,10 @@ def examine(task: Task, output: bytes) -> Finding:
         return Finding(problem=f"the result cannot be read: {error}")
 
 
-class Opinions:
+class Quorum:
     """Downloads a job's outputs and accepts a result once a quorum of the copies agree."""
 
-    def __init__(self, client: Client, votes: Votes, examine: Examine) -> None:
+    def __init__(self, client: Client, votes: QuorumSettings, examine: Examine) -> None:
         self._client = client
         self._votes = votes
         self._examine = examine
@@ -82,7 +82,7 @@ class Opinions:
         for output in self._outputs(job):
             finding = self._examine(task, output)
             if finding.faults:
-                raise Unbelievable(
+                raise InvalidOutput(
                     "the result blames a program for a fault, and hosts are not trusted to report"
                     " faults"
                 )
@@ -91,21 +91,21 @@ class Opinions:
                 votes[finding.digest] = votes.get(finding.digest, 0) + 1
                 if votes[finding.digest] == self._votes.quorum:
                     return read_output(output, MAX_OUTPUT_BYTES)
-        raise Unusable(problem or "the hosts' results do not agree")
+        raise UnusableOutput(problem or "the hosts' results do not agree")
 
     def _outputs(self, job: str) -> Iterator[bytes]:
         """Yield the canonical output if the quorum is 1, and otherwise the output of every copy."""
         if self._votes.quorum == 1:
             try:
                 yield self._client.output(job)
-            except Refused as refusal:
+            except RequestRejected as refusal:
                 raise _unusable(refusal) from refusal
             return
         missing = None
-        for number in range(_MOST_COPIES):
+        for number in range(_MAX_FETCHED_COPIES):
             try:
                 yield self._client.output_of_copy(job, number)
-            except Refused as refusal:  # a failed copy has no output
+            except RequestRejected as refusal:  # a failed copy has no output
                 if "no job instance" in str(refusal):
                     break
                 missing = refusal
@@ -113,7 +113,7 @@ class Opinions:
             raise _unusable(missing)
 
 
-def _unusable(refusal: Refused) -> Unusable:
-    return Unusable(
+def _unusable(refusal: RequestRejected) -> UnusableOutput:
+    return UnusableOutput(
         _DELETED if "no such file" in str(refusal) else f"the job has no output: {refusal}"
     )

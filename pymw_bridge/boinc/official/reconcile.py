@@ -8,17 +8,17 @@ import time
 
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.ledger import Batch, Ledger
-from pymw_bridge.boinc.official.names import is_ours
+from pymw_bridge.boinc.official.names import is_pymw_batch
 from pymw_bridge.boinc.official.replies import BatchInfo, BatchState, ServerAway
 
-__all__ = ["Stock"]
+__all__ = ["Reconciler"]
 
-_LONGEST_SUBMISSION = 60.0
+_SUBMISSION_TIMEOUT = 60.0
 _DAY = 86_400.0
 _UNCLAIMED_RETENTION = 7 * _DAY  # how long unclaimed outcomes are kept
 
 
-class Stock:
+class Reconciler:
     """Synchronises the ledger with the batches that PyMW masters have created under
     this account.
     """
@@ -26,9 +26,9 @@ class Stock:
     def __init__(self, client: Client, ledger: Ledger) -> None:
         self._client = client
         self._ledger = ledger
-        self._half_made: dict[str, float] = {}  # batch name -> time first seen incomplete
+        self._incomplete: dict[str, float] = {}  # batch name -> time first seen incomplete
 
-    def take(self) -> None:
+    def reconcile(self) -> None:
         """Add all of the server's jobs that are missing from the ledger, and retire abandoned
         batches.
 
@@ -36,28 +36,28 @@ class Stock:
         incomplete.
         """
         for info in self._client.batches():
-            if is_ours(info.name):
+            if is_pymw_batch(info.name):
                 changes = self._client.changes([info.name], 0)
-                self._enter(info, changes.states, changes.server_time)
+                self._import_batch(info, changes.states, changes.server_time)
 
-    def _enter(self, info: BatchInfo, states: dict[str, str], server_time: float) -> None:
+    def _import_batch(self, info: BatchInfo, states: dict[str, str], server_time: float) -> None:
         known = self._ledger.batch(info.name)
         if known is None and _is_abandoned(info, states, server_time):
             self._client.discard_batch(info.id)
             return
         if info.state == BatchState.NEW and states:
-            self._give_up_if_half_made(info)
+            self._abort_if_incomplete(info)
             states = dict.fromkeys(states, "ERROR")
-        self._ledger.learn(known or Batch(info.id, info.name), states)
+        self._ledger.import_batch(known or Batch(info.id, info.name), states)
 
-    def _give_up_if_half_made(self, info: BatchInfo) -> None:
+    def _abort_if_incomplete(self, info: BatchInfo) -> None:
         """Abort a batch whose submission failed part-way, leaving jobs in a batch that never
         started.
 
         Raises ServerAway as long as the submission could still be in progress.
         """
-        since = self._half_made.setdefault(info.name, time.monotonic())
-        if time.monotonic() - since < _LONGEST_SUBMISSION:
+        since = self._incomplete.setdefault(info.name, time.monotonic())
+        if time.monotonic() - since < _SUBMISSION_TIMEOUT:
             raise ServerAway("the server is still processing jobs that were submitted earlier")
         self._client.abort_batch(info.id)
 

@@ -13,27 +13,27 @@ from pymw_bridge.boinc.protocol.account_rpc import BoincError
 from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, ProtocolError, parse
 
 __all__ = [
+    "AccessDenied",
     "BatchInfo",
     "BatchState",
     "BrokenReply",
     "Changes",
     "Failure",
-    "NoAccess",
     "NoServer",
-    "Refused",
+    "RequestRejected",
     "ServerAway",
-    "has_messages_of_php",
+    "has_php_messages",
     "read",
     "read_absent",
     "read_batches",
     "read_changes",
     "read_copies",
     "read_failures",
-    "read_numbers",
+    "read_job_ids",
 ]
 
-_LIMITS = Limits(nbytes=64 << 20, marks=4_000_000)
-_MOST_TEXT = 300  # characters; an error message may contain entire SQL statements
+_LIMITS = Limits(nbytes=64 << 20, tags=4_000_000)
+_MAX_ERROR_LENGTH = 300  # characters; an error message may contain entire SQL statements
 _ACCESS_ERRORS = (
     "no authenticator",
     "bad authenticator",
@@ -57,16 +57,16 @@ class NoServer(ServerAway):
 class BrokenReply(ServerAway):
     """The server failed while replying. `body` is the part of the reply that was received."""
 
-    def __init__(self, text: str, said: bytes = b"") -> None:
+    def __init__(self, text: str, body: bytes = b"") -> None:
         super().__init__(text)
-        self.said = said
+        self.body = body
 
 
-class Refused(Exception):
+class RequestRejected(Exception):
     """The server understood the request but rejected it. The message is the server's own."""
 
 
-class NoAccess(Refused):
+class AccessDenied(RequestRejected):
     """The account lacks a permission or the project lacks the app.
 
     Only the project's operator can fix this.
@@ -130,16 +130,18 @@ def read(data: bytes, operation: str) -> Element:
     return element
 
 
-def has_messages_of_php(data: bytes) -> bool:
+def has_php_messages(data: bytes) -> bool:
     """Return True if the reply contains PHP errors, warnings or notices."""
     return _PHP.search(data) is not None
 
 
 def _exception_for(error: Element) -> Exception:
-    text = " ".join(error.text_of("error_msg", most=4 * _MOST_TEXT).split())[:_MOST_TEXT]
-    if error.integer_of("error_num", least=-(2**31)) == BoincError.PROJECT_DOWN:
+    text = " ".join(error.text_of("error_msg", max_bytes=4 * _MAX_ERROR_LENGTH).split())[
+        :_MAX_ERROR_LENGTH
+    ]
+    if error.integer_of("error_num", minimum=-(2**31)) == BoincError.PROJECT_DOWN:
         return ServerAway(text or "project down for maintenance")
-    kind = NoAccess if text.startswith(_ACCESS_ERRORS) else Refused
+    kind = AccessDenied if text.startswith(_ACCESS_ERRORS) else RequestRejected
     return kind(text or "the server gave no reason")
 
 
@@ -188,7 +190,7 @@ def _exit_statuses(job: Element) -> Iterator[int]:
             yield int(text)
 
 
-def read_numbers(data: bytes) -> dict[str, int]:
+def read_job_ids(data: bytes) -> dict[str, int]:
     """Parse a `query_batch` reply and return the job IDs, keyed by job name."""
     jobs = read(data, "query_batch").all("job")
     return {job.text_of("name"): job.integer_of("id") for job in jobs}

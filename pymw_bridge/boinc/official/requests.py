@@ -6,7 +6,7 @@ import html
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-__all__ = ["MOST_ERRORS", "InputFile", "Job", "Template", "request", "submission"]
+__all__ = ["MAX_ERRORS", "InputFile", "Job", "Template", "request", "submission"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class Job:
 
 
 # A job fails if it exceeds the limit on failed copies, on disagreeing copies or on total copies.
-MOST_ERRORS = 3
+MAX_ERRORS = 3
 _MAX_SUCCESSES = 3
 _MAX_COPIES = 7
 
@@ -111,7 +111,7 @@ def _input_template(job: Job) -> list[str]:
     numbers = {
         "min_quorum": template.quorum,
         "target_nresults": template.copies,
-        "max_error_results": MOST_ERRORS,
+        "max_error_results": MAX_ERRORS,
         "max_total_results": _MAX_COPIES + template.copies,
         "max_success_results": _MAX_SUCCESSES + template.copies,
         "delay_bound": f"{template.delay_bound:.0f}",

@@ -10,13 +10,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 from pymw_bridge.boinc.official.client import Client
-from pymw_bridge.boinc.official.replies import BrokenReply, Refused
+from pymw_bridge.boinc.official.replies import BrokenReply, RequestRejected
 
 __all__ = ["Staging", "staged_name"]
 
 _MAX_NAMES = 1000  # per request
 # PHP's default limits for one request.
-_MOST_FILES = 20
+_MAX_FILES = 20
 _MAX_BYTES = 7_000_000
 
 
@@ -33,38 +33,38 @@ class Staging:
 
     def __init__(self, client: Client) -> None:
         self._client = client
-        self._there: set[str] = set()
+        self._uploaded: set[str] = set()
 
-    def bring(self, files: Mapping[str, Path]) -> None:
+    def stage(self, files: Mapping[str, Path]) -> None:
         """Upload the files that the project lacks. `files` maps names on the server to local paths.
 
         Raises OSError if a file cannot be read or its content has changed.
         """
-        unknown = [name for name in files if name not in self._there]
+        unknown = [name for name in files if name not in self._uploaded]
         for at in range(0, len(unknown), _MAX_NAMES):
             names = unknown[at : at + _MAX_NAMES]
-            absent = self._client.absent(names)
+            absent = self._client.missing_files(names)
             for group in _upload_groups({name: files[name] for name in absent}):
                 self._upload(group)
-            self._there.update(names)
+            self._uploaded.update(names)
 
     def forget(self, names: Iterable[str]) -> None:
         """Record that the project does not have these files, so that they are uploaded again."""
-        self._there.difference_update(names)
+        self._uploaded.difference_update(names)
 
     def _upload(self, group: list[tuple[str, bytes]]) -> None:
         try:
             self._client.upload(group)
-        except Refused as refusal:
+        except RequestRejected as refusal:
             if "can't parse" not in str(refusal) and "exceeds" not in str(refusal):
                 raise
-            raise Refused(
+            raise RequestRejected(
                 f"the server rejected a file of {max(len(content) for _, content in group):,}"
                 " bytes; ask the project's operator to raise upload_max_filesize and"
                 " post_max_size in php.ini"
             ) from refusal
         except BrokenReply:  # also raised if another master uploaded the files first
-            if self._client.absent([name for name, _ in group]):
+            if self._client.missing_files([name for name, _ in group]):
                 raise
 
 
@@ -79,7 +79,7 @@ def _upload_groups(files: Mapping[str, Path]) -> Iterator[list[tuple[str, bytes]
         content = path.read_bytes()
         if name != staged_name(hashlib.md5(content, usedforsecurity=False).hexdigest()):
             raise OSError(f"{path} has changed since it was submitted")
-        if group and (len(group) == _MOST_FILES or size + len(content) > _MAX_BYTES):
+        if group and (len(group) == _MAX_FILES or size + len(content) > _MAX_BYTES):
             yield group
             group, size = [], 0
         group.append((name, content))

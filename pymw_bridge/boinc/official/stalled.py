@@ -18,23 +18,23 @@ from collections.abc import Sequence
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.ledger import Attempt, Ledger
 
-__all__ = ["Stranded"]
+__all__ = ["StalledJobCanceller"]
 
-_AT_ONCE = 20  # each job costs one request
+_JOBS_PER_CHECK = 20  # each job costs one request
 _NOT_FAILED = ("Unsent", "Inactive", "In progress", "Completed", "Didn't need")
 
 
-class Stranded:
+class StalledJobCanceller:
     """Checks a few jobs every `interval` seconds, and cancels a job that is stalled in two
     consecutive checks.
 
     `Attempt.failed` then holds the number of the job's failed copies.
     """
 
-    def __init__(self, client: Client, ledger: Ledger, patience: float) -> None:
+    def __init__(self, client: Client, ledger: Ledger, interval: float) -> None:
         self._client = client
         self._ledger = ledger
-        self._patience = patience
+        self._interval = interval
         self._next = 0.0
 
     def cancel(self) -> None:
@@ -43,22 +43,22 @@ class Stranded:
         if now < self._next:
             return
         started = self._ledger.awaited("IN_PROGRESS")
-        due = [one for one in started if one.looked_at + self._patience <= now]
+        due = [one for one in started if one.checked_at + self._interval <= now]
         waiting = []
         numbers: dict[str, int] = {}
-        for attempt in heapq.nsmallest(_AT_ONCE, due, lambda one: one.looked_at):
-            attempt.looked_at = now
+        for attempt in heapq.nsmallest(_JOBS_PER_CHECK, due, lambda one: one.checked_at):
+            attempt.checked_at = now
             if attempt.name not in numbers and attempt.batch is not None:
-                numbers |= self._client.numbers(attempt.batch.id)
+                numbers |= self._client.job_ids(attempt.batch.id)
             if attempt.name in numbers:
                 before = attempt.failed
-                _record_copies(attempt, self._client.copies_of(numbers[attempt.name]))
+                _record_copies(attempt, self._client.copies_by_id(numbers[attempt.name]))
                 if attempt.failed and attempt.failed == before:
                     waiting.append(attempt)
         for attempt in self._passed_over(waiting, started):
             self._client.abort_jobs([attempt.name])
-            self._ledger.move(attempt.name, "ERROR")
-        self._next = time.monotonic() + self._patience
+            self._ledger.update_state(attempt.name, "ERROR")
+        self._next = time.monotonic() + self._interval
 
     def _passed_over(self, waiting: Sequence[Attempt], started: Sequence[Attempt]) -> list[Attempt]:
         """Return the waiting attempts whose copy the hosts could have taken by now.

@@ -13,13 +13,13 @@ from dataclasses import dataclass, field
 from functools import partial
 from weakref import WeakKeyDictionary
 
-from pymw_bridge.boinc.official.client import Client, Fate
-from pymw_bridge.boinc.official.jobs import Order, make_order
+from pymw_bridge.boinc.official.client import Client, JobStatus
+from pymw_bridge.boinc.official.jobs import JobRequest, build_job_request
 from pymw_bridge.boinc.official.ledger import Attempt, Batch, Ledger
 from pymw_bridge.boinc.official.names import batch_name, job_name
-from pymw_bridge.boinc.official.quorum import Votes
-from pymw_bridge.boinc.official.reconcile import Stock
-from pymw_bridge.boinc.official.replies import BrokenReply, Refused
+from pymw_bridge.boinc.official.quorum import QuorumSettings
+from pymw_bridge.boinc.official.reconcile import Reconciler
+from pymw_bridge.boinc.official.replies import BrokenReply, RequestRejected
 from pymw_bridge.boinc.official.staging import Staging
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 from pymw_bridge.boinc.tasks.payload import Packer
@@ -27,7 +27,7 @@ from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.errors import WorkunitFailed
 from pymw_bridge.task import Task
 
-__all__ = ["Enlister"]
+__all__ = ["BatchSubmitter"]
 
 _log = logging.getLogger(__name__)
 
@@ -36,7 +36,7 @@ _TASKS_PER_STEP = 1000
 # chunk. The request must also stay within PHP's size limit.
 _MAX_JOBS = 200
 _MAX_FILES = 2000
-_MOST_TEXT = 4_000_000
+_MAX_TEXT_LENGTH = 4_000_000
 _MAX_FAILURES = 4
 
 
@@ -47,17 +47,17 @@ class _Plan:
     `sent` counts the submission requests, and `failed` counts those that caused a server error.
     """
 
-    orders: list[Order]
+    requests: list[JobRequest]
     app: str
     name: str = field(default_factory=batch_name)
     batch: int = 0
     batch_requested: bool = False
     sent: int = 0
     failed: int = 0
-    brought: int = 0
+    reuploads: int = 0
 
 
-class Enlister:
+class BatchSubmitter:
     """Creates jobs on the server for new tasks.
 
     If a job with the task's key is in progress or has succeeded, the task reattaches to that job.
@@ -72,8 +72,8 @@ class Enlister:
         ledger: Ledger,
         tasks: OpenTasks,
         terms: Callable[[Sequence[Task]], Sequence[Terms | None]],
-        helpers: Executor,
-        votes: Votes,
+        executor: Executor,
+        votes: QuorumSettings,
     ) -> None:
         self._client = client
         self._app = app
@@ -83,20 +83,20 @@ class Enlister:
         self._ledger = ledger
         self._tasks = tasks
         self._terms = terms
-        self._helpers = helpers
-        self._roots: WeakKeyDictionary[Task, str] = WeakKeyDictionary()
+        self._executor = executor
+        self._prefixes: WeakKeyDictionary[Task, str] = WeakKeyDictionary()
         self._plans: deque[_Plan] = deque()
-        self._doubted: set[str] = set()  # job name prefixes that may be in use already
-        self._stock = Stock(client, ledger)
-        self._knows = False  # the ledger contains all of the server's jobs
+        self._conflicting: set[str] = set()  # job name prefixes that may be in use already
+        self._reconciler = Reconciler(client, ledger)
+        self._reconciled = False  # the ledger contains all of the server's jobs
 
-    def enlist(self) -> bool:
+    def submit_new(self) -> bool:
         """Submit one pending batch, or plan batches for new tasks.
 
         Return True if there was any work.
         """
         if self._plans:
-            if self._carry_out(self._plans[0]):
+            if self._submit(self._plans[0]):
                 self._plans.popleft()
             return True
         tasks = self._tasks.take_new(_TASKS_PER_STEP)
@@ -104,16 +104,16 @@ class Enlister:
             return False
         waiting = dict.fromkeys(tasks)
         try:
-            if not self._knows:
-                self._stock.take()
-                self._knows = True
-            fresh = [task for task in tasks if not self._meets(task)]
+            if not self._reconciled:
+                self._reconciler.reconcile()
+                self._reconciled = True
+            fresh = [task for task in tasks if not self._reattach(task)]
             attempts = self._attempts(fresh)
             waiting.clear()
         finally:
             self._tasks.put_back(waiting)
-        by_app: dict[str, list[Order]] = {}
-        for request in self._orders(attempts):
+        by_app: dict[str, list[JobRequest]] = {}
+        for request in self._requests(attempts):
             by_app.setdefault(request.app or self._app, []).append(request)
         for app, requests in by_app.items():
             self._plans.extend(_Plan(group, app) for group in _groups(requests))
@@ -121,24 +121,24 @@ class Enlister:
 
     # Choosing a job for each task.
 
-    def _root(self, task: Task) -> str:
-        if task not in self._roots:
-            self._roots[task] = self._client.root_of(task.key)
-        return self._roots[task]
+    def _prefix(self, task: Task) -> str:
+        if task not in self._prefixes:
+            self._prefixes[task] = self._client.job_prefix(task.key)
+        return self._prefixes[task]
 
-    def _meets(self, task: Task) -> bool:
+    def _reattach(self, task: Task) -> bool:
         """Attach the task to an existing job with the same key.
 
         Return False if there is no usable job.
         """
-        latest = self._ledger.latest(self._root(task))
-        if latest is None or latest.over:
+        latest = self._ledger.latest(self._prefix(task))
+        if latest is None or latest.spent:
             return False
         self._bind(task, latest)
         return True
 
     def _bind(self, task: Task, attempt: Attempt) -> None:
-        self._ledger.want(attempt)
+        self._ledger.mark_wanted(attempt)
         self._tasks.bind(task, attempt)
 
     def _attempts(self, tasks: Sequence[Task]) -> dict[Task, Attempt]:
@@ -147,23 +147,23 @@ class Enlister:
         If the server already has a result for a task, the task is attached to that job and omitted
         from the return value.
         """
-        attempts = {task: self._ledger.attempt(self._root(task)) for task in tasks}
-        conflicting = [task for task in tasks if self._root(task) in self._doubted]
+        attempts = {task: self._ledger.attempt(self._prefix(task)) for task in tasks}
+        conflicting = [task for task in tasks if self._prefix(task) in self._conflicting]
         found = list(
-            self._helpers.map(partial(_first_free, self._client), map(attempts.get, conflicting))
+            self._executor.map(partial(_first_free, self._client), map(attempts.get, conflicting))
         )
         for task, (number, status) in zip(conflicting, found, strict=True):
-            prefix = self._root(task)
-            self._doubted.discard(prefix)
+            prefix = self._prefix(task)
+            self._conflicting.discard(prefix)
             attempt = attempts[task] = self._ledger.attempt(prefix, number)
-            if status is Fate.DONE:
-                attempt.state, attempt.met = "DONE", True
-                self._ledger.enter(attempt)
+            if status is JobStatus.DONE:
+                attempt.state, attempt.finished_earlier = "DONE", True
+                self._ledger.add(attempt)
                 self._bind(task, attempt)
                 del attempts[task]
         return attempts
 
-    def _orders(self, attempts: dict[Task, Attempt]) -> Iterator[Order]:
+    def _requests(self, attempts: dict[Task, Attempt]) -> Iterator[JobRequest]:
         """Yield a job request for each attempt. If a request cannot be built, only that
         task fails.
         """
@@ -172,7 +172,7 @@ class Enlister:
             try:
                 if terms is None:
                     raise task.failure("no host is allowed to compute this task", WorkunitFailed)
-                yield make_order(self._packer, task, attempt, terms, self._votes)
+                yield build_job_request(self._packer, task, attempt, terms, self._votes)
             except Exception as error:
                 _log.debug("could not create a job for %s", task.name, exc_info=True)
                 self._fail(task, error)
@@ -183,36 +183,38 @@ class Enlister:
 
     # Sending batches to the server.
 
-    def _carry_out(self, plan: _Plan) -> bool:
+    def _submit(self, plan: _Plan) -> bool:
         """Submit a planned batch. Return False if the plan must be tried again."""
         if not plan.sent:
-            plan.orders = [request for request in plan.orders if not request.task.state.terminal]
-            if not plan.orders:
+            plan.requests = [
+                request for request in plan.requests if not request.task.state.terminal
+            ]
+            if not plan.requests:
                 return True
         if not plan.batch:
-            plan.batch = self._make_batch(plan)
+            plan.batch = self._create_batch(plan)
         try:
-            self._staging.bring(
-                {n: path for request in plan.orders for n, path in request.files.items()}
+            self._staging.stage(
+                {n: path for request in plan.requests for n, path in request.files.items()}
             )
         except OSError:  # a data file is missing or changed; the retry identifies its task
-            self._put_back(plan.orders)
+            self._requeue(plan.requests)
             return True
         plan.sent += 1
         try:
-            self._client.submit(plan.app, plan.batch, [request.job for request in plan.orders])
-        except Refused as refusal:
-            return self._see_to(plan, str(refusal))
+            self._client.submit(plan.app, plan.batch, [request.job for request in plan.requests])
+        except RequestRejected as refusal:
+            return self._handle_rejection(plan, str(refusal))
         except BrokenReply as problem:
             plan.failed += 1
             if plan.failed < _MAX_FAILURES or self._client.names(plan.batch):
                 raise
             self._split(plan, f"the request caused a server error: {problem}")
             return True
-        self._accept(plan, plan.orders)
+        self._accept(plan, plan.requests)
         return True
 
-    def _make_batch(self, plan: _Plan) -> int:
+    def _create_batch(self, plan: _Plan) -> int:
         if plan.batch_requested:  # the reply to `create_batch` was lost
             for batch in self._client.batches():
                 if batch.name == plan.name:
@@ -221,34 +223,38 @@ class Enlister:
         plan.batch_requested = True
         return self._client.create_batch(plan.app, plan.name)
 
-    def _accept(self, plan: _Plan, requests: Sequence[Order]) -> None:
+    def _accept(self, plan: _Plan, requests: Sequence[JobRequest]) -> None:
         """Record that the server has accepted these jobs.
 
         After a lost reply, their states may have changed already.
         """
-        batch = Batch(plan.batch, plan.name, asked=plan.sent == 1)
+        batch = Batch(plan.batch, plan.name, polled=plan.sent == 1)
         for request in requests:
-            self._ledger.enter(request.attempt, batch)
+            self._ledger.add(request.attempt, batch)
             self._bind(request.task, request.attempt)
 
-    def _see_to(self, plan: _Plan, refusal: str) -> bool:
+    def _handle_rejection(self, plan: _Plan, refusal: str) -> bool:
         """Handle the server's rejection of a batch. Return False if the plan must be
         tried again.
         """
         if "not in init state" in refusal:  # an earlier request was accepted
             existing = set(self._client.names(plan.batch))
-            self._accept(plan, [request for request in plan.orders if request.job.name in existing])
-            self._put_back([request for request in plan.orders if request.job.name not in existing])
+            self._accept(
+                plan, [request for request in plan.requests if request.job.name in existing]
+            )
+            self._requeue(
+                [request for request in plan.requests if request.job.name not in existing]
+            )
         elif "Duplicate entry" in refusal:
             # Another request has created one of these jobs, possibly just now.
             if plan.sent == 1:  # otherwise that request may be our own, with a lost reply
                 self._client.discard_batch(plan.batch)
-            self._knows = False
-            self._doubted.update(request.attempt.root for request in plan.orders)
-            self._put_back(plan.orders)
-        elif "can't open" in refusal and plan.brought < _MAX_FAILURES:
-            plan.brought += 1
-            self._staging.forget(name for request in plan.orders for name in request.files)
+            self._reconciled = False
+            self._conflicting.update(request.attempt.prefix for request in plan.requests)
+            self._requeue(plan.requests)
+        elif "can't open" in refusal and plan.reuploads < _MAX_FAILURES:
+            plan.reuploads += 1
+            self._staging.forget(name for request in plan.requests for name in request.files)
             return False
         else:
             self._split(plan, refusal)
@@ -264,44 +270,44 @@ class Enlister:
         if existing:
             self._client.abort_batch(plan.batch)
         self._client.discard_batch(plan.batch)
-        for request in plan.orders:
+        for request in plan.requests:
             if request.job.name in existing:
-                self._ledger.spend(request.attempt.root, request.attempt.number)
+                self._ledger.spend(request.attempt.prefix, request.attempt.number)
         if existing:
-            self._put_back(plan.orders)
-        elif len(plan.orders) == 1:
-            task = plan.orders[0].task
+            self._requeue(plan.requests)
+        elif len(plan.requests) == 1:
+            task = plan.requests[0].task
             self._fail(
                 task, task.failure(f"the project rejected the task: {reason}", WorkunitFailed)
             )
         else:
-            half = len(plan.orders) // 2
-            parts = (plan.orders[:half], plan.orders[half:])
+            half = len(plan.requests) // 2
+            parts = (plan.requests[:half], plan.requests[half:])
             self._plans.extend(_Plan(part, plan.app) for part in parts)
 
-    def _put_back(self, requests: Iterable[Order]) -> None:
+    def _requeue(self, requests: Iterable[JobRequest]) -> None:
         self._tasks.put_back(request.task for request in requests)
 
 
-def _first_free(client: Client, attempt: Attempt) -> tuple[int, Fate]:
+def _first_free(client: Client, attempt: Attempt) -> tuple[int, JobStatus]:
     """Return the number and status of the first attempt, from `attempt` on, whose job has a result
     or does not exist.
     """
     number = attempt.number
-    while (status := client.fate(job_name(attempt.root, number))) is Fate.NO_RESULT:
+    while (status := client.job_status(job_name(attempt.prefix, number))) is JobStatus.NO_RESULT:
         number += 1
     return number, status
 
 
-def _groups(requests: Iterable[Order]) -> Iterator[list[Order]]:
+def _groups(requests: Iterable[JobRequest]) -> Iterator[list[JobRequest]]:
     """Split the job requests into groups that each fit into one batch."""
-    group: list[Order] = []
+    group: list[JobRequest] = []
     files = text = 0
     for request in requests:
         more_files = len(request.job.files)
         more_text = sum(len(file.text) for file in request.job.files)
         full = len(group) == _MAX_JOBS or files + more_files > _MAX_FILES
-        if group and (full or text + more_text > _MOST_TEXT):
+        if group and (full or text + more_text > _MAX_TEXT_LENGTH):
             yield group
             group, files, text = [], 0, 0
         group.append(request)

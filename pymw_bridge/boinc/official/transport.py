@@ -13,14 +13,14 @@ from urllib.parse import urlencode, urlsplit
 
 from pymw_bridge.boinc.official.replies import BrokenReply, NoServer, ServerAway
 
-__all__ = ["Web"]
+__all__ = ["Transport"]
 
 _TIMEOUT = 60.0  # seconds; the server inserts a whole batch before it replies
 _IDLE_TIMEOUT = 2.0  # seconds after which the server may have closed an idle connection
 _MAX_REPLY_BYTES = 64 << 20
 
 
-class Web:
+class Transport:
     """HTTP client for one BOINC project. Thread-safe: concurrent requests use separate connections.
 
     Requests raise ServerAway if there is no response. They raise BrokenReply for HTTP status
@@ -49,11 +49,11 @@ class Web:
             parts.append(_part(boundary, f'name="file_{number}"; filename="{name}"', content))
         body = b"".join([*parts, f"--{boundary}--\r\n".encode()])
         kind = f"multipart/form-data; boundary={boundary}"
-        return self._ask("POST", page, body, {"Content-Type": kind})
+        return self._request("POST", page, body, {"Content-Type": kind})
 
     def get(self, page: str, **query: object) -> bytes:
         """GET a page of the project and return the response body."""
-        return self._ask("GET", f"{page}?{urlencode(query)}", None, {})
+        return self._request("GET", f"{page}?{urlencode(query)}", None, {})
 
     def close(self) -> None:
         """Close all idle connections."""
@@ -62,7 +62,9 @@ class Web:
         for connection, _ in idle:
             connection.close()
 
-    def _ask(self, method: str, page: str, body: bytes | None, headers: dict[str, str]) -> bytes:
+    def _request(
+        self, method: str, page: str, body: bytes | None, headers: dict[str, str]
+    ) -> bytes:
         connection = self._connection()
         try:
             connection.request(method, self._path + page, body, headers)

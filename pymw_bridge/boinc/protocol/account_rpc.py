@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from enum import IntEnum
 from urllib.parse import urlsplit
 
-from pymw_bridge.boinc.protocol.xml_writer import LONGEST_NAME, Lines, escape
+from pymw_bridge.boinc.protocol.xml_writer import MAX_NAME_BYTES, XmlWriter, escape
 from pymw_bridge.boinc.states import OLDEST_CLIENT
 
 __all__ = [
@@ -74,9 +74,9 @@ class ProjectConfig:
 
 def write_project_config(config: ProjectConfig) -> bytes:
     """Return the XML reply for `get_project_config.php`."""
-    out = Lines()
-    with out.inside("project_config"):
-        out.prose("name", config.name)
+    out = XmlWriter()
+    with out.element("project_config"):
+        out.text("name", config.name)
         out.name("master_url", config.master_url)
         out.name("web_rpc_url_base", config.master_url)
         out.integer("web_stopped", 0)
@@ -86,11 +86,11 @@ def write_project_config(config: ProjectConfig) -> bytes:
         out.flag("account_creation_disabled", not config.client_account_creation)
         out.flag("client_account_creation_disabled", not config.client_account_creation)
         out.flag("invite_code_required", config.invite_code_required)
-        with out.inside("platforms"):
+        with out.element("platforms"):
             for platform in config.platforms:
-                with out.inside("platform"):
+                with out.element("platform"):
                     out.name("platform_name", platform.name)
-                    out.prose("user_friendly_name", platform.friendly_name)
+                    out.text("user_friendly_name", platform.friendly_name)
     return _PROLOG + bytes(out)
 
 
@@ -98,8 +98,8 @@ def write_account(authenticator: str) -> bytes:
     """Return the XML reply for a successful `lookup_account.php` or
     `create_account.php` request.
     """
-    out = Lines()
-    with out.inside("account_out"):
+    out = XmlWriter()
+    with out.element("account_out"):
         out.name("authenticator", authenticator)
     return _PROLOG + bytes(out)
 
@@ -108,18 +108,18 @@ def write_account_exists() -> bytes:
     """Return the reply to a `lookup_account.php` request without a password, for a registered email
     address.
     """
-    out = Lines()
-    with out.inside("account_out"):
+    out = XmlWriter()
+    with out.element("account_out"):
         out.flag("success")
     return _PROLOG + bytes(out)
 
 
 def write_error(number: BoincError, text: str) -> bytes:
     """Return the XML reply for a failed web RPC. Send it with HTTP status 200."""
-    out = Lines()
-    with out.inside("error"):
+    out = XmlWriter()
+    with out.element("error"):
         out.integer("error_num", number)
-        out.prose("error_msg", text)
+        out.text("error_msg", text)
     return _PROLOG + bytes(out)
 
 
@@ -135,7 +135,7 @@ def write_master_page_lines(scheduler_url: str) -> str:
         f"<!-- <scheduler>{url}</scheduler> -->",
         f'<link rel="boinc_scheduler" href="{url}">',
     )
-    if any(len(line.encode()) >= LONGEST_NAME for line in lines):
+    if any(len(line.encode()) >= MAX_NAME_BYTES for line in lines):
         raise ValueError("the scheduler URL is too long for BOINC clients")
     return "".join(f"{line}\n" for line in lines)
 
@@ -153,8 +153,8 @@ def find_schedulers(page: str) -> list[str]:
     found: dict[str, None] = {}
     for line in page.splitlines():
         encoded = line.encode()
-        for at in range(0, len(encoded), LONGEST_NAME):
-            part = encoded[at : at + LONGEST_NAME].decode("utf-8", "replace")
+        for at in range(0, len(encoded), MAX_NAME_BYTES):
+            part = encoded[at : at + MAX_NAME_BYTES].decode("utf-8", "replace")
             found |= {(match[1] or match[2]).strip(): None for match in _SCHEDULERS.finditer(part)}
     return [url for url in found if url]
 
@@ -187,5 +187,5 @@ def check_master_url(url: str) -> None:
             f"BOINC clients cannot attach to {url!r}: the URL must end with a single slash and"
             " must not contain ? or #"
         )
-    if len(url) > LONGEST_NAME:
-        raise ValueError(f"the project URL is longer than {LONGEST_NAME} characters")
+    if len(url) > MAX_NAME_BYTES:
+        raise ValueError(f"the project URL is longer than {MAX_NAME_BYTES} characters")

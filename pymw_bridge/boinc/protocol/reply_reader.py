@@ -16,7 +16,7 @@ from pymw_bridge.boinc.protocol.reply import (
     SentWorkunit,
     ServerMessage,
 )
-from pymw_bridge.boinc.protocol.xml_reader import EXACT, Element, Limits, parse
+from pymw_bridge.boinc.protocol.xml_reader import MAX_EXACT_INT, Element, Limits, parse
 
 __all__ = ["read_reply"]
 
@@ -55,8 +55,8 @@ def _control(root: Element) -> SchedulerReply:
         no_apps_for=tuple(each.text for each in root.all("no_rsc_apps")),
         project_preferences=None if preferences is None else preferences.text,
         gui_urls=tuple(map(_gui_url, links)),
-        code_sign_key=root.text_of("code_sign_key", most=_MAX_TEXT_BYTES),
-        code_sign_key_signature=root.text_of("code_sign_key_signature", most=_MAX_TEXT_BYTES),
+        code_sign_key=root.text_of("code_sign_key", max_bytes=_MAX_TEXT_BYTES),
+        code_sign_key_signature=root.text_of("code_sign_key_signature", max_bytes=_MAX_TEXT_BYTES),
     )
 
 
@@ -67,7 +67,7 @@ def _with_account(reply: SchedulerReply, root: Element) -> SchedulerReply:
         user_name=root.text_of("user_name"),
         user_total_credit=root.number_of("user_total_credit"),
         user_expavg_credit=root.number_of("user_expavg_credit"),
-        user_create_time=root.integer_of("user_create_time", most=EXACT),
+        user_create_time=root.integer_of("user_create_time", maximum=MAX_EXACT_INT),
         email_hash=root.text_of("email_hash"),
         cross_project_id=root.text_of("cross_project_id"),
         external_cpid=root.text_of("external_cpid"),
@@ -75,7 +75,7 @@ def _with_account(reply: SchedulerReply, root: Element) -> SchedulerReply:
         hostid=root.integer_of("hostid"),
         host_total_credit=root.number_of("host_total_credit"),
         host_expavg_credit=root.number_of("host_expavg_credit"),
-        host_create_time=root.integer_of("host_create_time", most=EXACT),
+        host_create_time=root.integer_of("host_create_time", maximum=MAX_EXACT_INT),
         host_venue=root.text_of("host_venue"),
     )
 
@@ -145,20 +145,20 @@ def _file(element: Element) -> SentFile:
     return SentFile(
         name=element.name_of(),
         urls=_texts(element, "url", "download_url"),
-        nbytes=element.integer_of("nbytes", most=EXACT),
+        nbytes=element.integer_of("nbytes", maximum=MAX_EXACT_INT),
         md5=element.text_of("md5_cksum"),
         executable=element.flag_of("executable"),
-        signature=element.text_of("file_signature", most=_MAX_TEXT_BYTES),
+        signature=element.text_of("file_signature", max_bytes=_MAX_TEXT_BYTES),
         sticky=element.flag_of("sticky"),
         gzipped_urls=_texts(element, "gzipped_url"),
-        gzipped_nbytes=element.integer_of("gzipped_nbytes", most=EXACT),
+        gzipped_nbytes=element.integer_of("gzipped_nbytes", maximum=MAX_EXACT_INT),
     )
 
 
 def _output(element: Element) -> ExpectedFile:
     return ExpectedFile(
         name=element.name_of(),
-        max_nbytes=element.integer_of("max_nbytes", most=EXACT),
+        max_nbytes=element.integer_of("max_nbytes", maximum=MAX_EXACT_INT),
         upload_urls=_texts(element, "url", "upload_url"),
         gzip_when_done=element.flag_of("gzip_when_done"),
     )
@@ -195,12 +195,12 @@ def _workunit(element: Element) -> SentWorkunit:
     return SentWorkunit(
         name=element.name_of(),
         app_name=element.name_of("app_name"),
-        rsc_fpops_est=element.number_of("rsc_fpops_est", most=1e30),
-        rsc_fpops_bound=element.number_of("rsc_fpops_bound", most=1e30),
+        rsc_fpops_est=element.number_of("rsc_fpops_est", maximum=1e30),
+        rsc_fpops_bound=element.number_of("rsc_fpops_bound", maximum=1e30),
         rsc_memory_bound=element.number_of("rsc_memory_bound"),
         rsc_disk_bound=element.number_of("rsc_disk_bound"),
         file_refs=_file_refs(element),
-        command_line=element.text_of("command_line", most=_MAX_TEXT_BYTES),
+        command_line=element.text_of("command_line", max_bytes=_MAX_TEXT_BYTES),
     )
 
 

@@ -16,7 +16,7 @@ from pymw_bridge.boinc.protocol.reply import (
     SentResult,
     SentWorkunit,
 )
-from pymw_bridge.boinc.protocol.xml_writer import LONGEST_MESSAGE, Lines
+from pymw_bridge.boinc.protocol.xml_writer import MAX_MESSAGE_BYTES, XmlWriter
 
 __all__ = ["write_reply"]
 
@@ -28,8 +28,8 @@ def write_reply(reply: SchedulerReply) -> bytes:
 
     Raises ValueError if a name or URL is too long for BOINC clients.
     """
-    out = Lines()
-    with out.inside("scheduler_reply"):
+    out = XmlWriter()
+    with out.element("scheduler_reply"):
         out.integer("scheduler_version", reply.scheduler_version)
         out.flag("dont_use_dcf")
         _control(out, reply)
@@ -46,9 +46,11 @@ def write_reply(reply: SchedulerReply) -> bytes:
     return bytes(out)
 
 
-def _each(out: Lines, tag: str, items: Iterable[T], write: Callable[[Lines, T], None]) -> None:
+def _each(
+    out: XmlWriter, tag: str, items: Iterable[T], write: Callable[[XmlWriter, T], None]
+) -> None:
     for item in items:
-        with out.inside(tag):
+        with out.element(tag):
             write(out, item)
 
 
@@ -58,37 +60,37 @@ def _optional(write: Callable[[str, T], None], tag: str, value: T) -> None:
         write(tag, value)
 
 
-def _control(out: Lines, reply: SchedulerReply) -> None:
+def _control(out: XmlWriter, reply: SchedulerReply) -> None:
     _optional(out.name, "master_url", reply.master_url)
     _optional(out.real, "request_delay", reply.request_delay)
     _optional(out.real, "next_rpc_delay", reply.next_rpc_delay)
     for message in reply.messages:
         priority = "notice" if message.notice else "low"
         attributes = f' priority="{priority}"'
-        out.prose("message", message.text, most=LONGEST_MESSAGE, attributes=attributes)
+        out.text("message", message.text, max_bytes=MAX_MESSAGE_BYTES, attributes=attributes)
     out.flag("project_is_down", reply.project_is_down)
     out.flag("send_full_workload", reply.send_full_workload)
     out.flag("message_ack", reply.message_ack)
     for kind in reply.no_apps_for:
         out.name("no_rsc_apps", kind)
-    _optional(out.prose, "project_name", reply.project_name)
+    _optional(out.text, "project_name", reply.project_name)
 
 
-def _user(out: Lines, reply: SchedulerReply) -> None:
+def _user(out: XmlWriter, reply: SchedulerReply) -> None:
     if not reply.userid:
         return
     out.integer("userid", reply.userid)
-    out.prose("user_name", reply.user_name)
+    out.text("user_name", reply.user_name)
     out.real("user_total_credit", reply.user_total_credit)
     out.real("user_expavg_credit", reply.user_expavg_credit)
     _optional(out.integer, "user_create_time", reply.user_create_time)
     _optional(out.name, "email_hash", reply.email_hash)
     _optional(out.name, "cross_project_id", reply.cross_project_id)
     _optional(out.name, "external_cpid", reply.external_cpid)
-    out.prose("team_name", reply.team_name)
+    out.text("team_name", reply.team_name)
 
 
-def _host(out: Lines, reply: SchedulerReply) -> None:
+def _host(out: XmlWriter, reply: SchedulerReply) -> None:
     _optional(out.integer, "hostid", reply.hostid)
     if not reply.userid:
         return
@@ -98,11 +100,11 @@ def _host(out: Lines, reply: SchedulerReply) -> None:
     _optional(out.integer, "host_create_time", reply.host_create_time)
 
 
-def _preferences_and_keys(out: Lines, reply: SchedulerReply) -> None:
+def _preferences_and_keys(out: XmlWriter, reply: SchedulerReply) -> None:
     if reply.project_preferences is not None:
-        out.raw("project_preferences", reply.project_preferences, most=65_536)
+        out.raw("project_preferences", reply.project_preferences, max_bytes=65_536)
     if reply.gui_urls:
-        with out.inside("gui_urls"):
+        with out.element("gui_urls"):
             _each(out, "gui_url", reply.gui_urls, _gui_url)
     if reply.code_sign_key:
         out.raw("code_sign_key", reply.code_sign_key)
@@ -110,13 +112,13 @@ def _preferences_and_keys(out: Lines, reply: SchedulerReply) -> None:
         out.raw("code_sign_key_signature", reply.code_sign_key_signature)
 
 
-def _gui_url(out: Lines, link: GuiUrl) -> None:
-    out.prose("name", link.name)
-    out.prose("description", link.description)
+def _gui_url(out: XmlWriter, link: GuiUrl) -> None:
+    out.text("name", link.name)
+    out.text("description", link.description)
     out.name("url", link.url)
 
 
-def _commands(out: Lines, reply: SchedulerReply) -> None:
+def _commands(out: XmlWriter, reply: SchedulerReply) -> None:
     commands = (
         ("result_ack", reply.acks),
         ("result_abort", reply.aborts),
@@ -128,14 +130,14 @@ def _commands(out: Lines, reply: SchedulerReply) -> None:
         out.name("delete_file_info", name)
 
 
-def _app(out: Lines, app: SentApp) -> None:
+def _app(out: XmlWriter, app: SentApp) -> None:
     out.name("name", app.name)
-    out.prose("user_friendly_name", app.user_friendly_name or app.name)
+    out.text("user_friendly_name", app.user_friendly_name or app.name)
     out.integer("non_cpu_intensive", app.non_cpu_intensive)
     out.integer("fraction_done_exact", app.fraction_done_exact)
 
 
-def _file(out: Lines, file: SentFile) -> None:
+def _file(out: XmlWriter, file: SentFile) -> None:
     out.name("name", file.name)
     for url in file.urls:
         out.name("download_url", url)
@@ -150,7 +152,7 @@ def _file(out: Lines, file: SentFile) -> None:
     out.integer("nbytes", file.nbytes)
 
 
-def _output(out: Lines, file: ExpectedFile) -> None:
+def _output(out: XmlWriter, file: ExpectedFile) -> None:
     out.name("name", file.name)
     out.flag("generated_locally")
     out.flag("upload_when_present")
@@ -160,7 +162,7 @@ def _output(out: Lines, file: ExpectedFile) -> None:
     out.flag("gzip_when_done", file.gzip_when_done)
 
 
-def _file_ref(out: Lines, ref: FileRef) -> None:
+def _file_ref(out: XmlWriter, ref: FileRef) -> None:
     out.name("file_name", ref.file_name)
     _optional(out.name, "open_name", ref.open_name)
     out.flag("main_program", ref.main_program)
@@ -168,10 +170,10 @@ def _file_ref(out: Lines, ref: FileRef) -> None:
     out.flag("optional", ref.optional)
 
 
-def _app_version(out: Lines, version: SentAppVersion) -> None:
+def _app_version(out: XmlWriter, version: SentAppVersion) -> None:
     out.name("app_name", version.app_name)
     out.integer("version_num", version.version_num)
-    out.name("api_version", version.api_version, most=15)
+    out.name("api_version", version.api_version, max_bytes=15)
     _each(out, "file_ref", version.file_refs, _file_ref)
     out.name("platform", version.platform)
     _optional(out.name, "plan_class", version.plan_class)
@@ -180,7 +182,7 @@ def _app_version(out: Lines, version: SentAppVersion) -> None:
     _optional(out.name, "cmdline", version.cmdline)
 
 
-def _workunit(out: Lines, workunit: SentWorkunit) -> None:
+def _workunit(out: XmlWriter, workunit: SentWorkunit) -> None:
     out.real("rsc_fpops_est", workunit.rsc_fpops_est)
     out.real("rsc_fpops_bound", workunit.rsc_fpops_bound)
     out.real("rsc_memory_bound", workunit.rsc_memory_bound)
@@ -188,11 +190,11 @@ def _workunit(out: Lines, workunit: SentWorkunit) -> None:
     out.name("name", workunit.name)
     out.name("app_name", workunit.app_name)
     if workunit.command_line:
-        out.name("command_line", workunit.command_line, most=65_535)
+        out.name("command_line", workunit.command_line, max_bytes=65_535)
     _each(out, "file_ref", workunit.file_refs, _file_ref)
 
 
-def _result(out: Lines, result: SentResult) -> None:
+def _result(out: XmlWriter, result: SentResult) -> None:
     out.integer("report_deadline", int(result.report_deadline))
     out.name("wu_name", result.wu_name)
     out.name("name", result.name)
@@ -200,4 +202,4 @@ def _result(out: Lines, result: SentResult) -> None:
     out.flag("report_immediately", result.report_immediately)
     out.name("platform", result.platform)
     out.integer("version_num", result.version_num)
-    out.name("plan_class", result.plan_class, most=63)
+    out.name("plan_class", result.plan_class, max_bytes=63)

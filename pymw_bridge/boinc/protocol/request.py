@@ -9,11 +9,18 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from pymw_bridge.boinc.protocol.xml_reader import EXACT, Element, Limits, decoded, parse, unescape
+from pymw_bridge.boinc.protocol.xml_reader import (
+    MAX_EXACT_INT,
+    Element,
+    Limits,
+    decoded,
+    parse,
+    unescape,
+)
 from pymw_bridge.boinc.states import ClientState
 
 __all__ = [
-    "GpuWish",
+    "GpuRequest",
     "HostInfo",
     "InProgress",
     "ReportedFile",
@@ -27,7 +34,7 @@ __all__ = [
 # A client reports as soon as it has 64 finished results, each with up to 64 kB of stderr.
 _LIMITS = Limits(nbytes=8_000_000)
 _RAW = frozenset({"msg_from_host", "code_sign_key"})
-_MOST_STDERR = 32_000  # characters; also limits the text of a trickle-up message
+_MAX_STDERR_LENGTH = 32_000  # characters; also limits the text of a trickle-up message
 # GPU types that have their own tag. All other GPUs have a <type> element.
 _GPUS = {
     "coproc_cuda": "NVIDIA",
@@ -77,7 +84,7 @@ class HostInfo:
 
 
 @dataclass(frozen=True, slots=True)
-class GpuWish:
+class GpuRequest:
     """The seconds of work that a client requests for one type of GPU.
 
     `kind` is the type name used in replies.
@@ -178,7 +185,7 @@ class SchedulerRequest:
     cpu_req_secs: float = 0.0
     cpu_req_instances: float = 0.0
     estimated_delay: float = 0.0
-    gpus: tuple[GpuWish, ...] = ()
+    gpus: tuple[GpuRequest, ...] = ()
     clock: float = 0.0
     platforms: tuple[str, ...] = ()
     code_sign_key: str = ""
@@ -215,18 +222,20 @@ def read_request(body: bytes) -> SchedulerRequest:
         gpus=tuple(_gpus(root)),
         clock=(root.child("time_stats") or _EMPTY).number_of("now"),
         platforms=_platforms(root),
-        code_sign_key=root.text_of("code_sign_key", most=4095),
+        code_sign_key=root.text_of("code_sign_key", max_bytes=4095),
         cross_project_id=root.text_of("cross_project_id"),
         host=_host(root),
         results=tuple(map(_result, root.all("result"))),
-        other_results=tuple(each.name_of() for each in _in(root, "other_results", "other_result")),
-        in_progress=tuple(map(_in_progress, _in(root, "in_progress_results", "ip_result"))),
+        other_results=tuple(
+            each.name_of() for each in _nested(root, "other_results", "other_result")
+        ),
+        in_progress=tuple(map(_in_progress, _nested(root, "in_progress_results", "ip_result"))),
         trickles=tuple(_trickles(root)),
         sticky_files=tuple(map(_sticky_file, root.all("file_info"))),
     )
 
 
-def _in(root: Element, container: str, name: str) -> Iterator[Element]:
+def _nested(root: Element, container: str, name: str) -> Iterator[Element]:
     for element in root.all(container):
         yield from element.all(name)
 
@@ -244,7 +253,7 @@ def _platforms(root: Element) -> tuple[str, ...]:
     return tuple(name for name in (root.text_of("platform_name"), *others) if name)
 
 
-def _gpus(root: Element) -> Iterator[GpuWish]:
+def _gpus(root: Element) -> Iterator[GpuRequest]:
     """Return one work request per GPU type.
 
     A client may list its GPUs a second time without requesting work.
@@ -254,12 +263,12 @@ def _gpus(root: Element) -> Iterator[GpuWish]:
         kind = _GPUS.get(gpu.name, "") or gpu.text_of("type")
         if kind:
             found[kind] = max(found.get(kind, 0.0), gpu.number_of("req_secs"))
-    return (GpuWish(kind, seconds) for kind, seconds in found.items())
+    return (GpuRequest(kind, seconds) for kind, seconds in found.items())
 
 
 def _host(root: Element) -> HostInfo:
     host = root.child("host_info") or _EMPTY
-    preferences = next(_in(root, "working_global_preferences", "global_preferences"), host)
+    preferences = next(_nested(root, "working_global_preferences", "global_preferences"), host)
     return HostInfo(
         host_cpid=host.text_of("host_cpid"),
         domain_name=host.text_of("domain_name"),
@@ -269,9 +278,9 @@ def _host(root: Element) -> HostInfo:
         p_vendor=host.text_of("p_vendor"),
         p_model=host.text_of("p_model"),
         product_name=host.text_of("product_name"),
-        timezone=host.integer_of("timezone", least=-86_400, most=86_400),
-        p_ncpus=host.integer_of("p_ncpus", 1, least=1, most=65_536),
-        max_ncpus_pct=preferences.number_of("max_ncpus_pct", 100.0, most=100.0),
+        timezone=host.integer_of("timezone", minimum=-86_400, maximum=86_400),
+        p_ncpus=host.integer_of("p_ncpus", 1, minimum=1, maximum=65_536),
+        max_ncpus_pct=preferences.number_of("max_ncpus_pct", 100.0, maximum=100.0),
         p_fpops=host.number_of("p_fpops", 1e9),
         p_iops=host.number_of("p_iops", 1e9),
         m_nbytes=host.number_of("m_nbytes"),
@@ -285,13 +294,15 @@ def _result(element: Element) -> ReportedResult:
     return ReportedResult(
         name=element.name_of(),
         # An unreadable state or exit status must not default to success.
-        state=ClientState(element.integer_of("state", ClientState.COMPUTE_ERROR, most=7)),
-        exit_status=element.integer_of("exit_status", -1, least=-(2**31)),
+        state=ClientState(element.integer_of("state", ClientState.COMPUTE_ERROR, maximum=7)),
+        exit_status=element.integer_of("exit_status", -1, minimum=-(2**31)),
         cpu_time=element.number_of("final_cpu_time"),
         elapsed=element.number_of("final_elapsed_time"),
         platform=element.text_of("platform"),
         version_num=element.integer_of("version_num"),
-        stderr="" if stderr is None else decoded(unescape(stderr.raw)).strip()[-_MOST_STDERR:],
+        stderr=""
+        if stderr is None
+        else decoded(unescape(stderr.raw)).strip()[-_MAX_STDERR_LENGTH:],
         files=tuple(map(_file, element.all("file_info"))),
     )
 
@@ -299,7 +310,7 @@ def _result(element: Element) -> ReportedResult:
 def _file(element: Element) -> ReportedFile:
     return ReportedFile(
         name=element.name_of(),
-        nbytes=element.integer_of("nbytes", most=EXACT),
+        nbytes=element.integer_of("nbytes", maximum=MAX_EXACT_INT),
         md5=element.text_of("md5_cksum").lower(),
     )
 
@@ -327,7 +338,7 @@ def _trickles(root: Element) -> Iterator[Trickle]:
                 result_name=decoded(unescape(name)),
                 time=int(time) if time.isdecimal() and time.isascii() else 0,
                 variety=decoded(_after(variety, "<variety>")).strip()[:255] if mark else "",
-                text=decoded(text if mark else rest).strip()[:_MOST_STDERR],
+                text=decoded(text if mark else rest).strip()[:_MAX_STDERR_LENGTH],
             )
 
 
@@ -338,6 +349,6 @@ def _after(text: str, mark: str) -> str:
 def _sticky_file(element: Element) -> StickyFile:
     return StickyFile(
         name=element.name_of(),
-        nbytes=element.integer_of("nbytes", most=EXACT),
-        status=element.integer_of("status", least=-(2**31)),
+        nbytes=element.integer_of("nbytes", maximum=MAX_EXACT_INT),
+        status=element.integer_of("status", minimum=-(2**31)),
     )

@@ -10,11 +10,17 @@ import re
 from dataclasses import dataclass
 from enum import IntEnum
 
-from pymw_bridge.boinc.protocol.xml_reader import EXACT, Element, Limits, ProtocolError, parse
-from pymw_bridge.boinc.protocol.xml_writer import LONGEST_MESSAGE, Lines
+from pymw_bridge.boinc.protocol.xml_reader import (
+    MAX_EXACT_INT,
+    Element,
+    Limits,
+    ProtocolError,
+    parse,
+)
+from pymw_bridge.boinc.protocol.xml_writer import MAX_MESSAGE_BYTES, XmlWriter
 
 __all__ = [
-    "MOST_HEADER",
+    "MAX_HEADER_BYTES",
     "HeaderReader",
     "SizeQuery",
     "Upload",
@@ -27,7 +33,7 @@ __all__ = [
     "write_upload_reply",
 ]
 
-MOST_HEADER = 16_384
+MAX_HEADER_BYTES = 16_384
 
 
 class UploadStatus(IntEnum):
@@ -92,7 +98,7 @@ class HeaderReader:
         self.rest = b""
         self._header = bytearray()
 
-    def feed(self, piece: bytes) -> bool:
+    def feed(self, chunk: bytes) -> bool:
         """Add the next chunk of the request, and return True if the header is complete.
 
         Raises ProtocolError if the data is not an upload request, or has an invalid name, size,
@@ -101,11 +107,11 @@ class HeaderReader:
         if self.request is not None:
             raise ValueError("the header is complete; write the bytes to the file")
         searched = max(0, len(self._header) - _MAX_END_LENGTH)
-        self._header += piece
+        self._header += chunk
         end = _END.search(self._header, searched)
-        if end is None or end.end() > MOST_HEADER:
-            if len(self._header) > MOST_HEADER:
-                raise ProtocolError(f"the header is longer than {MOST_HEADER} bytes")
+        if end is None or end.end() > MAX_HEADER_BYTES:
+            if len(self._header) > MAX_HEADER_BYTES:
+                raise ProtocolError(f"the header is longer than {MAX_HEADER_BYTES} bytes")
             return False
         self.request = _read_header(bytes(self._header[: end.end()]))
         self.rest = bytes(self._header[end.end() :])
@@ -114,7 +120,7 @@ class HeaderReader:
 
 _END = re.compile(rb"<data>\n|</data_server_request>")
 _MAX_END_LENGTH = len(b"</data_server_request>")
-_LIMITS = Limits(nbytes=MOST_HEADER, marks=200)
+_LIMITS = Limits(nbytes=MAX_HEADER_BYTES, tags=200)
 _MD5 = re.compile(r"[0-9a-f]{32}")
 _FILE_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,254}")
 
@@ -149,7 +155,7 @@ def _read_header(header: bytes) -> SizeQuery | Upload:
 
 
 def _size(element: Element, tag: str) -> int:
-    number = element.integer_of(tag, -1, most=EXACT)
+    number = element.integer_of(tag, -1, maximum=MAX_EXACT_INT)
     if number < 0:
         raise ProtocolError(f"<{tag}> is missing or invalid")
     return number
@@ -165,32 +171,32 @@ def _checked(upload: Upload) -> Upload:
 
 def write_upload_reply(reply: UploadReply) -> bytes:
     """Serialise an upload reply. Send it as text/plain with HTTP status 200."""
-    out = Lines()
-    with out.inside("data_server_reply"):
+    out = XmlWriter()
+    with out.element("data_server_reply"):
         out.integer("status", reply.status)
         if reply.file_size is not None:
             out.integer("file_size", reply.file_size)
         if reply.message:
-            out.prose("message", reply.message, most=LONGEST_MESSAGE)
+            out.text("message", reply.message, max_bytes=MAX_MESSAGE_BYTES)
     return bytes(out)
 
 
 def read_upload_reply(body: bytes) -> UploadReply:
     """Parse an upload reply, for scripted clients. An invalid status is treated as TRANSIENT."""
     root = parse(body, "data_server_reply", limits=_LIMITS)
-    size = root.integer_of("file_size", -1, most=EXACT)
-    status = root.integer_of("status", UploadStatus.TRANSIENT, least=-1, most=1)
+    size = root.integer_of("file_size", -1, maximum=MAX_EXACT_INT)
+    status = root.integer_of("status", UploadStatus.TRANSIENT, minimum=-1, maximum=1)
     return UploadReply(
         status=UploadStatus(status),
         file_size=None if size < 0 else size,
-        message=root.text_of("message", most=LONGEST_MESSAGE),
+        message=root.text_of("message", max_bytes=MAX_MESSAGE_BYTES),
     )
 
 
 def write_size_query(name: str) -> bytes:
     """Return a request for the uploaded size of a file, for scripted clients."""
-    out = Lines()
-    with out.inside("data_server_request"):
+    out = XmlWriter()
+    with out.element("data_server_request"):
         _client_version(out)
         out.name("get_file_size", name)
     return bytes(out)
@@ -201,10 +207,10 @@ def write_upload_header(upload: Upload) -> bytes:
 
     No closing tags follow the bytes.
     """
-    out = Lines()
+    out = XmlWriter()
     _client_version(out)
-    info = Lines()
-    with info.inside("file_info"):
+    info = XmlWriter()
+    with info.element("file_info"):
         info.name("name", upload.name)
         info.raw("xml_signature", "")
         info.integer("max_nbytes", upload.max_nbytes)
@@ -215,7 +221,7 @@ def write_upload_header(upload: Upload) -> bytes:
     return start + b"<file_upload>\n" + bytes(info) + b"<data>\n"
 
 
-def _client_version(out: Lines) -> None:
+def _client_version(out: XmlWriter) -> None:
     out.integer("core_client_major_version", 7)
     out.integer("core_client_minor_version", 20)
     out.integer("core_client_release", 5)

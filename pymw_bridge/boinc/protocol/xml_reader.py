@@ -11,9 +11,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-__all__ = ["EXACT", "Element", "Limits", "ProtocolError", "decoded", "parse", "unescape"]
+__all__ = ["MAX_EXACT_INT", "Element", "Limits", "ProtocolError", "decoded", "parse", "unescape"]
 
-EXACT = 2**53
+MAX_EXACT_INT = 2**53
 """The limit up to which a float can represent every integer exactly."""
 
 
@@ -27,7 +27,7 @@ class Limits:
 
     nbytes: int
     depth: int = 16
-    marks: int = 100_000
+    tags: int = 100_000
 
 
 class Element:
@@ -56,12 +56,12 @@ class Element:
         """Return the first direct child with this name, or None."""
         return next(self.all(name), None)
 
-    def text_of(self, name: str, default: str = "", *, most: int = 255) -> str:
+    def text_of(self, name: str, default: str = "", *, max_bytes: int = 255) -> str:
         """Return the text of the first child with this name, truncated to `max_bytes` bytes of
         UTF-8.
         """
         child = self.child(name)
-        return default if child is None else _truncate(child.text, most)
+        return default if child is None else _truncate(child.text, max_bytes)
 
     def name_of(self, name: str = "name") -> str:
         """Return the text of a child that contains an identifier, which must not be truncated.
@@ -75,7 +75,7 @@ class Element:
         return found
 
     def number_of(
-        self, name: str, default: float = 0.0, *, least: float = 0.0, most: float = 1e18
+        self, name: str, default: float = 0.0, *, minimum: float = 0.0, maximum: float = 1e18
     ) -> float:
         """Return the number in the first child with this name, or `default` if it is missing,
         invalid or out of range.
@@ -85,16 +85,16 @@ class Element:
         if len(text) > 64 or not _NUMBER.fullmatch(text):
             return default
         number = float(text)
-        return number if least <= number <= most else default
+        return number if minimum <= number <= maximum else default
 
     def integer_of(
-        self, name: str, default: int = 0, *, least: int = 0, most: int = 2**31 - 1
+        self, name: str, default: int = 0, *, minimum: int = 0, maximum: int = 2**31 - 1
     ) -> int:
         """Return a child's value as an integer, or `default`.
 
         Clients may write integers as `12.000000`.
         """
-        return int(self.number_of(name, default, least=least, most=most))
+        return int(self.number_of(name, default, minimum=minimum, maximum=maximum))
 
     def flag_of(self, name: str) -> bool:
         """Return True if the child exists and is empty or non-zero, as in `<name/>` or
@@ -154,8 +154,10 @@ def _entity(match: re.Match[str]) -> str:
     return chr(int(word)) if int(word) < 256 else match[0]
 
 
-def _truncate(text: str, most: int) -> str:
-    return text if len(text) * 4 <= most else text.encode()[:most].decode("utf-8", "ignore")
+def _truncate(text: str, max_bytes: int) -> str:
+    return (
+        text if len(text) * 4 <= max_bytes else text.encode()[:max_bytes].decode("utf-8", "ignore")
+    )
 
 
 class _Reader:
@@ -167,7 +169,7 @@ class _Reader:
         self.raw_names = raw
         self.open: list[Element] = []
         self.texts: list[list[str]] = []  # text fragments of each open element
-        self.marks = 0
+        self.tags = 0
 
     def read(self, root: str) -> tuple[Element, bool]:
         """Return the root element, and True if its end tag was found."""
@@ -190,9 +192,9 @@ class _Reader:
         """Consume the markup that starts with the `<` at index `mark`, and return the index after
         it.
         """
-        self.marks += 1
-        if self.marks > self.limits.marks:
-            raise ProtocolError(f"the message has more than {self.limits.marks} tags")
+        self.tags += 1
+        if self.tags > self.limits.tags:
+            raise ProtocolError(f"the message has more than {self.limits.tags} tags")
         source = self.source
         if source.startswith("<![CDATA[", mark):
             end, after = self._until("]]>", mark + 9)

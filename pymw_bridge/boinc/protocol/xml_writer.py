@@ -12,12 +12,12 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-__all__ = ["LONGEST_KEY", "LONGEST_MESSAGE", "LONGEST_NAME", "Lines", "escape"]
+__all__ = ["MAX_KEY_BYTES", "MAX_MESSAGE_BYTES", "MAX_NAME_BYTES", "XmlWriter", "escape"]
 
 # Sizes in bytes after escaping. A client's buffer has one more byte for the terminator.
-LONGEST_NAME = 255
-LONGEST_MESSAGE = 1023
-LONGEST_KEY = 4095
+MAX_NAME_BYTES = 255
+MAX_MESSAGE_BYTES = 1023
+MAX_KEY_BYTES = 4095
 
 _SPECIAL = re.compile(r"[&<>\"'\n\r]")
 _ESCAPES = {
@@ -37,29 +37,31 @@ def escape(text: str) -> str:
     return _SPECIAL.sub(lambda match: _ESCAPES[match[0]], _CONTROL.sub(" ", text))
 
 
-class Lines:
+class XmlWriter:
     """Builds an XML message line by line. Call `bytes()` on the writer to get the message."""
 
     def __init__(self) -> None:
         self._lines: list[str] = []
 
     @contextmanager
-    def inside(self, name: str) -> Iterator[None]:
+    def element(self, name: str) -> Iterator[None]:
         """Wrap everything that is written inside the `with` block in an element with this name."""
         self._lines.append(f"<{name}>")
         yield
         self._lines.append(f"</{name}>")
 
-    def name(self, tag: str, text: str, *, most: int = LONGEST_NAME) -> None:
+    def name(self, tag: str, text: str, *, max_bytes: int = MAX_NAME_BYTES) -> None:
         """Write an identifier. Raises ValueError if the escaped text is longer than `max_bytes`."""
         escaped = escape(text)
-        if len(escaped.encode()) > most:
-            raise ValueError(f"too long for BOINC clients: <{tag}> is limited to {most} bytes")
+        if len(escaped.encode()) > max_bytes:
+            raise ValueError(f"too long for BOINC clients: <{tag}> is limited to {max_bytes} bytes")
         self._lines.append(f"<{tag}>{escaped}</{tag}>")
 
-    def prose(self, tag: str, text: str, *, most: int = LONGEST_NAME, attributes: str = "") -> None:
+    def text(
+        self, tag: str, text: str, *, max_bytes: int = MAX_NAME_BYTES, attributes: str = ""
+    ) -> None:
         """Write human-readable text, truncated to `max_bytes`."""
-        self._lines.append(f"<{tag}{attributes}>{_escape_truncated(text, most)}</{tag}>")
+        self._lines.append(f"<{tag}{attributes}>{_escape_truncated(text, max_bytes)}</{tag}>")
 
     def integer(self, tag: str, number: int) -> None:
         """Write an integer without leading zeros, which clients would parse as octal."""
@@ -74,12 +76,12 @@ class Lines:
         if on:
             self._lines.append(f"<{tag}/>")
 
-    def raw(self, tag: str, text: str, *, most: int = LONGEST_KEY) -> None:
+    def raw(self, tag: str, text: str, *, max_bytes: int = MAX_KEY_BYTES) -> None:
         """Write an element without escaping its text.
 
         Raises ValueError if the text is too long or contains the end tag.
         """
-        if f"</{tag}" in text or len(text.encode()) > most:
+        if f"</{tag}" in text or len(text.encode()) > max_bytes:
             raise ValueError(f"the text for <{tag}> is too long or contains the closing tag")
         text = text.strip("\n")
         self._lines += [f"<{tag}>", *([text] if text else []), f"</{tag}>"]

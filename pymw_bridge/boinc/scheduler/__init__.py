@@ -5,6 +5,6 @@ Start with `handler.handle`, which processes one scheduler RPC.
 
 from __future__ import annotations
 
-from pymw_bridge.boinc.scheduler.handler import handle, put_off
+from pymw_bridge.boinc.scheduler.handler import defer_reply, handle
 
-__all__ = ["handle", "put_off"]
+__all__ = ["defer_reply", "handle"]

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 from pymw_bridge.boinc.protocol.request import SchedulerRequest
 
-__all__ = ["complaint", "seconds_fast"]
+__all__ = ["skew_seconds", "skew_warning"]
 
 _MAX_TRANSIT_TIME = 60.0  # seconds that a request may spend in transit
 _WARNING_THRESHOLD = 600.0
 _UNITS = ((86_400.0, "days"), (3600.0, "hours"), (60.0, "minutes"))
 
 
-def seconds_fast(request: SchedulerRequest, *, now: float) -> float:
+def skew_seconds(request: SchedulerRequest, *, now: float) -> float:
     """Return how many seconds the client's clock is ahead of the server's, or a negative number if
     it is behind.
 
@@ -26,16 +26,16 @@ def seconds_fast(request: SchedulerRequest, *, now: float) -> float:
     return difference if abs(difference) > _MAX_TRANSIT_TIME else 0.0
 
 
-def complaint(fast: float) -> str:
+def skew_warning(skew: float) -> str:
     """Return a warning for the owner of a client whose clock is `skew` seconds fast, or "" if the
     skew is small.
     """
-    off = abs(fast)
+    off = abs(skew)
     if off < _WARNING_THRESHOLD:
         return ""
     size, unit = next(each for each in _UNITS if off >= 2 * each[0])
     return (
-        f"Your computer's clock is {off / size:.0f} {unit} {'fast' if fast > 0 else 'slow'}, or"
+        f"Your computer's clock is {off / size:.0f} {unit} {'fast' if skew > 0 else 'slow'}, or"
         " its time zone is wrong. Please correct the time. Until then, job deadlines are adjusted"
         " to match your clock."
     )

@@ -13,13 +13,13 @@ from dataclasses import dataclass, field, replace
 from pymw_bridge.boinc.rows import AppVersion, Assignment, Host
 from pymw_bridge.boinc.scheduler.quota import Allowance, Refusal
 from pymw_bridge.boinc.scheduler.reports import still_needed
-from pymw_bridge.boinc.scheduler.retries import had_its_turn
+from pymw_bridge.boinc.scheduler.retries import already_tried
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import Outcome, Reach, ServerState
 from pymw_bridge.boinc.store import Store
-from pymw_bridge.boinc.transfer.tokens import lot
+from pymw_bridge.boinc.transfer.tokens import keyed_random
 
-__all__ = ["Chosen", "assign", "choose", "eligible", "versions_for"]
+__all__ = ["Selection", "assign", "choose", "eligible", "versions_for"]
 
 _PAGE_SIZE = 64  # results per page of the queue
 _MAX_PLATFORMS = 16
@@ -29,7 +29,7 @@ _MAX_SKIP_LOG2 = 17  # base-2 logarithm of the maximum number of results to skip
 
 
 @dataclass(slots=True)
-class Chosen:
+class Selection:
     """The results chosen for a host, and the reason why the host does not get more."""
 
     assignments: list[Assignment] = field(default_factory=list)
@@ -64,7 +64,7 @@ def assign(
     *,
     now: float,
     batches: Collection[str] | None = None,
-) -> Chosen:
+) -> Selection:
     """Assign unsent results to a host, save them as in progress, and return them with their input
     files.
     """
@@ -80,7 +80,7 @@ def assign(
     files = store.input_files([each.workunit.id for each in sent])
     for each in sent:
         each.workunit.files = files.get(each.workunit.id, ())
-    return Chosen([each for each in sent if each.result.id in written], chosen.refusal)
+    return Selection([each for each in sent if each.result.id in written], chosen.refusal)
 
 
 def choose(
@@ -89,14 +89,14 @@ def choose(
     allowance: Allowance,
     fits: Callable[[Assignment], bool],
     draw: Callable[[str], float],
-) -> Chosen:
+) -> Selection:
     """Choose results from one page of the queue until the host's allowance is used up.
 
     The only side effect is on `allowance`. `had` contains the IDs of the workunits that the host's
     owner has already tried. `draw` maps a result name to a random number, and within a priority the
     lowest numbers are chosen first.
     """
-    chosen = Chosen()
+    chosen = Selection()
     tried = set(had)
     for each in sorted(page, key=lambda one: (-one.result.priority, draw(one.result.name))):
         if allowance.satisfied:
@@ -104,11 +104,11 @@ def choose(
         if each.workunit.id in tried or not fits(each):
             chosen.refusal = chosen.refusal or Refusal.NOT_FOR_YOU
             continue
-        refusal = allowance.refuses(each.workunit)
+        refusal = allowance.refusal_for(each.workunit)
         if refusal is not None:
             chosen.refusal = refusal
             continue
-        allowance.give(each.workunit)
+        allowance.deduct(each.workunit)
         tried.add(each.workunit.id)
         chosen.assignments.append(each)
     return chosen
@@ -143,17 +143,17 @@ def _gather(
     settings: ProjectSettings,
     now: float,
     batches: Collection[str] | None,
-) -> Chosen:
+) -> Selection:
     """Page through the queue and choose results for the host.
 
     A page that is not full ends the search.
     """
     host = allowance.host
-    chosen = Chosen()
+    chosen = Selection()
     after: tuple[int, float, int] | None = None
 
     def draw(subject: str) -> float:
-        return lot(settings.secret, f"pairing|{host.id}|{host.rpc_seqno}|{now}|{subject}")
+        return keyed_random(settings.secret, f"pairing|{host.id}|{host.rpc_seqno}|{now}|{subject}")
 
     def fits(each: Assignment) -> bool:
         in_batch = batches is None or each.workunit.batch in batches
@@ -181,11 +181,11 @@ def _tried_workunits(
     store: Store, page: Sequence[Assignment], host: Host, settings: ProjectSettings, now: float
 ) -> set[int]:
     """Return the IDs of the workunits on this page that the host's owner has already tried."""
-    recipients = store.takers([each.workunit.id for each in page]) if page else {}
+    recipients = store.recipients([each.workunit.id for each in page]) if page else {}
     return {
         workunit
         for workunit, each in recipients.items()
-        if had_its_turn(each, host, settings, now=now)
+        if already_tried(each, host, settings, now=now)
     }
 
 

@@ -13,23 +13,23 @@ from pymw_bridge.boinc.protocol.reply_writer import write_reply
 from pymw_bridge.boinc.protocol.request import ReportedFile, SchedulerRequest, read_request
 from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 from pymw_bridge.boinc.rows import AppVersion, Assignment, Device, Host
-from pymw_bridge.boinc.scheduler.clock_skew import complaint, seconds_fast
-from pymw_bridge.boinc.scheduler.dispatch import Chosen, assign, versions_for
+from pymw_bridge.boinc.scheduler.clock_skew import skew_seconds, skew_warning
+from pymw_bridge.boinc.scheduler.dispatch import Selection, assign, versions_for
 from pymw_bridge.boinc.scheduler.hosts import Contact, TooManyHosts, identify
-from pymw_bridge.boinc.scheduler.intake import MOST_NAMES, Intake, take_in
+from pymw_bridge.boinc.scheduler.intake import MAX_RESULTS_PER_REQUEST, Intake, process_reports
 from pymw_bridge.boinc.scheduler.quota import Allowance, Refusal, day_of
 from pymw_bridge.boinc.scheduler.reply_builder import (
     GzippedNbytes,
+    add_work,
     never_gzipped,
     output_name,
-    pack,
 )
-from pymw_bridge.boinc.scheduler.reports import Order, may_be_reported
+from pymw_bridge.boinc.scheduler.reports import ClientCommand, may_be_reported
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import OLDEST_CLIENT
 from pymw_bridge.boinc.store import Store, StoreUnavailable
 
-__all__ = ["Outputs", "answer", "handle", "put_off"]
+__all__ = ["Outputs", "answer", "defer_reply", "handle"]
 
 _SHORT_DELAY = 60.0  # seconds before a client retries after a transmission or server error
 _MIN_RPC_INTERVAL = 5.0  # seconds; clients do not check more often whether an RPC is due
@@ -99,7 +99,7 @@ def handle(
     return write_reply(reply)
 
 
-def put_off(settings: ProjectSettings) -> bytes:
+def defer_reply(settings: ProjectSettings) -> bytes:
     """Return a "try again soon" reply, for use when the server is too busy to read the request.
 
     The client retries shortly and repeats any unacknowledged reports. An HTTP error or a "project
@@ -129,7 +129,7 @@ def answer(
         if device is None:
             return _message_reply(settings, settings.refusal_delay, _NO_KEY, notice=True)
         # Read outputs only for authenticated clients, and before taking any locks.
-        arrived = _arrived(store, device.owner, request, outputs)
+        arrived = _uploaded_outputs(store, device.owner, request, outputs)
         call = _Call(store, settings, request, device, arrived, now, ip, gzipped_nbytes)
         reply = store.atomically(call.answer)
         for job in reply.results:  # a resent job is computed again, so discard its old upload
@@ -141,7 +141,7 @@ def answer(
         return _busy_reply(settings)
 
 
-def _arrived(
+def _uploaded_outputs(
     store: Store, owner: int, request: SchedulerRequest, outputs: Outputs
 ) -> dict[str, ReportedFile]:
     """Return the reported output files that match an upload on the server, keyed by result name.
@@ -150,7 +150,7 @@ def _arrived(
     """
     reported = {
         report.name: file
-        for report in request.results[:MOST_NAMES]
+        for report in request.results[:MAX_RESULTS_PER_REQUEST]
         if report.success
         for file in report.files
         if file.name == output_name(report.name)
@@ -203,18 +203,20 @@ class _Call:
         if device is None:
             return _message_reply(self.settings, self.settings.refusal_delay, _NO_KEY, notice=True)
         versions = versions_for(self.store, self.request.platforms, self.settings.programs)
-        intake = take_in(self.store, contact, self.request, self.arrived, versions, now=self.now)
-        reply = self._greeting(device, contact, intake)
+        intake = process_reports(
+            self.store, contact, self.request, self.arrived, versions, now=self.now
+        )
+        reply = self._base_reply(device, contact, intake)
         excluded = _why_excluded(device, contact.host, self.request)
         if excluded:
             delay = self.settings.refusal_delay
             reply = _with_message(replace(reply, next_rpc_delay=delay), excluded, notice=True)
         elif not self.request.dont_send_work:
-            reply = self._work(reply, contact.host, intake, versions, device)
+            reply = self._add_work(reply, contact.host, intake, versions, device)
         self.store.save_host(contact.host)
         return reply
 
-    def _work(
+    def _add_work(
         self,
         reply: SchedulerReply,
         host: Host,
@@ -240,23 +242,23 @@ class _Call:
         host.day, host.jobs_today = day_of(self.now), given + len(chosen.assignments)
         assignments: list[Assignment] = [*resent, *chosen.assignments]
         gets_on = bool(assignments or self.request.results)  # otherwise the client may be paused
-        next_call = self._next_call(allowance.lasts, gets_on=gets_on)
+        next_call = self._next_call(allowance.queued_seconds, progressing=gets_on)
         reply = replace(reply, next_rpc_delay=next_call)
-        fast = seconds_fast(self.request, now=self.now)
+        fast = skew_seconds(self.request, now=self.now)
         if not assignments and chosen.refusal:
             reply = _with_message(reply, chosen.refusal.value)
-        if assignments and (warning := complaint(fast)):
+        if assignments and (warning := skew_warning(fast)):
             reply = _with_message(reply, warning)
-        return pack(
+        return add_work(
             reply,
             assignments,
             versions,
             self.settings,
-            fast=fast,
+            skew=fast,
             gzipped_nbytes=self.gzipped_nbytes,
         )
 
-    def _next_call(self, lasts: float, *, gets_on: bool) -> float:
+    def _next_call(self, queued_seconds: float, *, progressing: bool) -> float:
         """Return the delay in seconds before the next RPC of a host that has `queued_seconds` of
         work.
 
@@ -265,21 +267,25 @@ class _Call:
         out of work.
         """
         idle = self.settings.next_rpc_delay
-        return min(idle, max(_MIN_RPC_INTERVAL, lasts / 2)) if lasts and gets_on else idle
+        return (
+            min(idle, max(_MIN_RPC_INTERVAL, queued_seconds / 2))
+            if queued_seconds and progressing
+            else idle
+        )
 
     def _new(
         self, allowance: Allowance, versions: Mapping[str, AppVersion], device: Device
-    ) -> Chosen:
+    ) -> Selection:
         if not self.request.wants_work or allowance.satisfied:
-            return Chosen()
+            return Selection()
         limit = allowance.limit() if versions else Refusal.PLATFORM
         if limit is not None:
-            return Chosen(refusal=limit)
+            return Selection(refusal=limit)
         return assign(
             self.store, allowance, versions, self.settings, now=self.now, batches=device.batches
         )
 
-    def _greeting(self, device: Device, contact: Contact, intake: Intake) -> SchedulerReply:
+    def _base_reply(self, device: Device, contact: Contact, intake: Intake) -> SchedulerReply:
         """Build the parts of the reply that are not new work: account details, acknowledgements,
         aborts and the key.
         """
@@ -298,8 +304,8 @@ class _Call:
             host_create_time=int(host.created),
             project_preferences="",
             acks=intake.acks,
-            aborts=intake.orders[Order.ABORT],
-            aborts_if_not_started=intake.orders[Order.ABORT_IF_NOT_STARTED],
+            aborts=intake.commands[ClientCommand.ABORT],
+            aborts_if_not_started=intake.commands[ClientCommand.ABORT_IF_NOT_STARTED],
             message_ack=bool(self.request.trickles),
             send_full_workload=True,
             no_apps_for=tuple(gpu.kind for gpu in self.request.gpus),

@@ -17,9 +17,9 @@ __all__ = [
     "Claim",
     "Contact",
     "TooManyHosts",
+    "check_claim",
     "cpid_of",
     "identify",
-    "judge_claim",
     "same_machine",
 ]
 
@@ -66,7 +66,7 @@ def identify(
     the end of the RPC. Raises TooManyHosts without changing anything.
     """
     named, linked = _lock_by_id(store, request.hostid)
-    claim = judge_claim(named, device, request, linked=linked)
+    claim = check_claim(named, device, request, linked=linked)
     if claim is Claim.GENUINE and named is not None:
         return Contact(_updated_host(named, device, request, now, ip, linked), assigned=linked)
     fresh = _updated_host(
@@ -84,7 +84,7 @@ def identify(
     return Contact(host, assigned=True, detached=not id_unused and not request.other_results)
 
 
-def judge_claim(
+def check_claim(
     named: Host | None, device: Device, request: SchedulerRequest, *, linked: bool
 ) -> Claim:
     """Decide whether the host named in a request is really the caller.

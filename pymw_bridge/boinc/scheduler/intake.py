@@ -8,26 +8,26 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pymw_bridge.boinc.protocol.request import ReportedFile, ReportedResult, SchedulerRequest
-from pymw_bridge.boinc.protocol.xml_writer import LONGEST_NAME, escape
+from pymw_bridge.boinc.protocol.xml_writer import MAX_NAME_BYTES, escape
 from pymw_bridge.boinc.rows import AppVersion, Assignment
 from pymw_bridge.boinc.scheduler.hosts import Contact
 from pymw_bridge.boinc.scheduler.reports import (
     Changes,
-    Order,
+    ClientCommand,
+    apply_progress,
+    apply_report,
+    command_for,
     detach,
-    lost,
-    order_for,
-    pace,
-    received,
+    lost_results,
+    mean_run_time,
     still_needed,
-    under_way,
 )
 from pymw_bridge.boinc.states import Outcome, ServerState
 from pymw_bridge.boinc.store import Store
 
-__all__ = ["MOST_NAMES", "Intake", "take_in"]
+__all__ = ["MAX_RESULTS_PER_REQUEST", "Intake", "process_reports"]
 
-MOST_NAMES = 2000
+MAX_RESULTS_PER_REQUEST = 2000
 """Maximum number of reported results, and of other results, processed per request.
 
 The client reports the rest again.
@@ -43,13 +43,13 @@ class Intake:
     """
 
     acks: tuple[str, ...] = ()
-    orders: dict[Order, tuple[str, ...]] = field(default_factory=dict)
+    commands: dict[ClientCommand, tuple[str, ...]] = field(default_factory=dict)
     running: list[Assignment] = field(default_factory=list)
     missing: list[Assignment] = field(default_factory=list)  # a subset of `running`
     exceeded_swap_limit: bool = False  # the host has just returned a job for this reason
 
 
-def take_in(
+def process_reports(
     store: Store,
     contact: Contact,
     request: SchedulerRequest,
@@ -67,23 +67,27 @@ def take_in(
     again.
     """
     reports: dict[str, ReportedResult] = {}
-    for report in request.results[:MOST_NAMES]:
+    for report in request.results[:MAX_RESULTS_PER_REQUEST]:
         reports.setdefault(report.name, report)
-    others = request.other_results[:MOST_NAMES]
-    progress = [job for job in request.in_progress[:MOST_NAMES] if job.name not in reports]
+    others = request.other_results[:MAX_RESULTS_PER_REQUEST]
+    progress = [
+        job for job in request.in_progress[:MAX_RESULTS_PER_REQUEST] if job.name not in reports
+    ]
     names = {*reports, *others, *(job.name for job in progress)}
     known = store.results_named(names) if names else {}
     assigned = store.assigned_to(contact.host.id)
     changes = _reported(contact, reports, known, outputs, now)
     for job in progress:
-        after = job.name in known and under_way(known[job.name], job, host=contact.host.id, now=now)
+        after = job.name in known and apply_progress(
+            known[job.name], job, host=contact.host.id, now=now
+        )
         if after:
             changes.put(known[job.name].result, after, wake=False)
     missing = _results_to_resend(contact, request, assigned, versions, changes, now)
     written = _write(store, contact, changes, now)
     return Intake(
         acks=_acks(reports, changes, written),
-        orders=_commands(contact, others, known, now),
+        commands=_commands(contact, others, known, now),
         running=[each for each in assigned if not _is_over(each, changes)],
         missing=missing,
         exceeded_swap_limit=any(each.exceeded_swap_limit for each in changes.results.values()),
@@ -103,7 +107,9 @@ def _reported(
         if name not in known:
             continue
         before, estimate = known[name].result, known[name].workunit.seconds_estimate
-        after = received(before, report, outputs.get(name), host=host.id, ncpus=host.ncpus, now=now)
+        after = apply_report(
+            before, report, outputs.get(name), host=host.id, ncpus=host.ncpus, now=now
+        )
         if after:
             changes.report(before, after, estimate=estimate)
     return changes
@@ -123,7 +129,7 @@ def _results_to_resend(
     has detached or the workunit no longer needs it.
     """
     missing = []
-    for each in lost(assigned, request):
+    for each in lost_results(assigned, request):
         version = versions.get(each.workunit.app_name)
         if contact.detached:
             changes.put(each.result, detach(each.result, now=now))
@@ -149,10 +155,10 @@ def _write(store: Store, contact: Contact, changes: Changes, now: float) -> set[
         store.wake(sorted(changes.woken), now=now)
     written = store.save_results(list(changes.results.values()), was=changes.was)
     if changes.names:
-        store.judge_host(
+        store.record_outcomes(
             contact.host.id,
             errors=changes.failures,
-            elapsed=pace(changes, known=contact.host.elapsed > 0),
+            elapsed=mean_run_time(changes, known=contact.host.elapsed > 0),
         )
     return written
 
@@ -165,21 +171,21 @@ def _acks(
     return tuple(
         name
         for name in reports
-        if name not in failed and len(escape(name).encode()) <= LONGEST_NAME
+        if name not in failed and len(escape(name).encode()) <= MAX_NAME_BYTES
     )
 
 
 def _commands(
     contact: Contact, others: Sequence[str], known: Mapping[str, Assignment], now: float
-) -> dict[Order, tuple[str, ...]]:
+) -> dict[ClientCommand, tuple[str, ...]]:
     """Group the client's unreported results by the command to send.
 
     A distrusted host must abort all of them.
     """
-    commands: dict[Order, list[str]] = {command: [] for command in Order}
+    commands: dict[ClientCommand, list[str]] = {command: [] for command in ClientCommand}
     for name in others:
-        command = order_for(known.get(name), host=contact.host.id, now=now)
-        commands[Order.ABORT if contact.host.distrusted else command].append(name)
+        command = command_for(known.get(name), host=contact.host.id, now=now)
+        commands[ClientCommand.ABORT if contact.host.distrusted else command].append(name)
     return {command: tuple(names) for command, names in commands.items()}
 
 

@@ -63,7 +63,7 @@ class Allowance:
     ) -> None:
         self.host = host
         self._cores = min(request.host.usable_ncpus, MAX_CPUS)
-        self._most = _concurrency_limit(host, self._cores, settings)
+        self._max_running = _concurrency_limit(host, self._cores, settings)
         self._horizon = settings.horizon
         self._quota = _daily_quota(host, settings) * self._cores - _given_today(host, now)
         self._replies_left = settings.most_per_request
@@ -91,7 +91,7 @@ class Allowance:
         return self._replies_left <= 0 or enough
 
     @property
-    def lasts(self) -> float:
+    def queued_seconds(self) -> float:
         """The seconds of work per core that the host currently has."""
         return self._busy / self._cores
 
@@ -99,9 +99,9 @@ class Allowance:
         """Return the daily or concurrency limit that the host has reached, or None."""
         if self._quota <= 0:
             return Refusal.QUOTA
-        return Refusal.FULL if self._running >= self._most else None
+        return Refusal.FULL if self._running >= self._max_running else None
 
-    def refuses(self, workunit: Workunit) -> Refusal | None:
+    def refusal_for(self, workunit: Workunit) -> Refusal | None:
         """Return the reason why the host cannot have this workunit now, or None if it can."""
         limit = self.limit()
         if limit is not None:
@@ -116,9 +116,9 @@ class Allowance:
         expected = seconds if self._running else workunit.seconds_estimate
         if self._busy / self._cores + expected > workunit.delay_bound:
             return Refusal.TOO_SLOW
-        return None if self._in_advance(seconds) else Refusal.FULL
+        return None if self._fits_horizon(seconds) else Refusal.FULL
 
-    def _in_advance(self, seconds: float) -> bool:
+    def _fits_horizon(self, seconds: float) -> bool:
         """Return True if another job of this duration would use an idle core or fit within the
         `horizon` setting.
         """
@@ -127,7 +127,7 @@ class Allowance:
         one_ahead = self._running == self._cores and seconds <= self._horizon
         return one_ahead or self._busy + seconds <= self._horizon * self._cores
 
-    def give(self, workunit: Workunit) -> None:
+    def deduct(self, workunit: Workunit) -> None:
         """Deduct a newly assigned workunit from the allowance."""
         self._quota -= 1
         self._running += 1

@@ -22,7 +22,7 @@ from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.transfer.compressed import SUFFIX
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 
-__all__ = ["FLOPS", "GzippedNbytes", "never_gzipped", "output_name", "pack"]
+__all__ = ["FLOPS", "GzippedNbytes", "add_work", "never_gzipped", "output_name"]
 
 FLOPS = 1e9
 """The nominal speed of every app version.
@@ -44,13 +44,13 @@ def output_name(result_name: str) -> str:
     return f"{result_name}_0"
 
 
-def pack(
+def add_work(
     reply: SchedulerReply,
     assignments: Sequence[Assignment],
     versions: Mapping[str, AppVersion],
     settings: ProjectSettings,
     *,
-    fast: float = 0.0,
+    skew: float = 0.0,
     gzipped_nbytes: GzippedNbytes = never_gzipped,
 ) -> SchedulerReply:
     """Return a copy of the reply with the assignments and the apps and files that they need.
@@ -69,7 +69,7 @@ def pack(
         files=(*describer.app_files(sent), *describer.input_files(assignments)),
         outputs=tuple(describer.output(each) for each in assignments),
         workunits=tuple(_sent_workunit(each, versions) for each in assignments),
-        results=tuple(_sent_result(each, versions, fast) for each in assignments),
+        results=tuple(_sent_result(each, versions, skew) for each in assignments),
     )
 
 
@@ -119,7 +119,7 @@ class _FileDescriber:
         """Return the description of a result's output file, with its upload URL."""
         name = each.result.name
         token = upload_token(self.settings.secret, name)
-        url = f"{self.settings.addresses[1]}{name}/{token}"
+        url = f"{self.settings.urls[1]}{name}/{token}"
         return ExpectedFile(output_name(name), each.workunit.max_output, (url,))
 
     def _gzipped(self, file: AppFile | InputFile) -> dict[str, Any]:
@@ -128,11 +128,11 @@ class _FileDescriber:
         return {"gzipped_urls": urls, "gzipped_nbytes": nbytes} if nbytes else {}
 
     def _public(self, name: str) -> str:
-        return f"{self.settings.addresses[2]}{name}"
+        return f"{self.settings.urls[2]}{name}"
 
     def _private(self, each: Assignment, file: InputFile) -> str:
         token = download_token(self.settings.secret, each.result.name)
-        return f"{self.settings.addresses[2]}{each.result.name}/{token}/{file.name}"
+        return f"{self.settings.urls[2]}{each.result.name}/{token}/{file.name}"
 
 
 def _sent_version(version: AppVersion) -> SentAppVersion:

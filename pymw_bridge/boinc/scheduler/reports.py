@@ -27,29 +27,29 @@ from pymw_bridge.boinc.states import (
 
 __all__ = [
     "Changes",
-    "Order",
+    "ClientCommand",
+    "apply_progress",
+    "apply_report",
     "average",
+    "command_for",
     "detach",
-    "lost",
+    "lost_results",
     "may_be_reported",
-    "order_for",
-    "pace",
-    "received",
+    "mean_run_time",
     "still_needed",
-    "under_way",
 ]
 
-_MOST_STDERR = 16_000  # characters; the tail is kept because it shows why the app died
+_MAX_STDERR_LENGTH = 16_000  # characters; the tail is kept because it shows why the app died
 _MAX_PROGRESS = 0.99
 _MIN_PROGRESS_STEP = 0.01  # smaller progress increases are not saved
 _ESTIMATE_MARGIN = 1.01
 _LATE_OUTCOMES = frozenset({Outcome.NO_REPLY, Outcome.CLIENT_DETACHED})
 
 
-class Order(Enum):
+class ClientCommand(Enum):
     """The scheduler's command for a result that the client still has."""
 
-    GO_ON = auto()
+    CONTINUE = auto()
     ABORT = auto()
     ABORT_IF_NOT_STARTED = auto()
 
@@ -89,7 +89,7 @@ class Changes:
         if after.outcome is Outcome.SUCCESS:
             self.elapsed.append(after.elapsed)
             self.expected.append(estimate)
-        elif not after.given_up:
+        elif not after.abandoned:
             self.failures += 1
 
 
@@ -101,7 +101,7 @@ def may_be_reported(result: Result) -> bool:
     return late or result.server_state is ServerState.IN_PROGRESS
 
 
-def received(
+def apply_report(
     result: Result,
     report: ReportedResult,
     output: ReportedFile | None,
@@ -134,7 +134,7 @@ def received(
         exit_status=report.exit_status,
         elapsed=elapsed,
         cpu_time=min(report.cpu_time, elapsed * ncpus),
-        stderr=report.stderr[-_MOST_STDERR:],
+        stderr=report.stderr[-_MAX_STDERR_LENGTH:],
         output_md5=output.md5 if output else "",
         output_nbytes=output.nbytes if output else 0,
         problem=""
@@ -150,14 +150,16 @@ def detach(result: Result, *, now: float) -> Result:
     )
 
 
-def under_way(assignment: Assignment, news: InProgress, *, host: int, now: float) -> Result | None:
+def apply_progress(
+    assignment: Assignment, job: InProgress, *, host: int, now: float
+) -> Result | None:
     """Return a copy of the result with progress estimated from the client's remaining time, or None
     if unchanged.
     """
     result, estimate = assignment.result, assignment.workunit.seconds_estimate
     if result.host != host or result.server_state is not ServerState.IN_PROGRESS:
         return None
-    progress = min(_MAX_PROGRESS, _fraction_done(news.time_remaining, estimate, now - result.sent))
+    progress = min(_MAX_PROGRESS, _fraction_done(job.time_remaining, estimate, now - result.sent))
     if progress < result.progress + _MIN_PROGRESS_STEP:
         return None
     return replace(result, progress=progress, client_state=ClientState.FILES_DOWNLOADED)
@@ -175,22 +177,22 @@ def _fraction_done(remaining: float, estimate: float, since_sent: float) -> floa
     return max(0.0, min(share, 1 - remaining / max(estimate, 1.0)))
 
 
-def order_for(assignment: Assignment | None, *, host: int, now: float) -> Order:
+def command_for(assignment: Assignment | None, *, host: int, now: float) -> ClientCommand:
     """Return the command, if any, for a result that a client holds but has not reported.
 
     An overdue result is aborted even if it has started. A task that the client has stopped and
     will never resume would otherwise block the host permanently.
     """
     if assignment is None or assignment.result.host != host:
-        return Order.ABORT
+        return ClientCommand.ABORT
     result, workunit = assignment.result, assignment.workunit
     if workunit.error_mask & ErrorMask.CANCELLED:
-        return Order.ABORT
+        return ClientCommand.ABORT
     if result.outcome is Outcome.NO_REPLY or now >= result.deadline:
-        return Order.ABORT
+        return ClientCommand.ABORT
     if result.server_state is ServerState.IN_PROGRESS and still_needed(workunit):
-        return Order.GO_ON
-    return Order.ABORT_IF_NOT_STARTED
+        return ClientCommand.CONTINUE
+    return ClientCommand.ABORT_IF_NOT_STARTED
 
 
 def still_needed(workunit: Workunit) -> bool:
@@ -198,14 +200,14 @@ def still_needed(workunit: Workunit) -> bool:
     return not workunit.canonical and not workunit.error_mask
 
 
-def lost(assigned: Iterable[Assignment], request: SchedulerRequest) -> list[Assignment]:
+def lost_results(assigned: Iterable[Assignment], request: SchedulerRequest) -> list[Assignment]:
     """Return the assigned results that the client's request does not mention."""
     known = {report.name for report in request.results}
     known.update(request.other_results, (job.name for job in request.in_progress))
     return [each for each in assigned if each.result.name not in known]
 
 
-def pace(changes: Changes, *, known: bool) -> float | None:
+def mean_run_time(changes: Changes, *, known: bool) -> float | None:
     """Return the host's mean run time for the reported successes, or None if there are no
     successes.
 

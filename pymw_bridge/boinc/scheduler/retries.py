@@ -18,16 +18,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from pymw_bridge.boinc.rows import Host, Taker
+from pymw_bridge.boinc.rows import Host, Recipient
 from pymw_bridge.boinc.settings import ProjectSettings
 
-__all__ = ["had_its_turn"]
+__all__ = ["already_tried"]
 
 _MAX_DOUBLINGS = 10
 
 
-def had_its_turn(
-    takers: Iterable[Taker], host: Host, settings: ProjectSettings, *, now: float
+def already_tried(
+    recipients: Iterable[Recipient], host: Host, settings: ProjectSettings, *, now: float
 ) -> bool:
     """Return True if the host must not get a workunit because the host or its owner has already had
     it.
@@ -36,7 +36,7 @@ def had_its_turn(
     who has only lost results must wait `retake_delay` after the latest loss. The wait doubles with
     each further loss.
     """
-    lost = [each.lost for each in takers if host.owner == each.owner or host.id == each.host]
+    lost = [each.lost for each in recipients if host.owner == each.owner or host.id == each.host]
     if not lost or not all(lost):
         return bool(lost)
     doublings = min(len(lost) - 1, _MAX_DOUBLINGS)

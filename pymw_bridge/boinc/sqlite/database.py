@@ -14,7 +14,7 @@ from pymw_bridge.boinc.rows import AppFile
 from pymw_bridge.boinc.sqlite.schema import COLUMNS, SCHEMA, VERSION
 from pymw_bridge.boinc.store import Database, StoreUnavailable
 
-__all__ = ["File"]
+__all__ = ["SqliteDatabase"]
 
 T = TypeVar("T")
 
@@ -34,15 +34,15 @@ _APP_FILES = ", ".join(
 )
 
 
-class File(Database):
+class SqliteDatabase(Database):
     """A SQLite database with a connection pool. Each thread borrows its own connection.
 
     `wait` is the number of seconds that a statement waits for other writers. A forked process must
     open its own instance.
     """
 
-    taken = sqlite3.IntegrityError
-    words = {
+    integrity_error = sqlite3.IntegrityError
+    dialect = {
         "InputFile": "input_file",
         "AppVersion": "app_version",
         "AppFile": f"(SELECT app_version.id AS app_version, file.key AS id, {_APP_FILES}"
@@ -67,7 +67,7 @@ class File(Database):
         self._lock = threading.Lock()
         self._idle: list[sqlite3.Connection] = []
         self._closed = False
-        self._here = threading.local()
+        self._local = threading.local()
         try:
             self.atomically(self._create)
         except sqlite3.DatabaseError as error:
@@ -87,7 +87,7 @@ class File(Database):
     @property
     def in_transaction(self) -> bool:
         """True if the current thread is inside `atomically`."""
-        return getattr(self._here, "connection", None) is not None
+        return getattr(self._local, "connection", None) is not None
 
     def atomically(self, work: Callable[[], T]) -> T:
         """Run `work` in a transaction that excludes all other writers, and retry after a lock
@@ -109,7 +109,7 @@ class File(Database):
     def _create(self) -> None:
         found = self.rows("PRAGMA user_version")
         if found == [(VERSION,)]:
-            return self._complete()
+            return self._add_missing_columns()
         if found != [(0,)] or self.rows("SELECT 1 FROM sqlite_master"):
             raise ValueError(
                 f"{self._path} was created by another program or another version of PyMW"
@@ -118,7 +118,7 @@ class File(Database):
             self.change(statement)
         self.change(f"PRAGMA user_version = {VERSION}")
 
-    def _complete(self) -> None:
+    def _add_missing_columns(self) -> None:
         for table, declared in COLUMNS.items():
             found = self.rows("SELECT name FROM pragma_table_info(?)", [table])
             for name in declared.keys() - {name for (name,) in found}:
@@ -130,7 +130,7 @@ class File(Database):
             done = work()
         except BaseException:
             # SQLite may have rolled back everything already
-            if self._here.connection.in_transaction:
+            if self._local.connection.in_transaction:
                 self.change("ROLLBACK TO part")
                 self.change("RELEASE part")
             raise
@@ -140,12 +140,12 @@ class File(Database):
     def _transaction(self, work: Callable[[], T]) -> T:
         with self._connection() as connection:
             connection.execute("BEGIN IMMEDIATE")
-            self._here.connection = connection
+            self._local.connection = connection
             try:
                 done = work()
                 connection.execute("COMMIT")
             finally:
-                self._here.connection = None
+                self._local.connection = None
                 if connection.in_transaction:
                     connection.execute("ROLLBACK")
             return done
@@ -157,7 +157,7 @@ class File(Database):
         """
         try:
             if self.in_transaction:
-                yield self._here.connection
+                yield self._local.connection
             else:
                 with self._borrowed() as connection:
                     yield connection

@@ -10,7 +10,7 @@ from dataclasses import asdict
 from pathlib import Path
 
 from pymw_bridge.boinc.rows import AppVersion, Device
-from pymw_bridge.boinc.sqlite.database import File
+from pymw_bridge.boinc.sqlite.database import SqliteDatabase
 from pymw_bridge.boinc.store import Store, Tables
 
 __all__ = ["SqliteStore"]
@@ -30,7 +30,7 @@ class SqliteStore(Store):
     """
 
     def __init__(self, path: str | os.PathLike[str], *, wait: float = 30.0) -> None:
-        self._file = File(Path(path), wait=wait)
+        self._file = SqliteDatabase(Path(path), wait=wait)
         super().__init__(Tables(self._file))
 
     def close(self) -> None:

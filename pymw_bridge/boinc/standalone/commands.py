@@ -18,7 +18,7 @@ from urllib.parse import urlsplit
 from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project, ProjectError
 from pymw_bridge.boinc.standalone.releases import release as publish
-from pymw_bridge.boinc.standalone.routes import Addresses
+from pymw_bridge.boinc.standalone.routes import Router
 from pymw_bridge.boinc.worker_folder import WorkerFolder
 
 __all__ = [
@@ -154,7 +154,7 @@ def _listening(project: Project, options: argparse.Namespace) -> Iterator[Projec
     host = options.host or parts.hostname or "127.0.0.1"
     port = options.port or parts.port or _PORTS[parts.scheme]
     try:
-        server = ProjectServer((host, port), Addresses(project))
+        server = ProjectServer((host, port), Router(project))
     except OSError as error:
         raise ProjectError(
             f"cannot listen on {host}, port {port}: {error.strerror or error}; choose another"
@@ -186,17 +186,17 @@ def folder(text: str) -> Path:
     return path
 
 
-def whole_number(least: int, most: int) -> Any:
+def whole_number(minimum: int, maximum: int) -> Any:
     """Return an argparse type that accepts integers from `minimum` to `maximum`."""
 
     def parse(text: str) -> int:
         try:
             number = int(text)
         except ValueError:
-            number = least - 1
-        if not least <= number <= most:
+            number = minimum - 1
+        if not minimum <= number <= maximum:
             raise argparse.ArgumentTypeError(
-                f"{text!r} is not a whole number from {least} to {most}"
+                f"{text!r} is not a whole number from {minimum} to {maximum}"
             )
         return number
 

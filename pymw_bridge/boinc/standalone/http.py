@@ -17,9 +17,9 @@ from http.server import BaseHTTPRequestHandler
 from socketserver import TCPServer, ThreadingMixIn
 from typing import Any
 
-from pymw_bridge.boinc.standalone.routes import Addresses, Answer, Question
+from pymw_bridge.boinc.standalone.routes import Request, Response, Router
 
-__all__ = ["Patience", "ProjectServer"]
+__all__ = ["ProjectServer", "Timeouts"]
 
 _log = logging.getLogger(__name__)
 
@@ -29,7 +29,7 @@ _BODY_TIMEOUT = 600.0  # seconds; uploads have their own stricter limit
 
 
 @dataclass(frozen=True, slots=True)
-class Patience:
+class Timeouts:
     """The server's timeouts in seconds, and its connection limit.
 
     - `idle` is the wait for the next request on a connection.
@@ -42,7 +42,7 @@ class Patience:
     idle: float = 15.0
     head: float = 20.0
     piece: float = 30.0
-    farewell: float = 5.0
+    shutdown: float = 5.0
     connections: int = 100
 
 
@@ -58,12 +58,12 @@ class ProjectServer(ThreadingMixIn, TCPServer):
     request_queue_size = 128
 
     def __init__(
-        self, listen: tuple[str, int], addresses: Addresses, patience: Patience | None = None
+        self, listen: tuple[str, int], router: Router, timeouts: Timeouts | None = None
     ) -> None:
-        patience = patience or Patience()
-        self.addresses = addresses
-        self.patience = patience
-        self._free = threading.BoundedSemaphore(patience.connections)
+        timeouts = timeouts or Timeouts()
+        self.router = router
+        self.timeouts = timeouts
+        self._free = threading.BoundedSemaphore(timeouts.connections)
         self._stopping = False
         self._open: set[socket.socket] = set()
         self._lock = threading.Lock()
@@ -107,7 +107,7 @@ class ProjectServer(ThreadingMixIn, TCPServer):
         connections.
         """
         self._shut(socket.SHUT_RD)
-        timer = threading.Timer(self.patience.farewell, self._shut, (socket.SHUT_RDWR,))
+        timer = threading.Timer(self.timeouts.shutdown, self._shut, (socket.SHUT_RDWR,))
         timer.start()
         try:
             super().server_close()
@@ -125,26 +125,26 @@ class ProjectServer(ThreadingMixIn, TCPServer):
 class _Stream(io.RawIOBase):
     """A readable socket stream with a deadline, which is set by `allow`."""
 
-    def __init__(self, connection: socket.socket, piece: float) -> None:
+    def __init__(self, connection: socket.socket, chunk_timeout: float) -> None:
         self._connection = connection
-        self._piece = piece
-        self._until = 0.0
+        self._chunk_timeout = chunk_timeout
+        self._deadline = 0.0
 
     def allow(self, seconds: float) -> None:
         """Set the deadline to `seconds` from now. Later reads raise TimeoutError."""
-        self._until = time.monotonic() + seconds
+        self._deadline = time.monotonic() + seconds
 
     def readable(self) -> bool:
         return True
 
     def readinto(self, buffer: Any) -> int:
         """Read from the socket into `buffer`. Raises TimeoutError if the deadline passes."""
-        left = self._until - time.monotonic()
+        left = self._deadline - time.monotonic()
         if left <= 0:
             raise TimeoutError("the client was too slow")
-        self._connection.settimeout(min(left, self._piece))
+        self._connection.settimeout(min(left, self._chunk_timeout))
         got = self._connection.recv_into(buffer)
-        self._connection.settimeout(self._piece)
+        self._connection.settimeout(self._chunk_timeout)
         return got
 
 
@@ -158,8 +158,8 @@ class _Connection(BaseHTTPRequestHandler):
     def setup(self) -> None:
         """Replace `rfile` with a stream that enforces the server's timeouts."""
         super().setup()
-        self.connection.settimeout(self.server.patience.piece)
-        self._stream = _Stream(self.connection, self.server.patience.piece)
+        self.connection.settimeout(self.server.timeouts.piece)
+        self._stream = _Stream(self.connection, self.server.timeouts.piece)
         self.rfile.close()
         self.rfile = self._reader = io.BufferedReader(self._stream, _CHUNK)
 
@@ -169,11 +169,11 @@ class _Connection(BaseHTTPRequestHandler):
         Close the connection if the client is idle or sends its headers too slowly.
         """
         try:
-            self._stream.allow(self.server.patience.idle)
+            self._stream.allow(self.server.timeouts.idle)
             if not self._reader.peek(1):
                 self.close_connection = True
                 return
-            self._stream.allow(self.server.patience.head)
+            self._stream.allow(self.server.timeouts.head)
             super().handle_one_request()
         except TimeoutError:
             self.close_connection = True
@@ -186,21 +186,21 @@ class _Connection(BaseHTTPRequestHandler):
         body = _Body(self._reader, self.headers.get_all("Content-Length", []))
         if "Transfer-Encoding" in self.headers or body.length == -1:
             self.close_connection = True
-            self._send(Answer(411, b"A Content-Length header is required\n"))
+            self._send(Response(411, b"A Content-Length header is required\n"))
             return
         try:
-            response = self.server.addresses.answer(self._question(body))
+            response = self.server.router.answer(self._build_request(body))
         except Exception:
             _log.exception("error while handling a request")
-            response = Answer(500, b"Internal server error\n")
+            response = Response(500, b"Internal server error\n")
         if body.left:  # unread bytes would be parsed as the next request
             self.close_connection = True
         self._send(response)
 
     do_HEAD = do_POST = do_GET
 
-    def _question(self, body: _Body) -> Question:
-        return Question(
+    def _build_request(self, body: _Body) -> Request:
+        return Request(
             self.command,
             self.path.partition("?")[0],
             body.read,
@@ -209,7 +209,7 @@ class _Connection(BaseHTTPRequestHandler):
             str(self.client_address[0]),
         )
 
-    def _send(self, response: Answer) -> None:
+    def _send(self, response: Response) -> None:
         self.send_response(response.status)
         self.send_header("Content-Type", response.kind)
         self.send_header("Content-Length", str(response.nbytes))
@@ -221,7 +221,7 @@ class _Connection(BaseHTTPRequestHandler):
         if self.command != "HEAD":
             self._send_body(response)
 
-    def _send_body(self, response: Answer) -> None:
+    def _send_body(self, response: Response) -> None:
         if response.file is None:
             self.wfile.write(response.content)
             return
@@ -236,7 +236,7 @@ class _Connection(BaseHTTPRequestHandler):
 
     def log_request(self, code: Any = "-", size: Any = "-") -> None:
         """Log the client's IP address, the method, the route name and the status code."""
-        route = self.server.addresses.place(getattr(self, "path", "").partition("?")[0])
+        route = self.server.router.route_name(getattr(self, "path", "").partition("?")[0])
         method = self.command if self.command in ("GET", "HEAD", "POST") else "?"
         _log.info("%s %s %s %s", self.client_address[0], method, route, int(code))
 
@@ -261,9 +261,9 @@ class _Body:
         self.length = _size(*set(lengths)) if lengths else None
         self.left = max(0, self.length or 0)
 
-    def read(self, most: int) -> bytes:
+    def read(self, size: int) -> bytes:
         """Read at most `size` bytes. Return b"" at the end of the body."""
-        chunk = self._stream.read1(min(most, self.left)) if self.left else b""
+        chunk = self._stream.read1(min(size, self.left)) if self.left else b""
         self.left -= len(chunk)
         return chunk
 

@@ -22,7 +22,7 @@ from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any, Final
 
-from pymw_bridge.atomic_file import replacing, write_whole
+from pymw_bridge.atomic_file import open_atomic, write_atomically
 from pymw_bridge.boinc.protocol.account_rpc import check_master_url
 from pymw_bridge.boinc.protocol.upload import check_file_name
 from pymw_bridge.boinc.rows import AppFile, InputFile
@@ -114,7 +114,7 @@ class Project:
         """
         path = self.files / check_file_name(name)
         if not path.exists():
-            with replacing(path) as file:
+            with open_atomic(path) as file:
                 if isinstance(source, bytes):
                     file.write(source)
                 else:
@@ -154,7 +154,7 @@ def _make_keys(folder: Path) -> None:
     folder.chmod(0o700)
     key = SigningKey.generate()
     for name, content in (("code_sign", key.dump()), ("secret", secrets.token_hex(32).encode())):
-        write_whole(folder / name, content)
+        write_atomically(folder / name, content)
     (folder / "code_sign_public").write_text(key.public_text, "ascii")
 
 
@@ -162,7 +162,7 @@ def _write_settings(folder: Path, name: str, master_url: str, settings: Mapping[
     content = {"format": FORMAT, "name": name, "master_url": master_url, "settings": settings}
     _checked_settings(settings)
     text = json.dumps(content, indent=2, ensure_ascii=False) + "\n"
-    write_whole(folder / "project.json", text.encode())
+    write_atomically(folder / "project.json", text.encode())
 
 
 def _read_settings(folder: Path) -> ProjectSettings:

@@ -17,13 +17,13 @@ from pymw_bridge.boinc.protocol.account_rpc import (
     write_master_page_lines,
     write_project_config,
 )
-from pymw_bridge.boinc.scheduler.handler import handle, put_off
+from pymw_bridge.boinc.scheduler.handler import defer_reply, handle
 from pymw_bridge.boinc.standalone.project import Project
 from pymw_bridge.boinc.store import StoreUnavailable
-from pymw_bridge.boinc.transfer.downloads import Download, Downloads, part_of
+from pymw_bridge.boinc.transfer.downloads import Download, Downloads, parse_range
 from pymw_bridge.boinc.transfer.uploads import Uploads
 
-__all__ = ["Addresses", "Answer", "Question"]
+__all__ = ["Request", "Response", "Router"]
 
 _XML = "text/xml; charset=utf-8"
 _TEXT = "text/plain; charset=utf-8"
@@ -36,7 +36,7 @@ _ATTACH_BY_KEY = (
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class Request:
     """An HTTP request.
 
     `path` is still percent-encoded and has no query string. `read(n)` returns at most `n` bytes of
@@ -53,7 +53,7 @@ class Question:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class Response:
     """An HTTP response. Its body is either `content` or the bytes of `file` from
     `start` to `end`.
     """
@@ -72,7 +72,7 @@ class Answer:
         return self.end - self.start if self.file else len(self.content)
 
 
-class Addresses:
+class Router:
     """Dispatches HTTP requests to the handlers of one project.
 
     `clock` returns seconds since the epoch.
@@ -86,7 +86,7 @@ class Addresses:
         self._uploads = Uploads(project.uploads, project.store, project.settings)
         self._downloads = Downloads(project.store, project.settings, project.locate)
         # Keyed by the first path segment and the number of further segments.
-        self._routes: dict[tuple[str, int], tuple[tuple[str, ...], Callable[..., Answer]]] = {
+        self._routes: dict[tuple[str, int], tuple[tuple[str, ...], Callable[..., Response]]] = {
             ("", 0): (_GET, self._master_page),
             ("get_project_config.php", 0): (_GET, self._config),
             ("lookup_account.php", 0): (_GET, self._lookup_account),
@@ -97,64 +97,64 @@ class Addresses:
             ("download", 3): (_GET, self._private_file),
         }
 
-    def answer(self, question: Question) -> Answer:
+    def answer(self, request: Request) -> Response:
         """Return the response to a request. Invalid input and an unavailable store never raise."""
-        segment, parts = self._place(question.path)
+        segment, parts = self._split_path(request.path)
         methods, route = self._routes.get((segment, len(parts)), ((), _not_found))
-        if methods and question.method not in methods:
-            return Answer(405, b"Method not allowed\n", headers=(("Allow", ", ".join(methods)),))
+        if methods and request.method not in methods:
+            return Response(405, b"Method not allowed\n", headers=(("Allow", ", ".join(methods)),))
         try:
-            return route(question, *parts)
+            return route(request, *parts)
         except StoreUnavailable:
-            return Answer(
+            return Response(
                 503, b"Service unavailable; try again later\n", headers=(("Retry-After", "60"),)
             )
 
-    def place(self, path: str) -> str:
+    def route_name(self, path: str) -> str:
         """Return the name of the path's route, or "?". The name is safe to log, because it omits
         file names and tokens.
         """
-        segment, parts = self._place(path)
+        segment, parts = self._split_path(path)
         return f"/{segment}" if (segment, len(parts)) in self._routes else "?"
 
-    def _place(self, path: str) -> tuple[str, list[str]]:
+    def _split_path(self, path: str) -> tuple[str, list[str]]:
         if not path.startswith(self._root):
             return "?", []
         segment, *parts = path[len(self._root) :].split("/")
         return segment, [unquote(part) for part in parts]
 
-    def _master_page(self, _request: Question) -> Answer:
+    def _master_page(self, _request: Request) -> Response:
         name, url = (html.escape(text) for text in (self._settings.name, self._settings.master_url))
-        links = write_master_page_lines(self._settings.addresses[0])
+        links = write_master_page_lines(self._settings.urls[0])
         page = (
             f'<!DOCTYPE html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n'
             f"<title>{name}</title>\n{links}</head>\n<body>\n<h1>{name}</h1>\n"
             "<p>This is a BOINC project. Attach a computer with its account key:</p>\n"
             f"<pre>boinccmd --project_attach {url} KEY</pre>\n</body>\n</html>\n"
         )
-        return Answer(200, page.encode(), "text/html; charset=utf-8")
+        return Response(200, page.encode(), "text/html; charset=utf-8")
 
-    def _config(self, _request: Question) -> Answer:
+    def _config(self, _request: Request) -> Response:
         platforms = tuple(Platform(name, name) for name in self._project.store.platforms())
         config = ProjectConfig(self._settings.name, self._settings.master_url, platforms)
-        return Answer(200, write_project_config(config), _XML)
+        return Response(200, write_project_config(config), _XML)
 
-    def _lookup_account(self, _request: Question) -> Answer:
-        return Answer(200, write_error(BoincError.DB_NOT_FOUND, _ATTACH_BY_KEY), _XML)
+    def _lookup_account(self, _request: Request) -> Response:
+        return Response(200, write_error(BoincError.DB_NOT_FOUND, _ATTACH_BY_KEY), _XML)
 
-    def _create_account(self, _request: Question) -> Answer:
+    def _create_account(self, _request: Request) -> Response:
         error = BoincError.ACCT_CREATION_DISABLED
-        return Answer(200, write_error(error, _ATTACH_BY_KEY), _XML)
+        return Response(200, write_error(error, _ATTACH_BY_KEY), _XML)
 
-    def _scheduler(self, request: Question) -> Answer:
+    def _scheduler(self, request: Request) -> Response:
         if request.length is None:
-            return Answer(411, b"A Content-Length header is required\n")
+            return Response(411, b"A Content-Length header is required\n")
         if request.length > _MAX_REQUEST_BYTES:
-            return Answer(413, b"Request too large\n")
+            return Response(413, b"Request too large\n")
         try:
             body = _read_body(request)
         except OSError:
-            return Answer(200, put_off(self._settings), _XML)
+            return Response(200, defer_reply(self._settings), _XML)
         reply = handle(
             self._project.store,
             self._settings,
@@ -164,34 +164,34 @@ class Addresses:
             outputs=self._uploads,
             gzipped_nbytes=self._downloads.gzipped_nbytes,
         )
-        return Answer(200, reply, _XML)
+        return Response(200, reply, _XML)
 
-    def _upload(self, request: Question, result_name: str, token: str) -> Answer:
+    def _upload(self, request: Request, result_name: str, token: str) -> Response:
         reply = self._uploads.receive(result_name, token, request.read, request.length)
-        return Answer(200, reply)
+        return Response(200, reply)
 
-    def _public_file(self, request: Question, name: str) -> Answer:
+    def _public_file(self, request: Request, name: str) -> Response:
         return _file(self._downloads.public(name), request)
 
-    def _private_file(self, request: Question, result: str, token: str, name: str) -> Answer:
+    def _private_file(self, request: Request, result: str, token: str, name: str) -> Response:
         return _file(self._downloads.private(result, token, name), request)
 
 
-def _not_found(_request: Question, *_parts: str) -> Answer:
-    return Answer(404, b"Not found\n")
+def _not_found(_request: Request, *_parts: str) -> Response:
+    return Response(404, b"Not found\n")
 
 
-def _file(found: Download | None, request: Question) -> Answer:
+def _file(found: Download | None, request: Request) -> Response:
     if found is None:
         return _not_found(request)
-    part = part_of(found.nbytes, request.range)
+    part = parse_range(found.nbytes, request.range)
     # A file's content never changes, so public files can be cached indefinitely. Private files must
     # not be cached.
     cache = "private, no-store" if found.private else "public, max-age=31536000, immutable"
     headers = [("Accept-Ranges", "bytes"), ("Cache-Control", cache)]
     if extent := part.content_range(found.nbytes):
         headers.append(("Content-Range", extent))
-    return Answer(
+    return Response(
         part.status,
         kind="application/octet-stream",
         headers=tuple(headers),
@@ -201,7 +201,7 @@ def _file(found: Download | None, request: Question) -> Answer:
     )
 
 
-def _read_body(request: Question) -> bytes:
+def _read_body(request: Request) -> bytes:
     """Read the whole request body. Raises OSError if the body is shorter than its
     Content-Length.
     """

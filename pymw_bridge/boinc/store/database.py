@@ -36,14 +36,14 @@ class Database(ABC):
     for the values in `among`, which become the statement's last parameters.
     """
 
-    taken: type[Exception]
+    integrity_error: type[Exception]
     """The exception that the database driver raises when a unique constraint is violated."""
 
     def __init__(self) -> None:
-        self._known: dict[str, str] = {}
+        self._translated: dict[str, str] = {}
 
     @cached_property
-    def words(self) -> Mapping[str, str]:
+    def dialect(self) -> Mapping[str, str]:
         """Replacements that translate the store's SQL keywords and names into this database's
         dialect.
         """
@@ -69,7 +69,7 @@ class Database(ABC):
         Database failures raise StoreUnavailable.
         """
 
-    def fitting(self, kind: type, name: str) -> Convert | None:
+    def converter_for(self, kind: type, name: str) -> Convert | None:
         """Return a function that makes any value of the field storable, or None if no conversion is
         needed.
         """
@@ -91,7 +91,7 @@ class Database(ABC):
             raise RuntimeError("locks need a transaction: call this inside atomically()")
         return ""
 
-    def together(self, work: Callable[[], T]) -> T:
+    def ensure_transaction(self, work: Callable[[], T]) -> T:
         """Run `work` in the current transaction, or in a new one if there is none.
 
         Unlike `atomically`, this method creates no savepoint. Callers must not catch an error from
@@ -124,7 +124,7 @@ class Database(ABC):
     def insert(self, sql: str, parameters: Sequence[Any]) -> int:
         """Insert one row and return its ID."""
         with self.cursor() as cursor:
-            cursor.execute(self._own(sql), parameters)
+            cursor.execute(self._translate(sql), parameters)
             return cursor.lastrowid or 0
 
     def change_many(self, sql: str, parameters: Sequence[Sequence[Any]]) -> None:
@@ -132,10 +132,10 @@ class Database(ABC):
 
         def run() -> None:
             with self.cursor() as cursor:
-                cursor.executemany(self._own(sql), parameters)
+                cursor.executemany(self._translate(sql), parameters)
 
         if parameters:
-            self.together(run)
+            self.ensure_transaction(run)
 
     def _statements(
         self, sql: str, parameters: Sequence[Any], among: Collection[Any] | None
@@ -144,25 +144,25 @@ class Database(ABC):
 
         Strings with lone surrogates are skipped, because they cannot be in a table.
         """
-        statement = self._own(sql)
+        statement = self._translate(sql)
         if among is None:
             yield statement, parameters
             return
         values = sorted(value for value in set(among) if not _has_surrogates(value))
         for start in range(0, len(values), _MAX_IN_VALUES):
             chunk = values[start : start + _MAX_IN_VALUES]
-            placeholders = ", ".join([self._own("?")] * len(chunk))
+            placeholders = ", ".join([self._translate("?")] * len(chunk))
             yield statement.replace("IN ()", f"IN ({placeholders})"), [*parameters, *chunk]
 
-    def _own(self, sql: str) -> str:
+    def _translate(self, sql: str) -> str:
         """Translate a statement into this database's dialect. The translation is cached."""
-        if sql not in self._known:
-            self._known[sql] = self._pattern.sub(lambda found: self.words[found[0]], sql)
-        return self._known[sql]
+        if sql not in self._translated:
+            self._translated[sql] = self._pattern.sub(lambda found: self.dialect[found[0]], sql)
+        return self._translated[sql]
 
     @cached_property
     def _pattern(self) -> re.Pattern[str]:
-        longest_first = sorted(map(re.escape, self.words), key=len, reverse=True)
+        longest_first = sorted(map(re.escape, self.dialect), key=len, reverse=True)
         return re.compile(rf"(?<!\w)(?:{'|'.join(longest_first) or '(?!)'})(?!\w)")
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from pymw_bridge.boinc.rows import Host, Workunit
 from pymw_bridge.boinc.states import ValidateState
-from pymw_bridge.boinc.store.tables import Part, columns, updating
+from pymw_bridge.boinc.store.tables import StoreMixin, columns, update_statement
 
 __all__ = ["Hosts"]
 
@@ -16,7 +16,7 @@ _CLIENT_COLUMNS = columns(
     *("id", "owner", "created", "trusted", "distrusted", "consecutive_valid", "max_jobs_per_day"),
     *("valid", "invalid", "errors", "missed", "elapsed", "credit"),
 )
-_SAVE = updating(Host, _CLIENT_COLUMNS)
+_SAVE = update_statement(Host, _CLIENT_COLUMNS)
 _IDENTIFYING_COLUMNS = ("owner", "domain_name", "ip", "os_name", "cpu_model", "memory")
 _ALIKE = " AND ".join(f"{name} = ?" for name in _IDENTIFYING_COLUMNS)
 _LATEST = "merged_into = 0 ORDER BY id DESC"
@@ -50,7 +50,7 @@ _LAST_CONTACT = """
     ORDER BY last_rpc DESC LIMIT 1"""
 
 
-class Hosts(Part):
+class Hosts(StoreMixin):
     """The `Store` methods for hosts."""
 
     def host(self, host_id: int, *, lock: bool = False) -> Host | None:
@@ -89,7 +89,7 @@ class Hosts(Part):
         """
         self._db.change(_SAVE, [*self._tables.hosts.values(host, _CLIENT_COLUMNS), host.id])
 
-    def judge_host(
+    def record_outcomes(
         self,
         host_id: int,
         *,
@@ -122,7 +122,7 @@ class Hosts(Part):
                     [credit, host_id],
                 )
 
-        self._db.together(update)
+        self._db.ensure_transaction(update)
 
     def distrust_host(self, host_id: int, *, reason: str) -> None:
         """Stop accepting a host's results, and revoke any trust that an instructor gave to the
@@ -140,7 +140,7 @@ class Hosts(Part):
             self.host(self.server_host().id, lock=True)  # serialises calls to `distrust_host`
             changed = ("distrusted", "trusted")
             values = self._tables.hosts.values(row, changed)
-            self._db.change(updating(Host, changed), [*values, host_id])
+            self._db.change(update_statement(Host, changed), [*values, host_id])
 
         self._db.atomically(distrust)
 

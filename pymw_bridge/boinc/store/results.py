@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from pymw_bridge.boinc.rows import Assignment, InputFile, Result, Taker
+from pymw_bridge.boinc.rows import Assignment, InputFile, Recipient, Result
 from pymw_bridge.boinc.states import LOST_OUTCOMES, Reach, ServerState, ValidateState
-from pymw_bridge.boinc.store.tables import Part, columns, updating
+from pymw_bridge.boinc.store.tables import StoreMixin, columns, update_statement
 
 __all__ = ["Results"]
 
@@ -24,7 +24,7 @@ _VALIDATOR_DEFAULTS = {
 """The fields that the validator writes, with their initial values."""
 _REPORTED = tuple(name for name in _MUTABLE_COLUMNS if name not in _VALIDATOR_DEFAULTS)
 _SAVE, _SAVE_REPORT = (
-    f"{updating(Result, names)} AND server_state = ? AND outcome = ?"
+    f"{update_statement(Result, names)} AND server_state = ? AND outcome = ?"
     for names in (_MUTABLE_COLUMNS, _REPORTED)
 )
 _RECIPIENTS = f"""
@@ -42,7 +42,7 @@ _QUEUES = {True: ("result_queue", _UNSENT), False: ("result_open_queue", _OPEN_T
 _IN_ORDER = "ORDER BY priority DESC, created, id LIMIT ?"
 
 
-class Results(Part):
+class Results(StoreMixin):
     """The `Store` methods for results."""
 
     def assigned_to(self, host_id: int) -> list[Assignment]:
@@ -100,11 +100,11 @@ class Results(Part):
         found = self._tables.results.find(waiting, [limit], index="result_trusted_queue")
         return self._with_workunits(found)
 
-    def takers(self, workunits: Collection[int]) -> dict[int, list[Taker]]:
+    def recipients(self, workunits: Collection[int]) -> dict[int, list[Recipient]]:
         """Return one `Recipient` for every result that was ever sent, grouped by workunit ID."""
-        found: defaultdict[int, list[Taker]] = defaultdict(list)
+        found: defaultdict[int, list[Recipient]] = defaultdict(list)
         for workunit, owner, host, lost in self._db.rows(_RECIPIENTS, among=workunits):
-            found[workunit].append(Taker(owner or 0, host, lost))
+            found[workunit].append(Recipient(owner or 0, host, lost))
         return dict(found)
 
     def input_files(self, workunits: Collection[int]) -> dict[int, tuple[InputFile, ...]]:
@@ -126,7 +126,7 @@ class Results(Part):
         def save() -> set[int]:
             return {result.id for result in ordered if self._save(result, was[result.id])}
 
-        return self._db.together(save) if ordered else set()
+        return self._db.ensure_transaction(save) if ordered else set()
 
     def add_results(self, results: Sequence[Result]) -> None:
         """Insert new results in bulk, skipping any whose name already exists."""

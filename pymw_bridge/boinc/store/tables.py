@@ -12,7 +12,7 @@ from pymw_bridge.boinc.rows import AppFile, AppVersion, Host, InputFile, Result,
 from pymw_bridge.boinc.states import ErrorMask
 from pymw_bridge.boinc.store.database import Convert, Database, Row
 
-__all__ = ["Part", "Table", "Tables", "columns", "updating"]
+__all__ = ["StoreMixin", "Table", "Tables", "columns", "update_statement"]
 
 T = TypeVar("T")
 
@@ -35,7 +35,9 @@ class Table(Generic[T]):
         readers = [(index, _reader(name, hints[name])) for index, name in enumerate(self._columns)]
         self._readers = [(index, reader) for index, reader in readers if reader]
         self._writers = {
-            name: json.dumps if hints[name] == tuple[int, ...] else database.fitting(kind, name)
+            name: json.dumps
+            if hints[name] == tuple[int, ...]
+            else database.converter_for(kind, name)
             for name in self._columns
         }
 
@@ -110,7 +112,7 @@ class Tables:
         self.results = Table(database, Result)
 
 
-class Part:
+class StoreMixin:
     """Base class for the mixins that make up `Store`."""
 
     def __init__(self, tables: Tables) -> None:
@@ -118,12 +120,12 @@ class Part:
         self._db = tables.database
 
 
-def columns(kind: type, *but: str) -> tuple[str, ...]:
+def columns(kind: type, *exclude: str) -> tuple[str, ...]:
     """Return the column names of a row class, without those in `exclude`."""
-    return tuple(field.name for field in fields(kind) if field.name not in {"files", *but})
+    return tuple(field.name for field in fields(kind) if field.name not in {"files", *exclude})
 
 
-def updating(kind: type, names: Iterable[str]) -> str:
+def update_statement(kind: type, names: Iterable[str]) -> str:
     """Return an UPDATE statement that sets the named columns of one row, selected by ID."""
     return f"UPDATE {kind.__name__} SET {', '.join(f'{name} = ?' for name in names)} WHERE id = ?"
 

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pymw_bridge.boinc.rows import AppVersion, InputFile
-from pymw_bridge.boinc.store.tables import Part
+from pymw_bridge.boinc.store.tables import StoreMixin
 
 __all__ = ["AppVersions"]
 
 
-class AppVersions(Part, ABC):
+class AppVersions(StoreMixin, ABC):
     """The `Store` methods for app versions."""
 
     def app_versions(self, platforms: Sequence[str]) -> list[AppVersion]:
@@ -35,7 +35,7 @@ class AppVersions(Part, ABC):
         """
         try:
             return replace(version, id=self._db.atomically(lambda: self._publish(version)))
-        except self._db.taken as error:
+        except self._db.integrity_error as error:
             raise ValueError(
                 f"{version.app_name} {version.number} for {version.platform} already exists"
             ) from error

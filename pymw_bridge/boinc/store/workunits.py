@@ -9,7 +9,7 @@ from dataclasses import replace
 from pymw_bridge.boinc.rows import Workunit
 from pymw_bridge.boinc.states import AssimilateState, FileDeleteState, ServerState
 from pymw_bridge.boinc.store.results import Results
-from pymw_bridge.boinc.store.tables import updating
+from pymw_bridge.boinc.store.tables import update_statement
 
 __all__ = ["Workunits"]
 
@@ -18,7 +18,7 @@ _MUTABLE_COLUMNS = (
     *("max_error_results", "max_total_results", "max_success_results"),
     *("need_validate", "canonical", "error_mask", "assimilate_state", "file_delete_state"),
 )
-_SAVE = updating(Workunit, _MUTABLE_COLUMNS)
+_SAVE = update_statement(Workunit, _MUTABLE_COLUMNS)
 _PURGE_CANDIDATES = f"""
     SELECT id FROM Workunit WHERE assimilate_state = {AssimilateState.DONE:d}
     AND file_delete_state = {FileDeleteState.DONE:d} AND created < ? AND id > ?
@@ -45,7 +45,7 @@ class Workunits(Results):
         table, files = self._tables.workunits, self._tables.input_files
 
         def add() -> list[Workunit]:
-            self._refuse_taken_keys(workunits)
+            self._check_keys_free(workunits)
             self._db.change_many(table.insertion(), [table.values(one) for one in workunits])
             named = "SELECT name, id FROM Workunit WHERE name IN ()"
             numbers: dict[str, int] = dict(
@@ -61,7 +61,7 @@ class Workunits(Results):
 
         try:
             return self._db.atomically(add)
-        except self._db.taken as error:
+        except self._db.integrity_error as error:
             raise ValueError(f"a workunit with this name already exists: {error}") from error
 
     def workunits_by_key(self, keys: Collection[str]) -> dict[str, Workunit]:
@@ -129,7 +129,7 @@ class Workunits(Results):
         ready = f"file_delete_state = {FileDeleteState.READY:d} ORDER BY id LIMIT ?"
         return self._with_files(ready, limit)
 
-    def done_with(self, *, created_before: float, after: int, limit: int) -> list[int]:
+    def purge_candidates(self, *, created_before: float, after: int, limit: int) -> list[int]:
         """Return the IDs of assimilated workunits whose files have been deleted, in ascending
         order.
 
@@ -165,7 +165,7 @@ class Workunits(Results):
         ordered = sorted(workunits, key=lambda workunit: workunit.id)
         self._db.change_many(_SAVE, [[*values(one, _MUTABLE_COLUMNS), one.id] for one in ordered])
 
-    def _refuse_taken_keys(self, workunits: Iterable[Workunit]) -> None:
+    def _check_keys_free(self, workunits: Iterable[Workunit]) -> None:
         """Raise ValueError if a key is duplicated or in use.
 
         A key becomes free again when its workunit ends in an error.

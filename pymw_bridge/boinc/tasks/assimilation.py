@@ -10,7 +10,7 @@ from pathlib import Path
 from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.store import Store
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.outcome import ending, when_known
+from pymw_bridge.boinc.tasks.outcome import outcome_of_workunit, when_final
 from pymw_bridge.boinc.validation.transitioner import assimilated, cancelled
 from pymw_bridge.task import Task
 
@@ -33,12 +33,12 @@ class Assimilator:
     """
 
     def __init__(
-        self, store: Store, tasks: OpenTasks, output: Callable[[str], Path], patience: float
+        self, store: Store, tasks: OpenTasks, output: Callable[[str], Path], retention: float
     ) -> None:
         self._store = store
         self._tasks = tasks
         self._output = output
-        self._patience = patience
+        self._retention = retention
         self._delivered: list[int] = []
         self._unclaimed: dict[int, float] = {}
 
@@ -62,7 +62,7 @@ class Assimilator:
             settled += 1
         return bool(settled)
 
-    def write_down(self, now: float) -> None:
+    def flush(self, now: float) -> None:
         """Save all pending cancellations and deliveries. Call this before shutting down."""
         while self.end_dropped(now) or self._mark_delivered(now):
             pass
@@ -74,23 +74,23 @@ class Assimilator:
         for workunit in ready:
             if workunit.id in ours:
                 self._hand_over(ours[workunit.id], workunit, results.get(workunit.id, ()))
-        self._look_after([each for each in ready if each.id not in ours], now)
+        self._expire_unclaimed([each for each in ready if each.id not in ours], now)
         return len(ours)
 
     def _hand_over(self, task: Task, workunit: Workunit, results: Sequence[Result]) -> None:
-        outcome = ending(workunit, results, self._output)
+        outcome = outcome_of_workunit(workunit, results, self._output)
         if self._tasks.settle(task):
-            outcome.tell(task, self._tasks.fail)
-            when_known(task, partial(self._deliver, workunit.id))
+            outcome.apply_to(task, self._tasks.fail)
+            when_final(task, partial(self._deliver, workunit.id))
 
     def _deliver(self, workunit: int) -> None:
         self._delivered.append(workunit)
         self._tasks.news.set()
 
-    def _look_after(self, unclaimed: Sequence[Workunit], now: float) -> None:
+    def _expire_unclaimed(self, unclaimed: Sequence[Workunit], now: float) -> None:
         self._unclaimed = {each.id: self._unclaimed.get(each.id, now) for each in unclaimed}
         for workunit in unclaimed:
-            if now - self._unclaimed[workunit.id] > self._patience:
+            if now - self._unclaimed[workunit.id] > self._retention:
                 _log.info(
                     "no task is waiting for workunit %s any more; discarding its result",
                     workunit.name,

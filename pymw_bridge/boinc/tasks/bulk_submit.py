@@ -15,13 +15,13 @@ from pymw_bridge.boinc.rows import Workunit
 from pymw_bridge.boinc.states import AssimilateState, ErrorMask
 from pymw_bridge.boinc.store import Store, StoreUnavailable
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.outcome import Ending, ending
+from pymw_bridge.boinc.tasks.outcome import TaskOutcome, outcome_of_workunit
 from pymw_bridge.boinc.tasks.submission import Submitter, Terms
 from pymw_bridge.boinc.validation.transitioner import assimilated
 from pymw_bridge.errors import WorkunitFailed
 from pymw_bridge.task import Task
 
-__all__ = ["Enlister", "TermsOf", "default_terms"]
+__all__ = ["BulkSubmitter", "TermsOf", "default_terms"]
 
 _log = logging.getLogger(__name__)
 
@@ -39,7 +39,7 @@ def default_terms(tasks: Sequence[Task]) -> Sequence[Terms]:
     return [Terms()] * len(tasks)
 
 
-class Enlister:
+class BulkSubmitter:
     """Creates workunits for new tasks.
 
     If a workunit with the task's key is in progress or has succeeded, the task reattaches to that
@@ -61,7 +61,7 @@ class Enlister:
         self._terms = terms
         self._output = output
 
-    def enlist(self, now: float) -> bool:
+    def submit_new(self, now: float) -> bool:
         """Create or reattach workunits for a limited number of new tasks.
 
         Return True if there were any.
@@ -71,44 +71,46 @@ class Enlister:
             return False
         waiting = dict.fromkeys(tasks)
         try:
-            former = self._former(tasks)
+            former = self._existing_workunits(tasks)
             reattached = {task: workunit for task, workunit in former.items() if _is_open(workunit)}
             self._bind(list(reattached), list(reattached.values()), now)
             waiting = dict.fromkeys(task for task in tasks if task not in reattached)
-            fresh = [task for task in waiting if not self._is_told(task, former.get(task))]
+            fresh = [task for task in waiting if not self._reuse_outcome(task, former.get(task))]
             waiting = dict.fromkeys(fresh)
-            self._enlist_new(fresh, former, now)
+            self._create_workunits(fresh, former, now)
             waiting.clear()
         finally:
             self._tasks.put_back(waiting)
         return True
 
-    def _former(self, tasks: Sequence[Task]) -> dict[Task, Workunit]:
+    def _existing_workunits(self, tasks: Sequence[Task]) -> dict[Task, Workunit]:
         """Return a dict from each task to the existing workunit with the same key."""
         keys = {task.key for task in tasks if task.key}
         found = self._store.workunits_by_key(keys) if keys else {}
         return {task: found[task.key] for task in tasks if task.key and task.key in found}
 
-    def _is_told(self, task: Task, workunit: Workunit | None) -> bool:
+    def _reuse_outcome(self, task: Task, workunit: Workunit | None) -> bool:
         """Complete the task from an earlier successful workunit with the same key.
 
         Return False if that is not possible.
         """
         if workunit is None or workunit.error_mask or task.attempts > 1:
             return False
-        outcome = self._told_again(workunit)
+        outcome = self._stored_outcome(workunit)
         if outcome.kind is not None:
             return False
         if self._tasks.settle(task):
-            outcome.tell(task)
+            outcome.apply_to(task)
         return True
 
-    def _told_again(self, workunit: Workunit) -> Ending:
+    def _stored_outcome(self, workunit: Workunit) -> TaskOutcome:
         results = self._store.results_of([workunit.id]).get(workunit.id, [])
-        return ending(workunit, results, self._output)
+        return outcome_of_workunit(workunit, results, self._output)
 
-    def _enlist_new(self, tasks: Sequence[Task], former: dict[Task, Workunit], now: float) -> None:
-        made = self._made(tasks, now)
+    def _create_workunits(
+        self, tasks: Sequence[Task], former: dict[Task, Workunit], now: float
+    ) -> None:
+        made = self._build_workunits(tasks, now)
         replaced = [former[task].id for task, _ in made if task in former]
         new = [workunit for _, workunit in made]
 
@@ -140,7 +142,7 @@ class Enlister:
             self._store.atomically(lambda: self._retire(list(outdated.values()), now))
             self._tasks.put_back(outdated)
 
-    def _made(self, tasks: Sequence[Task], now: float) -> list[tuple[Task, Workunit]]:
+    def _build_workunits(self, tasks: Sequence[Task], now: float) -> list[tuple[Task, Workunit]]:
         """Build a new workunit for each task. If a workunit cannot be built, only that
         task fails.
         """

@@ -12,10 +12,10 @@ from pymw_bridge.boinc.rows import Result
 from pymw_bridge.boinc.states import AssimilateState, Outcome, Reach, ServerState
 from pymw_bridge.boinc.store import Store
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.validation.transitioner import called_for, is_called
+from pymw_bridge.boinc.validation.transitioner import has_pending_trusted, request_trusted_result
 from pymw_bridge.task import Task
 
-__all__ = ["Watch"]
+__all__ = ["Monitor"]
 
 _log = logging.getLogger(__name__)
 
@@ -39,7 +39,7 @@ class _Snapshot:
     waiting: Result | None
 
 
-class Watch:
+class Monitor:
     """Tracks the progress of workunits, a limited number per call, and detects stalled tasks.
 
     Only one thread may update the monitor, but any thread may call `stalled`. If `patience` is set,
@@ -57,13 +57,13 @@ class Watch:
         # result ID -> time at which the result reached the head of the queue
         self._heads: dict[int, float] = {}
         self._next_heads = 0.0
-        self._began = 0.0  # time of the first check; before that, the project may have been down
+        self._started = 0.0  # time of the first check; before that, the project may have been down
 
-    def look(self, now: float) -> None:
+    def check(self, now: float) -> None:
         """Update the progress of the next group of tasks, and record whether their workunits are
         stalled.
         """
-        self._began = self._began or now
+        self._started = self._started or now
         numbers = self._tasks.workunits()
         if not numbers:
             self._seen, self._heads = {}, {}
@@ -78,13 +78,13 @@ class Watch:
         results = self._store.results_of(group)
         known = self._tasks.known(group)
         for number, task in known.items():
-            self._look_at(number, task, results.get(number, []), now)
+            self._check_workunit(number, task, results.get(number, []), now)
         self._renew({n: task for n, task in known.items() if _is_over(results.get(n, []))})
         if self._patience is not None:
-            self._call_the_server(known, self._patience, now)
+            self._escalate_stalled(known, self._patience, now)
         if now >= self._next_heads:
             self._next_heads = now + _HEAD_CHECK_INTERVAL
-            self._look_at_heads(now)
+            self._check_queue_head(now)
             open_ids = set(numbers)
             self._seen = {n: seen for n, seen in self._seen.items() if n in open_ids}
 
@@ -99,7 +99,7 @@ class Watch:
             if mine is None or mine.assimilate_state is AssimilateState.DONE:
                 self._tasks.renew(over[number])
 
-    def _call_the_server(self, known: Mapping[int, Task], patience: float, now: float) -> None:
+    def _escalate_stalled(self, known: Mapping[int, Task], patience: float, now: float) -> None:
         stalled = {n: why for n, task in known.items() if (why := self.stalled(task, patience))}
         if not stalled:
             return
@@ -111,7 +111,7 @@ class Watch:
                 result
                 for each in locked
                 if each is not None
-                for result in called_for(each, results.get(each.id, ()), now=now)
+                for result in request_trusted_result(each, results.get(each.id, ()), now=now)
             ]
             self._store.add_results(new)
             return new
@@ -134,19 +134,21 @@ class Watch:
         waiting = seen.waiting
         if waiting is None:
             return ""
-        if seen.at - max(waiting.created, self._contact[waiting.reach], self._began) >= patience:
+        if seen.at - max(waiting.created, self._contact[waiting.reach], self._started) >= patience:
             return f"no eligible host has requested work for {patience:g} seconds"
         if seen.at - self._heads.get(waiting.id, seen.at) >= patience:
             return "the task is first in the queue, but all hosts are busy or ineligible"
         return ""
 
-    def _look_at(self, number: int, task: Task, results: Sequence[Result], now: float) -> None:
+    def _check_workunit(
+        self, number: int, task: Task, results: Sequence[Result], now: float
+    ) -> None:
         in_progress = [r for r in results if r.server_state == ServerState.IN_PROGRESS]
         unsent = [r for r in results if r.server_state == ServerState.UNSENT and not r.for_trusted]
         if in_progress:
             task.task_started()
             task.set_progress(max(result.progress for result in in_progress))
-        if is_called(results):
+        if has_pending_trusted(results):
             self._seen.pop(number, None)
             return
         self._seen[number] = _Snapshot(
@@ -155,14 +157,14 @@ class Watch:
             waiting=unsent[0] if unsent and not in_progress else None,
         )
 
-    def _look_at_heads(self, now: float) -> None:
+    def _check_queue_head(self, now: float) -> None:
         if not any(seen.waiting for seen in self._seen.values()):
             self._heads = {}
             return
-        heads = self._store.atomically(self._next_ones)
+        heads = self._store.atomically(self._queue_head)
         self._heads = {number: self._heads.get(number, now) for number in heads}
 
-    def _next_ones(self) -> set[int]:
+    def _queue_head(self) -> set[int]:
         return {
             assignment.result.id
             for trusted in (False, True)

@@ -16,7 +16,13 @@ from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import CodecError, TaskError, TaskTimeout, WorkerDied, WorkunitFailed
 from pymw_bridge.task import Task, TaskState
 
-__all__ = ["TIME_LIMIT_EXCEEDED", "Ending", "ending", "told", "when_known"]
+__all__ = [
+    "TIME_LIMIT_EXCEEDED",
+    "TaskOutcome",
+    "outcome_of_document",
+    "outcome_of_workunit",
+    "when_final",
+]
 
 TIME_LIMIT_EXCEEDED = 197
 """The exit status that a BOINC client reports when it stops a job for exceeding its time limit."""
@@ -39,7 +45,7 @@ _ERROR_TYPES: dict[str, type[TaskError]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Ending:
+class TaskOutcome:
     """The outcome of an attempt at a task: a value, or an error of type `kind` if that is set."""
 
     stdout: str = ""
@@ -51,7 +57,7 @@ class Ending:
     traceback: str = ""
     began: float = 0.0
 
-    def tell(
+    def apply_to(
         self, task: Task, fail: Callable[[Task, TaskError], None] = Task.task_finished
     ) -> None:
         """Complete the task with this outcome.
@@ -71,19 +77,21 @@ class Ending:
         fail(task, error)
 
 
-def when_known(task: Task, then: Callable[[], None]) -> None:
+def when_final(task: Task, callback: Callable[[], None]) -> None:
     """Call `callback` once a completed task's outcome is final, which includes being written to the
     journal.
 
     The callback is never called if the task was left to a later master.
     """
     if task.state is TaskState.STORING:
-        task.add_done_callback(lambda _: then())
+        task.add_done_callback(lambda _: callback())
     elif task.state is not TaskState.LEFT:
-        then()
+        callback()
 
 
-def ending(workunit: Workunit, results: Sequence[Result], output: Callable[[str], Path]) -> Ending:
+def outcome_of_workunit(
+    workunit: Workunit, results: Sequence[Result], output: Callable[[str], Path]
+) -> TaskOutcome:
     """Return the outcome of a finished workunit.
 
     `output` maps a result name to the path of its output file.
@@ -92,25 +100,25 @@ def ending(workunit: Workunit, results: Sequence[Result], output: Callable[[str]
         return _failed(workunit, results)
     canonical = next((result for result in results if result.id == workunit.canonical), None)
     if canonical is None:
-        return Ending(
+        return TaskOutcome(
             kind=WorkunitFailed, message="the workunit's canonical result no longer exists"
         )
     try:
         document = read_output(output(canonical.name), _MAX_OUTPUT_BYTES)
     except CodecError as error:
-        return Ending(kind=WorkunitFailed, message=f"the result cannot be read: {error}")
-    return told(document, canonical.sent)
+        return TaskOutcome(kind=WorkunitFailed, message=f"the result cannot be read: {error}")
+    return outcome_of_document(document, canonical.sent)
 
 
-def told(document: ResultDocument, began: float = 0.0) -> Ending:
+def outcome_of_document(document: ResultDocument, began: float = 0.0) -> TaskOutcome:
     """Convert a result document into a task outcome.
 
     `began` is the task's start time, or 0 if unknown.
     """
     if document.error is None:
-        return Ending(document.stdout, document.stderr, document.value, began=began)
+        return TaskOutcome(document.stdout, document.stderr, document.value, began=began)
     kind = document.error["type"]
-    return Ending(
+    return TaskOutcome(
         document.stdout,
         document.stderr,
         kind=_ERROR_TYPES.get(kind, TaskError),
@@ -121,7 +129,7 @@ def told(document: ResultDocument, began: float = 0.0) -> Ending:
     )
 
 
-def _failed(workunit: Workunit, results: Sequence[Result]) -> Ending:
+def _failed(workunit: Workunit, results: Sequence[Result]) -> TaskOutcome:
     failures = [result for result in results if result.outcome == Outcome.CLIENT_ERROR]
     last = max(results, key=lambda result: (result.received, result.id), default=None)
     last_failure = max(failures, key=lambda result: (result.received, result.id), default=None)
@@ -134,7 +142,7 @@ def _failed(workunit: Workunit, results: Sequence[Result]) -> Ending:
         reasons.append(last.problem)
     in_time = any(result.exit_status != TIME_LIMIT_EXCEEDED for result in failures)
     timed_out = bool(failures) and not in_time
-    return Ending(
+    return TaskOutcome(
         stderr=last_failure.stderr if last_failure is not None else "",
         kind=TaskTimeout if timed_out else WorkunitFailed,
         message=f"no host returned a valid result: {'; '.join(reasons)}",

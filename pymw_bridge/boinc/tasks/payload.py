@@ -15,8 +15,8 @@ from types import FunctionType
 from typing import Any
 
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.boinc.functions.image import function_image, users_folder
-from pymw_bridge.boinc.functions.run import MOST_REPLY
+from pymw_bridge.boinc.functions.image import function_image, user_images_folder
+from pymw_bridge.boinc.functions.run import MAX_REPLY_LENGTH
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.call import Call
 from pymw_bridge.child.run import find_function
@@ -24,15 +24,15 @@ from pymw_bridge.errors import BadExecutable, TaskException
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.plain_json import check_plain
-from pymw_bridge.shipping.bundle import Bundle, seeding
+from pymw_bridge.shipping.bundle import Bundle, reseed_statement
 from pymw_bridge.shipping.rng_streams import just_seeded
-from pymw_bridge.shipping.shipment import Goods, there_for_volunteers
+from pymw_bridge.shipping.shipment import Payload, is_stdlib_module
 from pymw_bridge.task import Task
 
-__all__ = ["Hashes", "Packer", "shipped"]
+__all__ = ["Hashes", "Packer", "function_and_source"]
 
 
-def shipped(call: Call, entries: Collection[str]) -> tuple[str, str]:
+def function_and_source(call: Call, entries: Collection[str]) -> tuple[str, str]:
     """Return the `function` and `source` fields of the `WorkunitDocument` for a call.
 
     `entries` lists the "module:name" functions that are built into the worker. All other functions
@@ -47,13 +47,13 @@ def shipped(call: Call, entries: Collection[str]) -> tuple[str, str]:
             f"{call.label}: a script cannot be sent to other machines; submit a function instead"
         )
     if kind == "source" and call.shipment is not None and call.shipment.is_function:
-        return call.shipment.goods.name, call.shipment.source()
+        return call.shipment.payload.name, call.shipment.source()
     function = _function(call)
-    goods = Goods("", function.__name__, (*call.dep_funcs, function), call.modules)
-    bundle = goods.packed(Bundle(there_for_volunteers))
+    goods = Payload("", function.__name__, (*call.dep_funcs, function), call.modules)
+    bundle = goods.pack(Bundle(is_stdlib_module))
     # Seed the generators as if each task had imported the module itself.
     unseeded = [key for key, one in bundle.generators.items() if not just_seeded(one)]
-    return goods.name, bundle.text() + seeding(dict.fromkeys(unseeded))
+    return goods.name, bundle.text() + reseed_statement(dict.fromkeys(unseeded))
 
 
 def _function(call: Call) -> types.FunctionType:
@@ -80,7 +80,7 @@ def _function(call: Call) -> types.FunctionType:
 
 
 _CHUNK = 1 << 20
-_REMEMBERED = 10_000
+_MAX_CACHE_ENTRIES = 10_000
 _OUTPUT_OVERHEAD = 1_000_000  # bytes allowed in an output in addition to the function's result
 
 
@@ -109,7 +109,7 @@ class Packer:
         """
         check_plain(list(task.call.args))
         check_plain(task.call.kwargs)
-        _, source = self._shipped(task.call)
+        _, source = self._function_and_source(task.call)
         if not source:
             return
         try:
@@ -121,10 +121,10 @@ class Packer:
 
     def image(self, task: Task, terms: Terms) -> Image | None:
         """Return the runtime image that the task runs in, or None if the task needs no image."""
-        _, source = self._shipped(task.call)
+        _, source = self._function_and_source(task.call)
         return self._function_image() if source else terms.image
 
-    def document(self, task: Task, terms: Terms, lots: str) -> WorkunitDocument:
+    def document(self, task: Task, terms: Terms, seed_text: str) -> WorkunitDocument:
         """Build the task's `WorkunitDocument`.
 
         Data files get the logical names `in_1`, `in_2` and so on.
@@ -132,7 +132,7 @@ class Packer:
         A function that is sent as source code derives its random seed from `seed_text`. A built-in
         entry point takes its seed from its arguments.
         """
-        function, source = self._shipped(task.call)
+        function, source = self._function_and_source(task.call)
         image = self.image(task, terms)
         return WorkunitDocument(
             function=function,
@@ -145,41 +145,41 @@ class Packer:
             fuel=terms.fuel,
             # Two submissions of a function are independent experiments. An entry point handles its
             # own seed.
-            seed=hashlib.sha256(lots.encode()).hexdigest() if source else "",
+            seed=hashlib.sha256(seed_text.encode()).hexdigest() if source else "",
         )
 
-    def longest_output(self, task: Task, terms: Terms) -> int:
+    def output_limit(self, task: Task, terms: Terms) -> int:
         """Return the size limit for the task's output file.
 
         The limit covers the largest result that the sandbox allows, because clients fail a job
         whose output is too large.
         """
-        _, source = self._shipped(task.call)
-        return max(terms.max_output, MOST_REPLY + _OUTPUT_OVERHEAD if source else 0)
+        _, source = self._function_and_source(task.call)
+        return max(terms.max_output, MAX_REPLY_LENGTH + _OUTPUT_OVERHEAD if source else 0)
 
     def hashed(self, path: Path) -> Hashes:
         """Return the hashes of a file. They are cached until the file changes."""
         stat = path.stat()
         cache_key = (str(path), stat.st_ino, stat.st_mtime_ns, stat.st_size)
         if cache_key not in self._hashes:
-            if len(self._hashes) >= _REMEMBERED:
+            if len(self._hashes) >= _MAX_CACHE_ENTRIES:
                 self._hashes.clear()
             with path.open("rb") as file:
                 self._hashes[cache_key] = Hashes.of(iter(lambda: file.read(_CHUNK), b""))
         return self._hashes[cache_key]
 
-    def _shipped(self, call: Call) -> tuple[str, str]:
+    def _function_and_source(self, call: Call) -> tuple[str, str]:
         """Return the cached result of `function_and_source`.
 
         Inspecting a function can cost more than a thousand calls to it.
         """
         if call.shipment is not None or not isinstance(call.executable, FunctionType):
-            return shipped(call, self._entries)
+            return function_and_source(call, self._entries)
         key = (call.executable, call.modules, call.dep_funcs)
         if key not in self._sources:
-            if len(self._sources) >= _REMEMBERED:
+            if len(self._sources) >= _MAX_CACHE_ENTRIES:
                 self._sources.clear()
-            self._sources[key] = shipped(call, self._entries)
+            self._sources[key] = function_and_source(call, self._entries)
         return self._sources[key]
 
 
@@ -192,9 +192,9 @@ class Hashes:
     nbytes: int
 
     @classmethod
-    def of(cls, pieces: Sequence[bytes] | Iterator[bytes]) -> Hashes:
+    def of(cls, chunks: Sequence[bytes] | Iterator[bytes]) -> Hashes:
         sha256, md5, nbytes = hashlib.sha256(), hashlib.md5(usedforsecurity=False), 0
-        for piece in pieces:
+        for piece in chunks:
             sha256.update(piece)
             md5.update(piece)
             nbytes += len(piece)
@@ -202,4 +202,4 @@ class Hashes:
 
 
 def _cached_image() -> Image:
-    return function_image(ImageStore(users_folder()))
+    return function_image(ImageStore(user_images_folder()))

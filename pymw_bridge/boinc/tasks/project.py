@@ -21,7 +21,7 @@ from pymw_bridge.boinc.validation.output_check import DocumentJudge, Judge
 from pymw_bridge.errors import InterfaceException
 from pymw_bridge.interpreter.images import Image, ImageStore
 
-__all__ = ["Resources", "stand_alone"]
+__all__ = ["Resources", "open_standalone"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +79,7 @@ class Resources:
         )
 
 
-def stand_alone(folder: str | os.PathLike[str] | None = None) -> Resources:
+def open_standalone(folder: str | os.PathLike[str] | None = None) -> Resources:
     """Open the standalone project in `folder`, or in the default folder, and return its resources.
 
     Raises InterfaceException if there is no usable project.

@@ -18,12 +18,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.atomic_file import write_whole
+from pymw_bridge.atomic_file import write_atomically
 from pymw_bridge.boinc.documents import IMAGE_NAME, TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.boinc.rows import Assignment, InputFile, Result
 from pymw_bridge.boinc.states import ClientState, Outcome, ServerState
 from pymw_bridge.boinc.store import Store, StoreUnavailable
-from pymw_bridge.interfaces.proxy_tasks import LegMaster, Legs
+from pymw_bridge.interfaces.proxy_tasks import ProxyMaster, ProxyTasks
 from pymw_bridge.task import Task
 
 __all__ = ["ServerHost"]
@@ -64,8 +64,8 @@ class ServerHost:
         self._locate = locate
         self._output = output
         self._news = news
-        self._master: LegMaster | None = None
-        self._tasks = Legs()
+        self._master: ProxyMaster | None = None
+        self._tasks = ProxyTasks()
         self._host = 0
         self._running: dict[int, tuple[Result, Task]] = {}
         self._ended: queue.SimpleQueue[tuple[Assignment, Task]] = queue.SimpleQueue()
@@ -81,13 +81,13 @@ class ServerHost:
             self._ours.extend(self._store.assigned_to(host))
             self._host = host
         reported = self._report_ended(now)
-        self._show_progress()
+        self._save_progress()
         capacity = self._at_once - len(self._running)
         if capacity > len(self._ours):
             self._ours.extend(self._take(capacity - len(self._ours), now))
         started = min(capacity, len(self._ours))
         for _ in range(started):
-            self._begin(self._ours[0])
+            self._start(self._ours[0])
             self._ours.popleft()
         return reported or started > 0
 
@@ -164,7 +164,7 @@ class ServerHost:
 
         return self._store.atomically(write)
 
-    def _begin(self, assignment: Assignment) -> None:
+    def _start(self, assignment: Assignment) -> None:
         """Start computing a result.
 
         If it cannot be started, for example because an input is missing, record a failure.
@@ -191,12 +191,12 @@ class ServerHost:
             priority=math.inf,
         )
 
-    def _open_master(self) -> LegMaster:
+    def _open_master(self) -> ProxyMaster:
         if self._master is None:
-            self._master = LegMaster(self._interface(), remember=0)
+            self._master = ProxyMaster(self._interface(), remember=0)
         return self._master
 
-    def _show_progress(self) -> None:
+    def _save_progress(self) -> None:
         """Save the progress of the running results, which other hosts report in their scheduler
         requests.
         """
@@ -225,14 +225,14 @@ class ServerHost:
 
     def _report(self, assignment: Assignment, task: Task, now: float) -> None:
         try:
-            over = self._over(assignment, task, now)
+            over = self._finished_result(assignment, task, now)
             self._save([over], ServerState.IN_PROGRESS)
         except Exception:
             # The store is unavailable or the disk is full. Retry in the next step.
             self._ended.put((assignment, task))
             raise
 
-    def _over(self, assignment: Assignment, task: Task, now: float) -> Result:
+    def _finished_result(self, assignment: Assignment, task: Task, now: float) -> Result:
         result, error = assignment.result, task.exception()
         if error is None:
             return self._succeeded(assignment, task, now)
@@ -246,7 +246,7 @@ class ServerHost:
         data = pack_output(document)
         output = self._output(assignment.result.name)
         output.parent.mkdir(parents=True, exist_ok=True)
-        write_whole(output, data)
+        write_atomically(output, data)
         seconds = task.times.execution or 0.0
         return replace(
             assignment.result,

@@ -80,7 +80,7 @@ class Submitter(Packer):
             seconds_bound=task.timeout or terms.seconds_bound,
             memory_bound=terms.memory_bound,
             disk_bound=terms.disk_bound,
-            max_output=self.longest_output(task, terms),
+            max_output=self.output_limit(task, terms),
             files=tuple(self._files(task, terms, task.key or name)),
         )
 

@@ -8,9 +8,9 @@ import shutil
 from functools import lru_cache
 from pathlib import Path
 
-from pymw_bridge.atomic_file import replacing
+from pymw_bridge.atomic_file import open_atomic
 
-__all__ = ["SUFFIX", "compress", "compressed"]
+__all__ = ["SUFFIX", "compress", "compressed_copy"]
 
 _log = logging.getLogger(__name__)
 
@@ -31,7 +31,7 @@ def compress(path: Path) -> None:
             return
         with (
             path.open("rb") as original,
-            replacing(copy, path.stat().st_mode & 0o777) as file,
+            open_atomic(copy, path.stat().st_mode & 0o777) as file,
             gzip.GzipFile("", "wb", _LEVEL, file, mtime=0) as packed,
         ):
             shutil.copyfileobj(original, packed, 1 << 20)
@@ -41,7 +41,7 @@ def compress(path: Path) -> None:
         )
 
 
-def compressed(path: Path) -> Path | None:
+def compressed_copy(path: Path) -> Path | None:
     """Return the path of the file's gzipped copy, or None if there is no copy."""
     copy = _gzip_path(path)
     return copy if copy.is_file() else None

@@ -17,10 +17,10 @@ from pymw_bridge.boinc.rows import AppFile, InputFile
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import ServerState
 from pymw_bridge.boinc.store import Store
-from pymw_bridge.boinc.transfer.compressed import SUFFIX, compressed
-from pymw_bridge.boinc.transfer.tokens import download_token, same
+from pymw_bridge.boinc.transfer.compressed import SUFFIX, compressed_copy
+from pymw_bridge.boinc.transfer.tokens import constant_time_equal, download_token
 
-__all__ = ["Download", "Downloads", "Part", "part_of"]
+__all__ = ["ByteRange", "Download", "Downloads", "parse_range"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class Downloads:
         found = self._download(self._store.public_file(name))
         if found is None and name.endswith(SUFFIX):
             original = self._download(self._store.public_file(name.removesuffix(SUFFIX)))
-            copy = original and compressed(original.path)
+            copy = original and compressed_copy(original.path)
             return Download(copy, copy.stat().st_size, private=False) if copy else None
         return found
 
@@ -64,7 +64,7 @@ class Downloads:
         than the original.
         """
         try:
-            copy = compressed(self._locate(file))
+            copy = compressed_copy(self._locate(file))
             nbytes = copy.stat().st_size if copy else 0
         except FileNotFoundError:
             return 0
@@ -76,7 +76,7 @@ class Downloads:
 
         May raise StoreUnavailable.
         """
-        if not same(token, download_token(self._settings.secret, result_name)):
+        if not constant_time_equal(token, download_token(self._settings.secret, result_name)):
             return None
         assignment = self._store.results_named([result_name]).get(result_name)
         if assignment is None or assignment.result.server_state is not ServerState.IN_PROGRESS:
@@ -96,7 +96,7 @@ class Downloads:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class ByteRange:
     """The byte range of a file to send in response to a GET request, with the HTTP status code."""
 
     status: int
@@ -113,21 +113,21 @@ class Part:
 _RANGE = re.compile(r"bytes=(?:([0-9]{1,18})-([0-9]{1,18})?|-([0-9]{1,18}))", re.ASCII)
 
 
-def part_of(nbytes: int, wanted: str) -> Part:
+def parse_range(nbytes: int, header: str) -> ByteRange:
     """Parse an HTTP Range header for a file of `nbytes` bytes.
 
     A missing or unsupported header, such as one with several ranges or other units, selects the
     whole file with status 200. A range outside the file selects no bytes, with status 416.
     """
-    match = _RANGE.fullmatch(wanted.strip())
+    match = _RANGE.fullmatch(header.strip())
     if match is None:
-        return Part(200, 0, nbytes)
+        return ByteRange(200, 0, nbytes)
     first, last, suffix = match.groups()
     start = max(0, nbytes - int(suffix)) if suffix else int(first)
     end = min(nbytes, int(last) + 1) if last else nbytes
     if last and int(last) < int(first):
-        return Part(200, 0, nbytes)  # invalid range, so ignore the header
-    return Part(206, start, end) if start < end else Part(416, 0, 0)
+        return ByteRange(200, 0, nbytes)  # invalid range, so ignore the header
+    return ByteRange(206, start, end) if start < end else ByteRange(416, 0, 0)
 
 
 def _is_valid_name(name: str) -> bool:

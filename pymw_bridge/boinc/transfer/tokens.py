@@ -10,11 +10,11 @@ import hmac
 from hashlib import sha256
 
 __all__ = [
+    "constant_time_equal",
     "download_token",
-    "lot",
+    "keyed_random",
     "private_name",
     "public_name",
-    "same",
     "upload_token",
 ]
 
@@ -44,12 +44,12 @@ def download_token(secret: bytes, result_name: str) -> str:
     return _mac(secret, f"download|{result_name}")[:_DIGITS]
 
 
-def same(given: str, expected: str) -> bool:
+def constant_time_equal(given: str, expected: str) -> bool:
     """Compare two strings in constant time, to prevent timing attacks on tokens."""
     return hmac.compare_digest(given.encode("utf-8", "replace"), expected.encode())
 
 
-def lot(secret: bytes, subject: str) -> float:
+def keyed_random(secret: bytes, subject: str) -> float:
     """Return a number in [0, 1) that is determined by `subject` but unpredictable without the
     secret.
     """

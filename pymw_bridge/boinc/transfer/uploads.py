@@ -31,7 +31,7 @@ from pymw_bridge.boinc.scheduler.reply_builder import output_name
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import FileDeleteState, Outcome, ServerState
 from pymw_bridge.boinc.store import Store, StoreUnavailable
-from pymw_bridge.boinc.transfer.tokens import same, upload_token
+from pymw_bridge.boinc.transfer.tokens import constant_time_equal, upload_token
 
 __all__ = ["Uploads", "discard", "output_path"]
 
@@ -101,7 +101,7 @@ class Uploads:
             with self.path(result_name).open("rb") as file:
                 if os.fstat(file.fileno()).st_size != nbytes:
                     return False
-                return same(md5, _md5_of(file))
+                return constant_time_equal(md5, _md5_of(file))
         except (OSError, ValueError):
             return False
 
@@ -139,7 +139,7 @@ class Uploads:
         return write_upload_reply(reply)
 
     def _answer(self, result_name: str, token: str, body: _Body) -> UploadReply:
-        if not same(token, upload_token(self._settings.secret, result_name)):
+        if not constant_time_equal(token, upload_token(self._settings.secret, result_name)):
             raise _Refusal("invalid upload URL", UploadStatus.PERMANENT)
         request = body.header()
         if request.name != output_name(result_name):
@@ -187,7 +187,7 @@ class _Body:
         self._rest = reader.rest
         return reader.request
 
-    def pieces(self, nbytes: int) -> Iterator[bytes]:
+    def chunks(self, nbytes: int) -> Iterator[bytes]:
         """Yield up to `nbytes` bytes after the header in chunks, stopping early if the
         body ends.
         """
@@ -290,11 +290,11 @@ def _write(file: BufferedRandom, path: Path, upload: Upload, body: _Body) -> Non
     if upload.offset > size:
         raise _Refusal(f"cannot resume at this offset: the server has received only {size} bytes")
     file.seek(file.truncate(upload.offset))
-    for chunk in body.pieces(upload.expected):
+    for chunk in body.chunks(upload.expected):
         file.write(chunk)
     if file.tell() < upload.nbytes:
         raise _Refusal("the upload ended early; it will resume where it stopped")
-    if not same(_md5_of(file), upload.md5):
+    if not constant_time_equal(_md5_of(file), upload.md5):
         file.truncate(0)
         raise _Refusal("the file's MD5 checksum does not match; it must be uploaded again")
     file.flush()

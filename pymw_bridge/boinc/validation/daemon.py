@@ -18,10 +18,10 @@ from pymw_bridge.boinc.states import FileDeleteState
 from pymw_bridge.boinc.store import Store, StoreUnavailable
 from pymw_bridge.boinc.transfer.uploads import discard
 from pymw_bridge.boinc.validation.output_check import Examiner, Finding, Judge
-from pymw_bridge.boinc.validation.quorum import Electorate
+from pymw_bridge.boinc.validation.quorum import QuorumContext
 from pymw_bridge.boinc.validation.transitioner import Transition, is_viable, transition
-from pymw_bridge.boinc.validation.trust import SERVER_OWNER, Mark
-from pymw_bridge.boinc.validation.updates import conclude
+from pymw_bridge.boinc.validation.trust import SERVER_OWNER, HostUpdate
+from pymw_bridge.boinc.validation.updates import apply_findings
 
 __all__ = ["Daemon", "Progress", "Workload"]
 
@@ -145,7 +145,7 @@ class Daemon:
             _log.exception("could not process the workunits as one batch; trying them one by one")
         due = self._store.atomically(lambda: self._due(now))
         for workunit in due:
-            self._carefully(workunit.id, now, partial(self._transition_one, workunit.id, now))
+            self._run_isolated(workunit.id, now, partial(self._transition_one, workunit.id, now))
         return len(due)
 
     def _due(self, now: float) -> list[Workunit]:
@@ -179,15 +179,15 @@ class Daemon:
         new = [result for change in transitions for result in change.new]
         if new:
             self._store.add_results(new)
-        self._mark(update for change in transitions for update in change.marks)
+        self._update_hosts(update for change in transitions for update in change.host_updates)
 
-    def _mark(self, updates: Iterable[Mark]) -> None:
+    def _update_hosts(self, updates: Iterable[HostUpdate]) -> None:
         """Update the hosts' records in ascending ID order, to avoid deadlocks."""
         for update in sorted(updates, key=lambda update: update.host):
             fields = asdict(update)
-            self._store.judge_host(fields.pop("host"), **fields)
+            self._store.record_outcomes(fields.pop("host"), **fields)
 
-    def _carefully(self, number: int, now: float, work: Callable[[], None]) -> None:
+    def _run_isolated(self, number: int, now: float, work: Callable[[], None]) -> None:
         """Run `work` for one workunit in its own transaction.
 
         An error postpones only that workunit.
@@ -200,9 +200,9 @@ class Daemon:
             _log.debug("workunit %s changed during processing; retrying on the next pass", number)
         except Exception:
             _log.exception("could not process workunit %s; retrying in a minute", number)
-            self._store.atomically(lambda: self._put_off(number, now))
+            self._store.atomically(lambda: self._postpone(number, now))
 
-    def _put_off(self, number: int, now: float) -> None:
+    def _postpone(self, number: int, now: float) -> None:
         workunit = self._store.lock_workunit(number)
         if workunit is not None:
             self._store.save_workunits([_postponed(workunit, now)])
@@ -218,10 +218,14 @@ class Daemon:
         results = self._store.results_of([workunit.id for workunit in waiting])
         findings = self._examiner.examine(waiting, results)
         for workunit in waiting:
-            self._carefully(workunit.id, now, partial(self._conclude, workunit.id, now, findings))
+            self._run_isolated(
+                workunit.id, now, partial(self._apply_findings, workunit.id, now, findings)
+            )
         return len(waiting)
 
-    def _conclude(self, number: int, now: float, findings: Mapping[int, Finding | None]) -> None:
+    def _apply_findings(
+        self, number: int, now: float, findings: Mapping[int, Finding | None]
+    ) -> None:
         """Apply the findings to a workunit and save the changes.
 
         Locking the workunit blocks concurrent reports.
@@ -231,8 +235,8 @@ class Daemon:
             return
         results = self._store.results_of([number]).get(number, [])
         found = {key: finding for key, finding in findings.items() if finding is not None}
-        context = self._electorate(results)
-        change = conclude(workunit, results, found, context, now=now, settings=self._settings)
+        context = self._quorum_context(results)
+        change = apply_findings(workunit, results, found, context, now=now, settings=self._settings)
         if any(result.id in findings and result.id not in found for result in results):
             change = replace(change, workunit=_postponed(change.workunit, now))
         self._write([change])
@@ -240,10 +244,10 @@ class Daemon:
         for host, reason in change.distrusted:
             self._distrust(host, reason, overturned)
 
-    def _electorate(self, results: Sequence[Result]) -> Electorate:
+    def _quorum_context(self, results: Sequence[Result]) -> QuorumContext:
         viable = [result for result in results if is_viable(result)]
         owners = {result.owner for result in viable}
-        return Electorate(
+        return QuorumContext(
             # Lock the hosts, so that none can be distrusted before this decision is visible to
             # other transactions.
             hosts=self._store.hosts({result.host for result in viable}, lock=True),
@@ -274,7 +278,7 @@ class Daemon:
         for workunit in ended:
             attempts = results.get(workunit.id, [])
             state = self._delete_files(workunit, attempts)
-            self._carefully(workunit.id, now, partial(self._deleted, workunit.id, state))
+            self._run_isolated(workunit.id, now, partial(self._record_deletion, workunit.id, state))
         return len(ended)
 
     def _delete_files(self, workunit: Workunit, results: Sequence[Result]) -> FileDeleteState:
@@ -288,7 +292,7 @@ class Daemon:
             return FileDeleteState.ERROR
         return FileDeleteState.DONE
 
-    def _deleted(self, number: int, state: FileDeleteState) -> None:
+    def _record_deletion(self, number: int, state: FileDeleteState) -> None:
         workunit = self._store.lock_workunit(number)
         if workunit is None:
             return

@@ -68,15 +68,15 @@ class DocumentJudge:
     `max_bytes` limits both the compressed and the decompressed size of a file.
     """
 
-    def __init__(self, *, most_bytes: int = _MAX_OUTPUT_BYTES) -> None:
-        self._most_bytes = most_bytes
+    def __init__(self, *, max_bytes: int = _MAX_OUTPUT_BYTES) -> None:
+        self._max_bytes = max_bytes
 
     def examine(self, jobs: Sequence[tuple[Workunit, Result, Path]]) -> list[Finding]:
         return [self._finding(path) for _, _, path in jobs]
 
     def _finding(self, path: Path) -> Finding:
         try:
-            return Finding(result_digest(read_output(path, self._most_bytes)))
+            return Finding(result_digest(read_output(path, self._max_bytes)))
         except CodecError as error:
             return Finding(problem=str(error))
 
@@ -109,10 +109,10 @@ class Examiner:
     def __init__(self, judge: Judge, outputs: Callable[[Result], Path]) -> None:
         self._judge = judge
         self._outputs = outputs
-        self._managed = 0  # number of results checked successfully
+        self._checked = 0  # number of results checked successfully
         self._failures: Counter[int] = Counter()  # keyed by result ID
         # value of `_checked` at each result's first failure
-        self._managed_before: dict[int, int] = {}
+        self._checked_before: dict[int, int] = {}
 
     def examine(
         self, workunits: Sequence[Workunit], results: Mapping[int, Sequence[Result]]
@@ -130,13 +130,13 @@ class Examiner:
             for result in results.get(workunit.id, ())
             if is_unchecked(result)
         ]
-        found = self._together(jobs)
+        found = self._check_batch(jobs)
         if found is None:
-            found = {number: one for job in jobs for number, one in self._alone(job).items()}
-        self._managed += sum(finding is not None for finding in found.values())
-        return {number: one or self._failed(number) for number, one in found.items()}
+            found = {number: one for job in jobs for number, one in self._check_one(job).items()}
+        self._checked += sum(finding is not None for finding in found.values())
+        return {number: one or self._count_failure(number) for number, one in found.items()}
 
-    def _together(self, jobs: Sequence[Job]) -> dict[int, Finding | None] | None:
+    def _check_batch(self, jobs: Sequence[Job]) -> dict[int, Finding | None] | None:
         """Check all jobs in one call to the judge.
 
         Return the findings by result ID, or None if the judge crashed.
@@ -153,17 +153,17 @@ class Examiner:
             )
             return None
 
-    def _alone(self, job: Job) -> dict[int, Finding | None]:
-        return self._together([job]) or {job[1].id: None}
+    def _check_one(self, job: Job) -> dict[int, Finding | None]:
+        return self._check_batch([job]) or {job[1].id: None}
 
-    def _failed(self, number: int) -> Finding | None:
+    def _count_failure(self, number: int) -> Finding | None:
         """Count a crash of the judge on this result.
 
         Return a rejection after too many crashes, and otherwise None.
         """
         self._failures[number] += 1
-        no_successes = self._managed_before.setdefault(number, self._managed) == self._managed
+        no_successes = self._checked_before.setdefault(number, self._checked) == self._checked
         if self._failures[number] < (_MAX_TRIES_WITHOUT_SUCCESS if no_successes else _MAX_TRIES):
             return None
-        del self._failures[number], self._managed_before[number]
+        del self._failures[number], self._checked_before[number]
         return _UNREADABLE

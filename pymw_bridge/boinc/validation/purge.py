@@ -15,7 +15,7 @@ from pymw_bridge.boinc.states import AssimilateState, FileDeleteState, ServerSta
 from pymw_bridge.boinc.store import Store, StoreUnavailable
 from pymw_bridge.boinc.validation.transitioner import has_ended
 
-__all__ = ["Purger", "may_go"]
+__all__ = ["Purger", "can_purge"]
 
 _log = logging.getLogger(__name__)
 
@@ -23,7 +23,7 @@ _BATCH_SIZE = 100  # workunits per transaction
 _INTERVAL = 3600.0
 
 
-def may_go(workunit: Workunit, results: Sequence[Result], *, before: float) -> bool:
+def can_purge(workunit: Workunit, results: Sequence[Result], *, before: float) -> bool:
     """Return True if a workunit will never be needed again.
 
     The workunit must be assimilated, its files must be deleted, and all its results and their
@@ -57,7 +57,7 @@ class Purger:
         self._store = store
         self._delay = settings.purge_delay
         self._next = 0.0
-        self._seen = 0  # ID of the last workunit checked in this round
+        self._last_id = 0  # ID of the last workunit checked in this round
 
     def step(self, now: float) -> bool:
         """Purge the next batch, and return True if this round has more batches.
@@ -67,21 +67,23 @@ class Purger:
         if not self._delay or now < self._next:
             return False
         try:
-            more = self._look(now - self._delay)
+            more = self._purge_batch(now - self._delay)
         except StoreUnavailable:
             raise
         except Exception:
             _log.exception("could not delete old workunits; retrying in an hour")
             more = False
         if not more:
-            self._next, self._seen = now + _INTERVAL, 0
+            self._next, self._last_id = now + _INTERVAL, 0
         return more
 
-    def _look(self, before: float) -> bool:
-        done = self._store.done_with(created_before=before, after=self._seen, limit=_BATCH_SIZE)
+    def _purge_batch(self, before: float) -> bool:
+        done = self._store.purge_candidates(
+            created_before=before, after=self._last_id, limit=_BATCH_SIZE
+        )
         if done:
             self._store.atomically(lambda: self._remove(done, before))
-            self._seen = done[-1]
+            self._last_id = done[-1]
         return len(done) == _BATCH_SIZE
 
     def _remove(self, numbers: Sequence[int], before: float) -> None:
@@ -94,7 +96,7 @@ class Purger:
         gone = [
             workunit.id
             for workunit in locked
-            if workunit and may_go(workunit, results.get(workunit.id, []), before=before)
+            if workunit and can_purge(workunit, results.get(workunit.id, []), before=before)
         ]
         self._store.remove_workunits(gone)
         _log.debug("deleted %s of %s old workunits", len(gone), len(numbers))

@@ -15,9 +15,9 @@ from pymw_bridge.boinc.rows import Host, Result, Workunit
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.validation.transitioner import is_viable
-from pymw_bridge.boinc.validation.trust import SERVER_OWNER, goes_alone
+from pymw_bridge.boinc.validation.trust import SERVER_OWNER, skips_replication
 
-__all__ = ["Decision", "Electorate", "Verdict", "decide"]
+__all__ = ["Decision", "QuorumContext", "Verdict", "decide"]
 
 
 class Verdict(Enum):
@@ -30,7 +30,7 @@ class Verdict(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Electorate:
+class QuorumContext:
     """The information about hosts and owners that a quorum decision needs.
 
     `hosts` is keyed by host ID. `established` contains the owners with a confirmed valid result and
@@ -87,7 +87,7 @@ class _Group:
     def by_server(self) -> bool:
         return SERVER_OWNER in self.owners
 
-    def says(self, result: Result) -> bool:
+    def matches(self, result: Result) -> bool:
         """Return True if the result has the same digest as this group."""
         return self.results[0].digest == result.digest
 
@@ -101,7 +101,7 @@ class _Group:
 def decide(
     workunit: Workunit,
     results: Sequence[Result],
-    electorate: Electorate,
+    context: QuorumContext,
     settings: ProjectSettings,
 ) -> Decision:
     """Compare the results of a workunit that have a digest, and decide which are valid.
@@ -114,25 +114,25 @@ def decide(
     examined = [result for result in results if is_viable(result) and result.digest]
     # An owner may have gained a conflict of interest after the result was sent.
     excluded = set(workunit.excluded)
-    counting = [r for r in examined if electorate.counts(r) and r.owner not in excluded]
+    counting = [r for r in examined if context.counts(r) and r.owner not in excluded]
     discounted = frozenset(result.id for result in examined) - {result.id for result in counting}
-    groups = _groups(counting, electorate)
-    winner = _winner(workunit, groups, electorate, settings)
+    groups = _groups(counting, context)
+    winner = _winner(workunit, groups, context, settings)
     canonical = next((r for r in results if r.id == workunit.canonical), None)
     if canonical is not None and not (winner and winner.by_server):
-        winner = next((group for group in groups if group.says(canonical)), None)
+        winner = next((group for group in groups if group.matches(canonical)), None)
         # The results that support the canonical result may all have been discounted.
         if groups and (winner is None or _is_contested(workunit, winner, groups, settings)):
             return Decision(Verdict.TRUSTED_NEEDED, discounted=discounted)
     if winner is None:
         return Decision(_missing_result_verdict(workunit, groups, settings), discounted=discounted)
-    stays = canonical is not None and winner.says(canonical)
+    stays = canonical is not None and winner.matches(canonical)
     # the server also refutes discounted results
     judged = examined if winner.by_server else counting
     return _decision_for(winner, judged, discounted, workunit.canonical if stays else 0)
 
 
-def _groups(results: Sequence[Result], context: Electorate) -> list[_Group]:
+def _groups(results: Sequence[Result], context: QuorumContext) -> list[_Group]:
     groups = []
     for digest in sorted({result.digest for result in results}):
         members = tuple(result for result in results if result.digest == digest)
@@ -149,7 +149,7 @@ def _decision_for(
         Verdict.CANONICAL,
         canonical=canonical or winner.best.id,
         valid=valid,
-        invalid=frozenset(result.id for result in judged if not winner.says(result)),
+        invalid=frozenset(result.id for result in judged if not winner.matches(result)),
         discounted=discounted,
         confirmed=len(winner.owners) > 1 or winner.by_server,
         refuted=bool(winner.trusted) or winner.by_server,
@@ -170,7 +170,7 @@ def _is_contested(
 def _winner(
     workunit: Workunit,
     groups: list[_Group],
-    context: Electorate,
+    context: QuorumContext,
     settings: ProjectSettings,
 ) -> _Group | None:
     """Return the group whose digest is accepted, or None if no group or more than one group
@@ -195,14 +195,17 @@ def _only(groups: list[_Group]) -> _Group | None:
     return groups[0] if len(groups) == 1 else None
 
 
-def _needs_no_confirmation(group: _Group, context: Electorate, settings: ProjectSettings) -> bool:
+def _needs_no_confirmation(
+    group: _Group, context: QuorumContext, settings: ProjectSettings
+) -> bool:
     return any(
-        goes_alone(context.hosts[result.host], result.name, settings) for result in group.trusted
+        skips_replication(context.hosts[result.host], result.name, settings)
+        for result in group.trusted
     )
 
 
 def _is_enough_without_trust(
-    workunit: Workunit, group: _Group, context: Electorate, quorum: int
+    workunit: Workunit, group: _Group, context: QuorumContext, quorum: int
 ) -> bool:
     """Return True if a group of untrusted results is enough to decide the workunit.
 

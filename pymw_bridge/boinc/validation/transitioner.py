@@ -27,20 +27,20 @@ from pymw_bridge.boinc.states import (
     ServerState,
     ValidateState,
 )
-from pymw_bridge.boinc.validation.trust import Mark
+from pymw_bridge.boinc.validation.trust import HostUpdate
 
 __all__ = [
-    "LONGEST_DELAY",
+    "MAX_DELAY_BOUND",
     "NEVER",
     "Transition",
     "assimilated",
-    "called_for",
+    "build_transition",
     "cancelled",
-    "difference",
     "has_ended",
-    "is_called",
+    "has_pending_trusted",
     "is_unchecked",
     "is_viable",
+    "request_trusted_result",
     "transition",
 ]
 
@@ -48,7 +48,7 @@ NEVER = float(2**53)
 """The transition time of a workunit that has no timed event pending and must be woken
 explicitly.
 """
-LONGEST_DELAY = 7 * 86_400.0
+MAX_DELAY_BOUND = 7 * 86_400.0
 """Missed deadlines double a workunit's `delay_bound` up to this number of seconds."""
 
 _MIN_CHECK_INTERVAL = 60.0
@@ -68,7 +68,7 @@ class Transition:
     changed: tuple[Result, ...] = ()
     was: Mapping[int, tuple[int, int]] = field(default_factory=dict)
     new: tuple[Result, ...] = ()
-    marks: tuple[Mark, ...] = ()
+    host_updates: tuple[HostUpdate, ...] = ()
     distrusted: tuple[tuple[int, str], ...] = ()
 
 
@@ -108,19 +108,21 @@ def assimilated(workunit: Workunit, *, now: float) -> Workunit:
     return replace(workunit, assimilate_state=AssimilateState.DONE, transition_time=now)
 
 
-def is_called(results: Sequence[Result]) -> bool:
+def has_pending_trusted(results: Sequence[Result]) -> bool:
     """Return True if a result for the server or a trusted host is unsent or in progress."""
     return any(result.for_trusted and _is_pending(result) for result in results)
 
 
-def called_for(workunit: Workunit, results: Sequence[Result], *, now: float) -> tuple[Result, ...]:
+def request_trusted_result(
+    workunit: Workunit, results: Sequence[Result], *, now: float
+) -> tuple[Result, ...]:
     """Return a tuple with a new result for the server or a trusted host, to complete a stalled
     workunit.
 
     The tuple is empty if the workunit has ended, already has such a result pending, or has a result
     that awaits validation.
     """
-    if has_ended(workunit) or is_called(results) or any(map(is_unchecked, results)):
+    if has_ended(workunit) or has_pending_trusted(results) or any(map(is_unchecked, results)):
         return ()
     return _new_results(workunit, results, 1, True, now)
 
@@ -139,21 +141,21 @@ def transition(
     if not has_ended(workunit):
         new = _advance(workunit, results, now)
     elif _is_contested(workunit, results):
-        new = _call_the_server(workunit, results, now)
+        new = _request_server_result(workunit, results, now)
     if has_ended(workunit):
         _finalise(workunit, results, now, settings)
     workunit.need_validate = any(map(is_unchecked, results))
     workunit.transition_time = _next_transition_time(workunit, results, now, settings)
-    return difference(workunit, before, results, new=new, marks=host_updates)
+    return build_transition(workunit, before, results, new=new, host_updates=host_updates)
 
 
-def difference(
+def build_transition(
     workunit: Workunit,
     before: Sequence[Result],
     after: Sequence[Result],
     *,
     new: tuple[Result, ...] = (),
-    marks: tuple[Mark, ...] = (),
+    host_updates: tuple[HostUpdate, ...] = (),
     distrusted: tuple[tuple[int, str], ...] = (),
 ) -> Transition:
     """Build the `Transition` that turns the results in `before` into those in `after`.
@@ -163,10 +165,10 @@ def difference(
     pairs = [(old, result) for old, result in zip(before, after, strict=True) if old != result]
     was = {old.id: (int(old.server_state), int(old.outcome)) for old, _ in pairs}
     changed = tuple(result for _, result in pairs)
-    return Transition(workunit, changed, was, new, marks, distrusted)
+    return Transition(workunit, changed, was, new, host_updates, distrusted)
 
 
-def _expire(workunit: Workunit, results: list[Result], now: float) -> tuple[Mark, ...]:
+def _expire(workunit: Workunit, results: list[Result], now: float) -> tuple[HostUpdate, ...]:
     """End the results that missed their deadline.
 
     Their hosts are penalised only if the workunit is still unfinished.
@@ -176,9 +178,9 @@ def _expire(workunit: Workunit, results: list[Result], now: float) -> tuple[Mark
         result.server_state, result.outcome = ServerState.OVER, Outcome.NO_REPLY
     if not missed or has_ended(workunit):
         return ()
-    longest = max(LONGEST_DELAY, workunit.delay_bound)
+    longest = max(MAX_DELAY_BOUND, workunit.delay_bound)
     workunit.delay_bound = min(2 * workunit.delay_bound, longest)
-    return tuple(Mark(result.host, missed=1) for result in missed)
+    return tuple(HostUpdate(result.host, missed=1) for result in missed)
 
 
 def _advance(workunit: Workunit, results: list[Result], now: float) -> tuple[Result, ...]:
@@ -205,8 +207,10 @@ def _is_contested(workunit: Workunit, results: Sequence[Result]) -> bool:
     return bool(workunit.canonical and workunit.needs_trusted and undecided)
 
 
-def _call_the_server(workunit: Workunit, results: list[Result], now: float) -> tuple[Result, ...]:
-    waits = is_called(results) or any(map(is_unchecked, results))
+def _request_server_result(
+    workunit: Workunit, results: list[Result], now: float
+) -> tuple[Result, ...]:
+    waits = has_pending_trusted(results) or any(map(is_unchecked, results))
     if waits or len(results) >= workunit.max_total_results:
         return ()
     return _new_results(workunit, results, 1, True, now)
@@ -223,7 +227,7 @@ def _errors(workunit: Workunit, results: list[Result]) -> ErrorMask:
 
 def _needed(workunit: Workunit, results: list[Result], trusted: bool) -> int:
     pending = list(filter(_is_pending, results))
-    if trusted and is_called(pending):
+    if trusted and has_pending_trusted(pending):
         return 0  # the pending trusted result will decide
     needed = workunit.target_nresults - len(pending) - sum(map(is_viable, results))
     if not pending and not any(map(is_unchecked, results)):
@@ -338,5 +342,5 @@ def _is_in_progress(result: Result) -> bool:
 
 def _is_error(result: Result) -> bool:
     if result.outcome == Outcome.CLIENT_ERROR:
-        return not (result.given_up or result.exceeded_swap_limit)
+        return not (result.abandoned or result.exceeded_swap_limit)
     return result.outcome == Outcome.VALIDATE_ERROR

@@ -10,16 +10,16 @@ from dataclasses import dataclass
 
 from pymw_bridge.boinc.rows import Host, Result, Workunit
 from pymw_bridge.boinc.settings import ProjectSettings
-from pymw_bridge.boinc.transfer.tokens import lot
+from pymw_bridge.boinc.transfer.tokens import keyed_random
 
 __all__ = [
     "SERVER_OWNER",
-    "Mark",
+    "HostUpdate",
     "credit",
-    "goes_alone",
     "is_reliable",
     "needs_replay",
-    "valid_mark",
+    "skips_replication",
+    "update_for_valid_result",
 ]
 
 SERVER_OWNER = 0
@@ -30,7 +30,7 @@ _CREDIT_PER_DAY = 200  # for a 1 GFLOPS machine, which is the speed that estimat
 
 
 @dataclass(frozen=True, slots=True)
-class Mark:
+class HostUpdate:
     """The change to a host's record after one result.
 
     The fields are the arguments of `Store.record_outcomes`.
@@ -48,7 +48,7 @@ def needs_replay(workunit_name: str, settings: ProjectSettings) -> bool:
     """Return True if the workunit is in the random sample that the server or a trusted host must
     also compute.
     """
-    return lot(settings.secret, workunit_name) < settings.replay_share
+    return keyed_random(settings.secret, workunit_name) < settings.replay_share
 
 
 def is_reliable(host: Host, settings: ProjectSettings) -> bool:
@@ -57,14 +57,16 @@ def is_reliable(host: Host, settings: ProjectSettings) -> bool:
     return trusted and host.consecutive_valid >= settings.reliable_after
 
 
-def goes_alone(host: Host, result_name: str, settings: ProjectSettings) -> bool:
+def skips_replication(host: Host, result_name: str, settings: ProjectSettings) -> bool:
     """Return True if the host's result is accepted without confirmation by a second result.
 
     A reliable host with n consecutive valid results is spot-checked once in n results (adaptive
     replication).
     """
     checked_share = 1.0 / max(host.consecutive_valid, 1)
-    return is_reliable(host, settings) and lot(settings.secret, result_name) >= checked_share
+    return (
+        is_reliable(host, settings) and keyed_random(settings.secret, result_name) >= checked_share
+    )
 
 
 def credit(workunit: Workunit, result: Result) -> float:
@@ -78,11 +80,11 @@ def credit(workunit: Workunit, result: Result) -> float:
     return (workunit.seconds_estimate or claimed) * _CREDIT_PER_DAY / _DAY
 
 
-def valid_mark(workunit: Workunit, result: Result, *, confirmed: bool) -> Mark:
+def update_for_valid_result(workunit: Workunit, result: Result, *, confirmed: bool) -> HostUpdate:
     """Return the update to a host's record for a valid result.
 
     Only a result that another owner has `confirmed` extends the host's streak. Otherwise
     unconfirmed results would make spot checks rarer and rarer.
     """
     earned = 0.0 if result.owner == SERVER_OWNER else credit(workunit, result)
-    return Mark(result.host, valid=int(confirmed), credit=earned)
+    return HostUpdate(result.host, valid=int(confirmed), credit=earned)

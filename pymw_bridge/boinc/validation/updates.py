@@ -11,17 +11,17 @@ from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import AssimilateState, ErrorMask, Outcome, ServerState, ValidateState
 from pymw_bridge.boinc.validation.output_check import Finding
-from pymw_bridge.boinc.validation.quorum import Decision, Electorate, Verdict, decide
+from pymw_bridge.boinc.validation.quorum import Decision, QuorumContext, Verdict, decide
 from pymw_bridge.boinc.validation.transitioner import (
     Transition,
-    difference,
+    build_transition,
     is_unchecked,
     is_viable,
     transition,
 )
-from pymw_bridge.boinc.validation.trust import Mark, valid_mark
+from pymw_bridge.boinc.validation.trust import HostUpdate, update_for_valid_result
 
-__all__ = ["conclude"]
+__all__ = ["apply_findings"]
 
 _REFUTED = "did not match the result from the server or a trusted host"
 _MISMATCH = "the result does not match the accepted (canonical) result"
@@ -33,15 +33,15 @@ _OPEN = frozenset({ValidateState.INIT, ValidateState.INCONCLUSIVE})
 class _HostChanges:
     """The host record updates and the distrusted hosts collected during one validation."""
 
-    marks: list[Mark]
+    host_updates: list[HostUpdate]
     distrusted: dict[int, str]
 
 
-def conclude(
+def apply_findings(
     workunit: Workunit,
     results: Sequence[Result],
     findings: Mapping[int, Finding],
-    electorate: Electorate,
+    context: QuorumContext,
     *,
     now: float,
     settings: ProjectSettings,
@@ -58,19 +58,19 @@ def conclude(
         if result.id in findings and is_unchecked(result):
             _record_finding(result, findings[result.id], changes)
     if not workunit.error_mask:
-        decision = decide(workunit, after, electorate, settings)
+        decision = decide(workunit, after, context, settings)
         for result in after:
             if is_viable(result) and result.digest:
                 _apply_decision(workunit, result, decision, changes)
         _update_workunit(workunit, after, decision)
     step = transition(workunit, after, now=now, settings=settings)
     changed = {result.id: result for result in step.changed}
-    return difference(
+    return build_transition(
         step.workunit,
         before,
         [changed.get(result.id, result) for result in after],
         new=step.new,
-        marks=(*changes.marks, *step.marks),
+        host_updates=(*changes.host_updates, *step.host_updates),
         distrusted=tuple(changes.distrusted.items()),
     )
 
@@ -85,11 +85,11 @@ def _record_finding(result: Result, finding: Finding, changes: _HostChanges) -> 
         return
     result.validate_state = ValidateState.INVALID
     if finding.forged:
-        changes.marks.append(Mark(result.host, invalid=1))
+        changes.host_updates.append(HostUpdate(result.host, invalid=1))
         changes.distrusted[result.host] = f"result {result.name} was forged: {finding.problem}"
     else:
         result.outcome = Outcome.VALIDATE_ERROR
-        changes.marks.append(Mark(result.host, errors=1))
+        changes.host_updates.append(HostUpdate(result.host, errors=1))
 
 
 def _apply_decision(
@@ -100,12 +100,12 @@ def _apply_decision(
         return
     if result.id in decision.valid:
         result.validate_state = ValidateState.VALID
-        update = valid_mark(workunit, result, confirmed=decision.confirmed)
+        update = update_for_valid_result(workunit, result, confirmed=decision.confirmed)
         result.credit = update.credit
-        changes.marks.append(update)
+        changes.host_updates.append(update)
     elif result.id in decision.invalid:
         result.validate_state, result.problem = ValidateState.INVALID, _MISMATCH
-        changes.marks.append(Mark(result.host, invalid=1))
+        changes.host_updates.append(HostUpdate(result.host, invalid=1))
         if decision.refuted:
             changes.distrusted[result.host] = f"result {result.name} {_REFUTED}"
     elif result.id in decision.discounted:

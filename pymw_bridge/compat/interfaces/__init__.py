@@ -9,7 +9,7 @@ from typing import Any
 
 from pymw_bridge.compat.interfaces import boinc, generic, grid_simulator, inline, multicore
 from pymw_bridge.options import get_interface as get_current_interface
-from pymw_bridge.options import parse_options, told_by
+from pymw_bridge.options import interface_options, parse_options
 
 __all__ = [
     "boinc",
@@ -35,4 +35,4 @@ def get_interface(name: Any, **options: Any) -> Any:
     kind = None if isinstance(name, str) else _LEGACY_CLASSES.get(name.interface)
     if kind is None:
         return get_current_interface(name, **options)
-    return kind(**{**told_by(name), **options})
+    return kind(**{**interface_options(name), **options})

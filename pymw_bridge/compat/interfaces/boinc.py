@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from pymw_bridge.errors import InterfaceException
-from pymw_bridge.options import WITHOUT_MEANING, get_interface, tell_once
+from pymw_bridge.options import IGNORED_OPTIONS, get_interface, warn_ignored
 
 __all__ = ["BOINCInterface"]
 
@@ -35,11 +35,11 @@ class BOINCInterface:
         **options: Any,
     ) -> None:
         if custom_app_dir:
-            tell_once("custom_app_dir", WITHOUT_MEANING["app_path"][1])
+            warn_ignored("custom_app_dir", IGNORED_OPTIONS["app_path"][1])
         if custom_args:
-            tell_once("custom_args", WITHOUT_MEANING["app_args"][1])
+            warn_ignored("custom_args", IGNORED_OPTIONS["app_args"][1])
         if os.fspath(task_path) != _TASK_PATH:
-            tell_once("task_path", "task files are stored in the project folder")
+            warn_ignored("task_path", "task files are stored in the project folder")
         project = options.pop("project", project_home) or None
         if isinstance(project, str | os.PathLike) and Path(project, "config.xml").is_file():
             raise InterfaceException(
@@ -56,14 +56,14 @@ class BOINCInterface:
     ) -> None:
         """Set how many hosts compute each new task, and how many of them must agree."""
         if max_nbytes is not None:
-            tell_once("max_nbytes", "every result can be up to 32 MB")
+            warn_ignored("max_nbytes", "every result can be up to 32 MB")
         if target_nresults is None and min_quorum is None:
             return
         quorum = min_quorum or 1
         if hasattr(self._interface, "set_quorum"):
             self._interface.set_quorum(quorum, max(quorum, target_nresults or 0))
         elif max(quorum, target_nresults or 0) > 1:
-            tell_once(
+            warn_ignored(
                 "setting the number of hosts per task",
                 "a standalone project takes its validation settings from project.json",
             )

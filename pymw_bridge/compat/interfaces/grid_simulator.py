@@ -43,17 +43,17 @@ class GridSimulatorInterface(SimulatorInterface):
             trace_files = workers
         super().__init__(workers if isinstance(workers, int) else 1, **options)
         # The time at which each added worker is next free.
-        self._free: dict[VirtualHost, float] = {}
+        self._free_at: dict[VirtualHost, float] = {}
         if trace_files:
             self.read_workers_from_fta_tab_files(trace_files)
 
     def add_worker(self, worker: VirtualHost) -> None:
         """Add a simulated worker, and switch to legacy mode without the default hosts."""
         with self._lock:
-            if not self._free:
+            if not self._free_at:
                 self.hosts.clear()
             self.hosts.append(worker)
-            self._free[worker] = worker.timeline.next_available(0.0)
+            self._free_at[worker] = worker.timeline.next_available(0.0)
         self._wake()
 
     def generate_workers(
@@ -66,7 +66,7 @@ class GridSimulatorInterface(SimulatorInterface):
         with the worker's number if they require an argument.
         """
         for _ in range(n):
-            number = len(self._free)
+            number = len(self._free_at)
             trace = _normalise_trace(_call_with_optional_number(avail_func, number))
             self.add_worker(
                 VirtualHost(
@@ -85,13 +85,13 @@ class GridSimulatorInterface(SimulatorInterface):
 
     def get_available_workers(self) -> list[Any]:
         """Return the free workers. In legacy mode, these are the workers that become free first."""
-        if not self._free:
+        if not self._free_at:
             return super().get_available_workers()
         with self._lock:
             if self._paused:
                 return []
-            self.now = max(self.now, min(self._free.values()))
-            return [worker for worker, moment in self._free.items() if moment <= self.now]
+            self.now = max(self.now, min(self._free_at.values()))
+            return [worker for worker, moment in self._free_at.items() if moment <= self.now]
 
     def advance(self, waiting: bool) -> bool:
         """Advance virtual time, and return True if anything changed.
@@ -99,21 +99,21 @@ class GridSimulatorInterface(SimulatorInterface):
         In legacy mode, time moves on until another worker is free, so that a matcher that rejected
         all free workers can try again.
         """
-        if not self._free:
+        if not self._free_at:
             return super().advance(waiting)
         with self._lock:
-            busy = [moment for moment in self._free.values() if moment > self.now]
+            busy = [moment for moment in self._free_at.values() if moment > self.now]
             if not (waiting and busy) or self._paused:
                 return False
             self.now = min(busy)
             return True
 
     def execute_task(self, task: Task, host: VirtualHost) -> None:
-        if not self._free:
+        if not self._free_at:
             super().execute_task(task, host)
             return
         task.task_started()
-        self._here.run(task, partial(self._work, task, host)).tell()
+        self._runner.run(task, partial(self._simulate, task, host)).deliver()
 
     def get_status(self) -> dict[str, Any]:
         """Return the simulator's status with the legacy keys added.
@@ -122,7 +122,7 @@ class GridSimulatorInterface(SimulatorInterface):
         """
         status = super().get_status()
         with self._lock:
-            if self._free:
+            if self._free_at:
                 status["virtual_seconds"] = self._last_end
             status["cur_sim_time"] = status["virtual_seconds"]
             status["num_executed_tasks"] = len(self._cpu)
@@ -133,13 +133,13 @@ class GridSimulatorInterface(SimulatorInterface):
 
     _last_end = 0.0
 
-    def _work(self, task: Task, worker: VirtualHost) -> float:
+    def _simulate(self, task: Task, worker: VirtualHost) -> float:
         """Occupy the worker for the CPU seconds that the task estimates, and return that number."""
         seconds = _cost(task, worker)
         with self._lock:
-            begin = max(self.now, self._free[worker])
+            begin = max(self.now, self._free_at[worker])
             end = worker.timeline.finish(begin, seconds)
-            self._free[worker] = worker.timeline.next_available(end)
+            self._free_at[worker] = worker.timeline.next_available(end)
             self._last_end = max(self._last_end, end)
             self._wall.append(end - begin)
             self._cpu.append(seconds)

@@ -9,15 +9,15 @@ import hashlib
 from pathlib import Path
 
 from pymw_bridge.interpreter.errors import ImageError
-from pymw_bridge.interpreter.fastpaths.binary import Kind, joined, sections
+from pymw_bridge.interpreter.fastpaths.binary import Kind, assemble, sections
 from pymw_bridge.interpreter.fastpaths.functions import replace_functions
 from pymw_bridge.interpreter.fastpaths.module import Module
 
-__all__ = ["key", "quickened"]
+__all__ = ["add_fast_paths", "key"]
 
 _HERE = Path(__file__).parent
-_MODULE = 1
-_KNOWN_BY = "PyObject_RichCompare"
+_MODULE_SECTION = 1
+_MARKER_EXPORT = "PyObject_RichCompare"
 
 
 def key() -> str:
@@ -28,7 +28,7 @@ def key() -> str:
     return digest.hexdigest()
 
 
-def quickened(image: bytes) -> bytes:
+def add_fast_paths(image: bytes) -> bytes:
     """Return a copy of the runtime image in which CPython's comparison functions are faster.
 
     Python code behaves the same. Raises `ImageError` if the image does not contain the CPython
@@ -36,8 +36,10 @@ def quickened(image: bytes) -> bytes:
     """
     parts = list(sections(image))
     for index, (kind, content) in enumerate(parts):
-        if kind == _MODULE and _KNOWN_BY in (module := Module(content)).exports(Kind.FUNCTION):
+        if kind == _MODULE_SECTION and _MARKER_EXPORT in (module := Module(content)).exports(
+            Kind.FUNCTION
+        ):
             replace_functions(module, (_HERE / "comparisons.wat").read_text("utf-8"))
-            parts[index] = _MODULE, bytes(module)
-            return joined(image, parts)
+            parts[index] = _MODULE_SECTION, bytes(module)
+            return assemble(image, parts)
     raise ImageError("This runtime image contains no Python interpreter to optimise.")

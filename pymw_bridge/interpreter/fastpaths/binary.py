@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from enum import IntEnum
 
-HEADER = 8
+HEADER_SIZE = 8
 
 
 class Section(IntEnum):
@@ -39,7 +39,7 @@ class Reader:
         self.at += count
         return self.data[self.at - count : self.at]
 
-    def number(self) -> int:
+    def read_uint(self) -> int:
         """Read an unsigned LEB128 integer."""
         value = shift = 0
         while True:
@@ -49,19 +49,19 @@ class Reader:
             if byte < 128:
                 return value
 
-    def piece(self) -> bytes:
+    def read_bytes(self) -> bytes:
         """Read a length-prefixed byte string."""
-        return self.take(self.number())
+        return self.take(self.read_uint())
 
-    def each(self, read: Callable[[], object]) -> Iterator[bytes]:
+    def read_vector(self, read: Callable[[], object]) -> Iterator[bytes]:
         """Yield the raw bytes of each item in a vector. `read` must consume exactly one item."""
-        for _ in range(self.number()):
+        for _ in range(self.read_uint()):
             began = self.at
             read()
             yield self.data[began : self.at]
 
 
-def number(value: int) -> bytes:
+def encode_uint(value: int) -> bytes:
     """Encode an unsigned integer as LEB128."""
     written = bytearray()
     while value > 127:
@@ -70,24 +70,26 @@ def number(value: int) -> bytes:
     return bytes([*written, value])
 
 
-def piece(content: bytes) -> bytes:
+def encode_bytes(content: bytes) -> bytes:
     """Return the bytes prefixed with their length in LEB128."""
-    return number(len(content)) + content
+    return encode_uint(len(content)) + content
 
 
-def items(parts: Iterable[bytes]) -> bytes:
+def encode_vector(parts: Iterable[bytes]) -> bytes:
     """Join already encoded items into a WebAssembly vector, prefixed with the item count."""
     listed = list(parts)
-    return number(len(listed)) + b"".join(listed)
+    return encode_uint(len(listed)) + b"".join(listed)
 
 
 def sections(binary: bytes) -> Iterator[tuple[int, bytes]]:
     """Yield `(section ID, content)` for each section of a WebAssembly module or component."""
-    reader = Reader(binary, HEADER)
+    reader = Reader(binary, HEADER_SIZE)
     while reader.at < len(binary):
-        yield reader.byte(), reader.piece()
+        yield reader.byte(), reader.read_bytes()
 
 
-def joined(header: bytes, parts: Iterable[tuple[int, bytes]]) -> bytes:
+def assemble(header: bytes, parts: Iterable[tuple[int, bytes]]) -> bytes:
     """Assemble a WebAssembly module or component from its header and `(ID, content)` sections."""
-    return header[:HEADER] + b"".join(bytes([kind]) + piece(content) for kind, content in parts)
+    return header[:HEADER_SIZE] + b"".join(
+        bytes([kind]) + encode_bytes(content) for kind, content in parts
+    )

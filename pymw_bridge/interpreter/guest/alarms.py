@@ -31,8 +31,8 @@ class Alarms:
         self.interrupt: Callable[[bool], None] = lambda wanted: None
         self.next: int | None = None
         self._queue: list[tuple[int, int, Alarm]] = []
-        self._made = 0
-        self._loud = 0
+        self._sequence = 0
+        self._interrupting = 0
 
     def at(
         self, when: int, action: Callable[[], None], *, quiet: bool = False, of_agent: bool = False
@@ -44,8 +44,8 @@ class Alarms:
         that the agent started.
         """
         alarm = Alarm(when, action, quiet, of_agent)
-        self._made += 1
-        heapq.heappush(self._queue, (when, self._made, alarm))
+        self._sequence += 1
+        heapq.heappush(self._queue, (when, self._sequence, alarm))
         self._count(alarm, 1)
         return alarm
 
@@ -68,5 +68,5 @@ class Alarms:
             heapq.heappop(self._queue)
         self.next = self._queue[0][0] if self._queue else None
         if not alarm.quiet:
-            self._loud += delta
-            self.interrupt(self._loud > 0)
+            self._interrupting += delta
+            self.interrupt(self._interrupting > 0)

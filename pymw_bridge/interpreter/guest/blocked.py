@@ -12,9 +12,9 @@ import subprocess
 import time
 from typing import Any
 
-from pymw_bridge.interpreter.guest.scheduler import NOBODY
+from pymw_bridge.interpreter.guest.scheduler import DEADLOCK_MESSAGE
 
-_SHARED = (
+_MULTIPROCESSING_NAMES = (
     *("Process", "Pool", "Manager", "Pipe", "Queue", "SimpleQueue", "JoinableQueue"),
     *("Value", "Array", "RawValue", "RawArray", "Lock", "RLock", "Condition", "Event"),
     *("Semaphore", "BoundedSemaphore", "Barrier"),
@@ -26,7 +26,7 @@ def install() -> None:
     process: Any = subprocess.Popen
     process.__init__ = _no_process
     process.__del__ = lambda self: None
-    _close_multiprocessing()
+    _block_multiprocessing()
     socket_class: Any = socket.socket
     socket_class.__init__ = _no_network
     socket_class.close = lambda self: None
@@ -40,7 +40,7 @@ def install() -> None:
         "getnameinfo",
         "gethostbyname_ex",
     ):
-        setattr(socket, name, _no_names)
+        setattr(socket, name, _no_dns)
     socket.gethostname = lambda: "sandbox"
     socket.getfqdn = lambda name="": "sandbox"
     module: Any = select
@@ -56,11 +56,11 @@ class NoProcessPool:
         _no_process(self)
 
 
-def _close_multiprocessing() -> None:
+def _block_multiprocessing() -> None:
     """Replace the `multiprocessing` API with stubs. Only `cpu_count` works, and it returns 1."""
     package: Any = multiprocessing
     context: Any = multiprocessing.context.BaseContext
-    for name in [n for n in _SHARED if hasattr(package, n)]:
+    for name in [n for n in _MULTIPROCESSING_NAMES if hasattr(package, n)]:
         setattr(package, name, NoProcessPool)
         setattr(context, name, NoProcessPool)
     package.cpu_count = context.cpu_count = lambda *self: 1
@@ -78,7 +78,7 @@ def _no_network(*arguments: Any, **options: Any) -> Any:
     raise PermissionError("there is no network in the sandbox")
 
 
-def _no_names(*arguments: Any, **options: Any) -> Any:
+def _no_dns(*arguments: Any, **options: Any) -> Any:
     raise socket.gaierror(socket.EAI_NONAME, "there is no network in the sandbox")
 
 
@@ -86,6 +86,6 @@ def _select(
     readers: Any, writers: Any, others: Any, timeout: float | None = None, /
 ) -> tuple[list[Any], list[Any], list[Any]]:
     if timeout is None:
-        raise RuntimeError(NOBODY)
+        raise RuntimeError(DEADLOCK_MESSAGE)
     time.sleep(max(timeout, 0))
     return [], [], []

@@ -21,12 +21,12 @@ from pymw_bridge.interpreter.guest import blocked, numpy_support, signals, threa
 from pymw_bridge.interpreter.guest.clocks import Clocks
 from pymw_bridge.interpreter.guest.files import MemoryFiles
 from pymw_bridge.interpreter.guest.os_calls import System
-from pymw_bridge.interpreter.guest.scheduler import TURNS
+from pymw_bridge.interpreter.guest.scheduler import SCHEDULER
 from pymw_bridge.interpreter.guest.streams import empty_input, text_stream
 
 HOME = ENVIRONMENT["HOME"]
 MAX_RECURSION = 50_000
-_PIECE = 60 * 1024
+_CHUNK_SIZE = 60 * 1024
 
 
 class Host(Protocol):
@@ -76,7 +76,7 @@ class Machine:
         """Send text to the host on the notes stream, which is separate from stdout and stderr."""
         self._host.host_write(3, text)
 
-    def settle(self) -> None:
+    def freeze(self) -> None:
         """Prepare the interpreter for the memory snapshot. This is the last step of an
         image build.
         """
@@ -89,8 +89,8 @@ class Machine:
     def _replace_system(self) -> None:
         posix: Any = sys.modules["posix"]
         replaced: dict[int, Any] = {}
-        TURNS.clock, TURNS.let_pass = self._host.host_clock, self._host.host_sleep
-        clocks = Clocks(TURNS.time, TURNS.sleep)
+        SCHEDULER.clock, SCHEDULER.advance_clock = self._host.host_clock, self._host.host_sleep
+        clocks = Clocks(SCHEDULER.time, SCHEDULER.sleep)
         for module, functions in (
             (posix, {**self._system.functions(), "urandom": self._urandom}),
             (time, clocks.functions()),
@@ -102,14 +102,14 @@ class Machine:
                 setattr(module, name, function)
         os_module: Any = os
         os_module.system = self._system.system
-        _spread(replaced)
-        self._forget_descriptors()
+        _replace_everywhere(replaced)
+        self._disable_fd_functions()
 
     def _openers(self) -> dict[str, Callable[..., Any]]:
         opened = self._system.opened
         return {"open": opened.open, "open_code": opened.open_code}
 
-    def _forget_descriptors(self) -> None:
+    def _disable_fd_functions(self) -> None:
         """Declare descriptor-based file operations unsupported, so that libraries use
         plain paths.
         """
@@ -126,16 +126,16 @@ class Machine:
         sys.stderr = sys.__stderr__ = text_stream(2, self._host.host_write)  # type: ignore[misc]
 
     def _print(self, target: int, data: bytes) -> None:
-        for start in range(0, len(data), _PIECE):
-            piece = data[start : start + _PIECE]
+        for start in range(0, len(data), _CHUNK_SIZE):
+            piece = data[start : start + _CHUNK_SIZE]
             self._host.host_write(target, piece.decode("latin-1"))
 
     def _urandom(self, size: int, /) -> bytes:
         if size < 0:
             raise ValueError("negative argument not allowed")
         pieces = []
-        for start in range(0, size, _PIECE):
-            count = min(_PIECE, size - start)
+        for start in range(0, size, _CHUNK_SIZE):
+            count = min(_CHUNK_SIZE, size - start)
             pieces.append(self._host.host_random(count).encode("latin-1"))
         return b"".join(pieces)
 
@@ -164,7 +164,7 @@ def _seed_cheaply() -> None:
     module.seed = seed
 
 
-def _spread(replaced: Mapping[int, Any]) -> None:
+def _replace_everywhere(replaced: Mapping[int, Any]) -> None:
     """Replace functions in all imported modules. `replaced` maps `id(old)` to the new function."""
     for module in list(sys.modules.values()):
         for name, value in list(vars(module).items()):

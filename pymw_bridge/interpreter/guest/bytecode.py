@@ -11,13 +11,13 @@ from types import CodeType, FrameType
 
 from pymw_bridge.interpreter.constants import ENVIRONMENT
 
-_FOLDERS = (f"{ENVIRONMENT['HOME']}/", f"{ENVIRONMENT['TMPDIR']}/")
-_LIMITED = {"join", "result", "exception", "wait", "as_completed", "sleep"}
+_AGENT_FOLDERS = (f"{ENVIRONMENT['HOME']}/", f"{ENVIRONMENT['TMPDIR']}/")
+_TIMED_WAITS = {"join", "result", "exception", "wait", "as_completed", "sleep"}
 """Names of blocking calls that take a timeout or duration as an argument."""
 _WAITS = ("sleep", "wait", "get", "acquire")
-_LOOKS = ("is_set", "is_alive", "empty", "locked", "time", "monotonic", "perf_counter")
+_PURE_CALLS = ("is_set", "is_alive", "empty", "locked", "time", "monotonic", "perf_counter")
 """Names of calls that have no side effects."""
-_HARMLESS = (
+_PURE_OPCODES = (
     *("LOAD_", "STORE_FAST", "POP_JUMP_IF_", "IMPORT_", "PUSH_NULL", "RESUME", "NOP", "NOT_TAKEN"),
     *("COPY", "SWAP", "POP_TOP", "MAKE_CELL", "TO_BOOL", "UNARY_", "COMPARE_OP", "IS_OP"),
     *("CONTAINS_OP", "BINARY_OP", "CACHE", "EXTENDED_ARG"),
@@ -25,12 +25,12 @@ _HARMLESS = (
 
 
 @cache
-def is_baked(filename: str) -> bool:
+def is_image_code(filename: str) -> bool:
     """Return True if the source file is part of the runtime image rather than an agent's code."""
-    return filename.startswith(("/", "<frozen ")) and not filename.startswith(_FOLDERS)
+    return filename.startswith(("/", "<frozen ")) and not filename.startswith(_AGENT_FOLDERS)
 
 
-def will_limit(frame: FrameType | None) -> bool:
+def will_wait_with_timeout(frame: FrameType | None) -> bool:
     """Return True if any of the agent's functions on the call stack contains a wait with a timeout.
 
     A thread that such a function starts should run during that wait, because only then is the
@@ -38,19 +38,19 @@ def will_limit(frame: FrameType | None) -> bool:
     """
     while frame is not None:
         code = frame.f_code
-        if not is_baked(code.co_filename) and _limits(code):
+        if not is_image_code(code.co_filename) and _has_timed_wait(code):
             return True
         frame = frame.f_back
     return False
 
 
 @cache
-def _limits(code: CodeType) -> bool:
-    if _LIMITED.isdisjoint(code.co_names):
+def _has_timed_wait(code: CodeType) -> bool:
+    if _TIMED_WAITS.isdisjoint(code.co_names):
         return False
     steps = list(dis.get_instructions(code))
     for index, step in enumerate(steps):
-        if step.argval in _LIMITED and _is_called(steps, index):
+        if step.argval in _TIMED_WAITS and _is_called(steps, index):
             before, after = steps[index - 1], steps[index + 1]
             is_string_join = before.opname == "LOAD_CONST" or before.argval == "path"
             if not is_string_join and not (after.opname == "CALL" and after.arg == 0):
@@ -63,14 +63,14 @@ def _is_called(steps: list[dis.Instruction], index: int) -> bool:
     return "NULL" in steps[index].argrepr or steps[index + 1].opname == "PUSH_NULL"
 
 
-def waits_first(function: object) -> bool:
+def starts_with_wait(function: object) -> bool:
     """Return True if the function's first action is a blocking call such as `sleep` or `get`."""
     code = getattr(function, "__code__", None)
     first = _first_call(code) if isinstance(code, CodeType) else None
     return first is not None and first[1] in _WAITS
 
 
-def can_begin_again(frame: FrameType | None, bottom: CodeType) -> bool:
+def can_restart(frame: FrameType | None, bottom: CodeType) -> bool:
     """Return True if a waiting thread can be restarted without repeating any side effect.
 
     This requires every agent function on the stack, from `frame` down to `bottom`, to be at its
@@ -83,7 +83,7 @@ def can_begin_again(frame: FrameType | None, bottom: CodeType) -> bool:
     """
     while frame is not None and frame.f_code is not bottom:
         code = frame.f_code
-        if not is_baked(code.co_filename):
+        if not is_image_code(code.co_filename):
             first = _first_call(code)
             if first is None or first[0] != frame.f_lasti:
                 return False
@@ -102,24 +102,24 @@ def _first_call(code: CodeType) -> tuple[int, str] | None:
     name = ""
     for index, step in enumerate(steps):
         if step.opname.startswith("STORE_FAST"):
-            kept |= _stored(step)
-        elif step.opname.startswith("CALL") and name not in _LOOKS:
-            is_stateless = all(kept.isdisjoint(_stored(later)) for later in steps[index:])
-            return (step.offset, name) if is_stateless and _can_leave(code, steps, index) else None
-        elif not step.opname.startswith(("CALL", *_HARMLESS)):
+            kept |= _stored_names(step)
+        elif step.opname.startswith("CALL") and name not in _PURE_CALLS:
+            is_stateless = all(kept.isdisjoint(_stored_names(later)) for later in steps[index:])
+            return (step.offset, name) if is_stateless and _can_unwind(code, steps, index) else None
+        elif not step.opname.startswith(("CALL", *_PURE_OPCODES)):
             return None
         elif _is_called(steps, index):
             name = str(step.argval)
     return None
 
 
-def _stored(step: dis.Instruction) -> set[str]:
+def _stored_names(step: dis.Instruction) -> set[str]:
     if not step.opname.startswith("STORE_FAST"):
         return set()
     return set(step.argval) if isinstance(step.argval, tuple) else {step.argval}
 
 
-def _can_leave(code: CodeType, steps: list[dis.Instruction], index: int) -> bool:
+def _can_unwind(code: CodeType, steps: list[dis.Instruction], index: int) -> bool:
     """Return True if no `finally` or bare `except` block covers the instruction at this index."""
     indices = {step.offset: index for index, step in enumerate(steps)}
     for entry in dis._parse_exception_table(code):  # type: ignore[attr-defined]

@@ -8,7 +8,7 @@ from typing import Any
 
 from pymw_bridge.interpreter.constants import EPOCH
 
-_LONGEST = 10**9  # Longer sleeps are cut to this many seconds.
+_MAX_SLEEP = 10**9  # Longer sleeps are cut to this many seconds.
 
 
 class Clocks:
@@ -51,4 +51,4 @@ class Clocks:
             raise ValueError("Invalid value NaN (not a number)")
         if seconds < 0:
             raise ValueError("sleep length must be non-negative")
-        self._sleep(int(min(seconds, _LONGEST) * 1e9))
+        self._sleep(int(min(seconds, _MAX_SLEEP) * 1e9))

@@ -30,7 +30,7 @@ _ENTRY_BYTES = 200  # Overlay space charged per entry, so that empty files are n
 _Path = str | bytes | os.PathLike[str]
 
 
-def failure(number: int, path: str | None = None) -> OSError:
+def os_error(number: int, path: str | None = None) -> OSError:
     """Return the `OSError` (or subclass) for an errno value, with the standard message."""
     return OSError(number, os.strerror(number), path)
 
@@ -80,7 +80,7 @@ class MemoryFiles:
         """Return the normalised absolute path. Raise `FileNotFoundError` for an empty path."""
         text = os.fsdecode(path)
         if not text:
-            raise failure(errno.ENOENT, text)
+            raise os_error(errno.ENOENT, text)
         if "\0" in text:
             raise ValueError("embedded null byte")
         return "/" + posixpath.normpath(posixpath.join(self.here, text)).lstrip("/")
@@ -95,7 +95,7 @@ class MemoryFiles:
         while steps:
             name, node = steps.pop(), ancestors[-1]
             if not isinstance(node, Folder):
-                raise failure(errno.ENOTDIR, os.fsdecode(path))
+                raise os_error(errno.ENOTDIR, os.fsdecode(path))
             if name == "..":
                 del ancestors[max(len(ancestors) - 1, 1) :]
             elif name != ".":
@@ -105,7 +105,7 @@ class MemoryFiles:
                     continue
                 links += 1
                 if links > MAX_LINKS:
-                    raise failure(errno.ELOOP, os.fsdecode(path))
+                    raise os_error(errno.ELOOP, os.fsdecode(path))
                 steps += entry.target.split("/")[::-1]
         return ancestors[-1]
 
@@ -128,14 +128,14 @@ class MemoryFiles:
     def _entry(self, folder: Folder, name: str, path: _Path) -> File | Folder | Link:
         found = folder.entries.get(name)
         if found is None:
-            raise failure(errno.ENOENT, os.fsdecode(path))
+            raise os_error(errno.ENOENT, os.fsdecode(path))
         return found
 
     def folder(self, path: _Path) -> Folder:
         """Return the folder at `path`. Raise `NotADirectoryError` if the path is a file."""
         node = self.find(path)
         if not isinstance(node, Folder):
-            raise failure(errno.ENOTDIR, os.fsdecode(path))
+            raise os_error(errno.ENOTDIR, os.fsdecode(path))
         return node
 
     def parent(self, path: _Path) -> tuple[Folder, str]:
@@ -145,9 +145,9 @@ class MemoryFiles:
         try:
             folder = self.folder(directory or ".")
         except OSError as error:  # Report the requested path, not its parent.
-            raise failure(error.errno or errno.ENOENT, os.fsdecode(path)) from None
+            raise os_error(error.errno or errno.ENOENT, os.fsdecode(path)) from None
         if name in _DOTS:
-            raise failure(errno.EBUSY, os.fsdecode(path))
+            raise os_error(errno.EBUSY, os.fsdecode(path))
         return folder, name
 
     # -- creating --------------------------------------------------------------------------------
@@ -170,7 +170,7 @@ class MemoryFiles:
         for part in folders:
             entry = node.entries.setdefault(part, Folder(0))
             if not isinstance(entry, Folder):
-                raise failure(errno.ENOTDIR, path)
+                raise os_error(errno.ENOTDIR, path)
             entry.number = entry.number or self._number()
             node = entry
         node.entries[name] = file
@@ -187,20 +187,20 @@ class MemoryFiles:
         """Create an empty folder. Raise `FileExistsError` if the path exists."""
         if posixpath.basename(os.fsdecode(path).rstrip("/")) in _DOTS:
             self.find(path)
-            raise failure(errno.EEXIST, os.fsdecode(path))
+            raise os_error(errno.EEXIST, os.fsdecode(path))
         folder, name = self.parent(path)
         if name in folder.entries:
-            raise failure(errno.EEXIST, os.fsdecode(path))
+            raise os_error(errno.EEXIST, os.fsdecode(path))
         if self.absolute(path).count("/") > MAX_DEPTH:
-            raise failure(errno.ENAMETOOLONG, os.fsdecode(path))
+            raise os_error(errno.ENAMETOOLONG, os.fsdecode(path))
         self._charge_entry(path)
         folder.entries[name] = Folder(self._number())
 
     def _charge_entry(self, path: _Path) -> None:
         if len(posixpath.basename(os.fsdecode(path))) > 255:
-            raise failure(errno.ENAMETOOLONG, os.fsdecode(path))
+            raise os_error(errno.ENAMETOOLONG, os.fsdecode(path))
         if self.entries_left < 1:
-            raise failure(errno.ENOSPC, os.fsdecode(path))
+            raise os_error(errno.ENOSPC, os.fsdecode(path))
         self.charge(_ENTRY_BYTES)
         self.entries_left -= 1
 
@@ -213,24 +213,24 @@ class MemoryFiles:
         are left.
         """
         if size > self.left:
-            raise failure(errno.ENOSPC)
+            raise os_error(errno.ENOSPC)
         self.left -= size
 
     def empty(self, file: File) -> None:
         """Truncate the file to zero bytes and return its space to the write quota."""
         if isinstance(file.data, bytearray):
-            self._give_back(len(file.data))
+            self._refund(len(file.data))
         file.data = b""
 
-    def _give_back(self, size: int) -> None:
+    def _refund(self, size: int) -> None:
         self.left = min(self.left + size, self._limit)
 
-    def _forget(self, node: File | Folder | Link) -> None:
+    def _release_entry(self, node: File | Folder | Link) -> None:
         """Return a deleted entry's space to the quota. The content of an open file
         stays charged.
         """
         self.entries_left = min(self.entries_left + 1, MAX_ENTRIES)
-        self._give_back(_ENTRY_BYTES)
+        self._refund(_ENTRY_BYTES)
         if isinstance(node, File) and not node.opened:
             self.empty(node)
 
@@ -239,16 +239,16 @@ class MemoryFiles:
     def remove(self, path: _Path) -> None:
         """Remove a file."""
         if isinstance(self.entry(path), Folder):
-            raise failure(errno.EISDIR, os.fsdecode(path))
+            raise os_error(errno.EISDIR, os.fsdecode(path))
         folder, name = self.parent(path)
-        self._forget(folder.entries.pop(name))
+        self._release_entry(folder.entries.pop(name))
 
     def remove_folder(self, path: _Path) -> None:
         """Remove an empty folder."""
         if self.folder(path).entries:
-            raise failure(errno.ENOTEMPTY, os.fsdecode(path))
+            raise os_error(errno.ENOTEMPTY, os.fsdecode(path))
         folder, name = self.parent(path)
-        self._forget(folder.entries.pop(name))
+        self._release_entry(folder.entries.pop(name))
 
     def rename(self, source: _Path, target: _Path) -> None:
         """Move a file or folder, replacing an existing target as `os.rename` does."""
@@ -257,16 +257,16 @@ class MemoryFiles:
         node = self.entry(source)
         present = new.entries.get(new_name)
         if isinstance(node, File) and os.fsdecode(target).endswith("/"):
-            raise failure(errno.ENOTDIR, os.fsdecode(target))
+            raise os_error(errno.ENOTDIR, os.fsdecode(target))
         if present is node:
             return
-        if isinstance(node, Folder) and _holds(node, new):
-            raise failure(errno.EINVAL, os.fsdecode(target))
-        if isinstance(present, Folder) and _holds(present, old):
-            raise failure(errno.ENOTEMPTY, os.fsdecode(target))
+        if isinstance(node, Folder) and _contains(node, new):
+            raise os_error(errno.EINVAL, os.fsdecode(target))
+        if isinstance(present, Folder) and _contains(present, old):
+            raise os_error(errno.ENOTEMPTY, os.fsdecode(target))
         if present is not None:
             _check_replaced(present, node, os.fsdecode(target))
-            self._forget(present)
+            self._release_entry(present)
         del old.entries[old_name]
         new.entries[new_name] = node
 
@@ -290,20 +290,20 @@ class MemoryFiles:
         self.here = self.absolute(path)
 
 
-def _holds(folder: Folder, other: Folder) -> bool:
+def _contains(folder: Folder, other: Folder) -> bool:
     """Return True if `other` is `folder` or one of its descendants."""
     inner = (entry for entry in folder.entries.values() if isinstance(entry, Folder))
-    return folder is other or any(_holds(entry, other) for entry in inner)
+    return folder is other or any(_contains(entry, other) for entry in inner)
 
 
 def _check_replaced(present: File | Folder | Link, new: File | Folder | Link, path: str) -> None:
     if isinstance(present, Folder):
         if not isinstance(new, Folder):
-            raise failure(errno.EISDIR, path)
+            raise os_error(errno.EISDIR, path)
         if present.entries:
-            raise failure(errno.ENOTEMPTY, path)
+            raise os_error(errno.ENOTEMPTY, path)
     elif isinstance(new, Folder):
-        raise failure(errno.ENOTDIR, path)
+        raise os_error(errno.ENOTDIR, path)
 
 
 def status_of(node: File | Folder | Link) -> os.stat_result:

@@ -11,12 +11,12 @@ from collections.abc import Callable
 from types import CodeType
 from typing import Any
 
-from pymw_bridge.interpreter.guest.bytecode import is_baked
+from pymw_bridge.interpreter.guest.bytecode import is_image_code
 
 _TOOL = 4  # A `sys.monitoring` tool ID that is not reserved for any kind of tool.
 
 
-def prepare(beat: Callable[[int], int]) -> Callable[[bool], None]:
+def prepare(poll: Callable[[int], int]) -> Callable[[bool], None]:
     """Register the monitoring callbacks and return a function that turns them on or off.
 
     While they are on, `poll(events)` is called with the number of events since its last call. Its
@@ -26,7 +26,7 @@ def prepare(beat: Callable[[int], int]) -> Callable[[bool], None]:
     monitoring = python.monitoring
     events = monitoring.events
     monitoring.use_tool_id(_TOOL, "timers")
-    tick = _counting(beat, monitoring)
+    tick = _make_callback(poll, monitoring)
     for event in (events.JUMP, events.PY_START):
         monitoring.register_callback(_TOOL, event, tick)
     is_on = False
@@ -40,7 +40,7 @@ def prepare(beat: Callable[[int], int]) -> Callable[[bool], None]:
     return switch
 
 
-def _counting(poll: Callable[[int], int], monitoring: Any) -> Callable[..., Any]:
+def _make_callback(poll: Callable[[int], int], monitoring: Any) -> Callable[..., Any]:
     """Return the monitoring callback, which usually only counts and occasionally calls `poll`."""
     left = step = rest = skipped = 1
 
@@ -52,7 +52,7 @@ def _counting(poll: Callable[[int], int], monitoring: Any) -> Callable[..., Any]
     def check(code: CodeType) -> Any:
         nonlocal left, step, rest, skipped
         left = 1
-        if is_baked(code.co_filename):
+        if is_image_code(code.co_filename):
             return monitoring.DISABLE
         rest -= step
         if rest <= 0:

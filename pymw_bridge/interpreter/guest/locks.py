@@ -14,7 +14,7 @@ from collections.abc import Callable
 from math import isnan
 from typing import Any
 
-from pymw_bridge.interpreter.guest.scheduler import TURNS
+from pymw_bridge.interpreter.guest.scheduler import SCHEDULER
 
 
 class Lock:
@@ -30,11 +30,11 @@ class Lock:
         """
         if not blocking or timeout != -1:
             _check_wait(blocking, timeout)
-        if TURNS.alarms.next is not None:
-            TURNS.look()
+        if SCHEDULER.alarms.next is not None:
+            SCHEDULER.fire_due()
         if self._held and blocking:
             self._wanted = True
-            TURNS.wait(self._is_free, None if timeout == -1 else timeout)
+            SCHEDULER.wait(self._is_free, None if timeout == -1 else timeout)
         if self._held:
             return False
         self._held = True
@@ -50,7 +50,7 @@ class Lock:
         self._held = False
         if self._wanted:
             self._wanted = False
-            TURNS.changes += 1
+            SCHEDULER.changes += 1
 
     def locked(self) -> bool:
         """Return True if the lock is held."""
@@ -68,12 +68,12 @@ class Lock:
 def _enter(lock: Any) -> bool:
     """Acquire the lock for a `with` block, and delay timer threads until the block ends."""
     lock.acquire()
-    TURNS.locked += 1
+    SCHEDULER.locked += 1
     return True
 
 
 def _exit(lock: Any, *error: object) -> None:
-    TURNS.locked -= 1
+    SCHEDULER.locked -= 1
     lock.release()
 
 
@@ -90,7 +90,7 @@ def _check_wait(blocking: bool, timeout: float) -> None:
 
 def install() -> None:
     """Replace the standard library's locks and patch its conditions, events and queues."""
-    spread(
+    replace_everywhere(
         {
             id(_thread.allocate_lock): Lock,
             id(_thread.LockType): Lock,
@@ -101,44 +101,44 @@ def install() -> None:
     module._CRLock = None  # The pure Python RLock tracks which emulated thread holds it.
     module._PyRLock.__enter__, module._PyRLock.__exit__ = _enter, _exit
     condition: Any = threading.Condition
-    condition.notify = _noting(condition.notify)
+    condition.notify = _counting_changes(condition.notify)
     event: Any = threading.Event
     event.is_set = event.isSet = _is_set
     for kind, names in ((queue.Queue, ("empty", "full", "qsize", "get_nowait", "put_nowait")),):
         for name in names:
-            setattr(kind, name, asking(getattr(kind, name)))
+            setattr(kind, name, yielding(getattr(kind, name)))
 
 
-def spread(instead: dict[int, Any]) -> None:
+def replace_everywhere(replacements: dict[int, Any]) -> None:
     """Replace objects in all imported modules. `replacements` maps `id(old)` to the new object."""
     for module in list(sys.modules.values()):
         if module.__name__.startswith(("importlib._", "_frozen_importlib")):
             continue  # Imports never wait, and the import system relies on its own locks.
         for name, value in list(vars(module).items()):
-            if id(value) in instead:
-                setattr(module, name, instead[id(value)])
+            if id(value) in replacements:
+                setattr(module, name, replacements[id(value)])
 
 
-def asking(method: Callable[..., Any]) -> Callable[..., Any]:
+def yielding(method: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap a method that reports on other threads, so that runnable threads run before it."""
 
     def wrapper(self: Any, *arguments: Any, **options: Any) -> Any:
-        TURNS.ask()
+        SCHEDULER.run_pending()
         return method(self, *arguments, **options)
 
     return wrapper
 
 
 def _is_set(self: Any) -> bool:
-    TURNS.ask()
+    SCHEDULER.run_pending()
     if not self._flag:
-        TURNS.look_in_vain()
+        SCHEDULER.record_failed_poll()
     return bool(self._flag)
 
 
-def _noting(notify: Callable[..., None]) -> Callable[..., None]:
+def _counting_changes(notify: Callable[..., None]) -> Callable[..., None]:
     def wrapper(self: Any, n: int = 1) -> None:
-        TURNS.changes += 1
+        SCHEDULER.changes += 1
         notify(self, n)
 
     return wrapper

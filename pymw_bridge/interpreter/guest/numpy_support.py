@@ -7,7 +7,7 @@ import sys
 from importlib import import_module
 from typing import Any
 
-_BAKED = __file__.partition("/pymw_bridge/")[0]
+_IMAGE_ROOT = __file__.partition("/pymw_bridge/")[0]
 MODULES = [
     "numpy",
     "numpy.fft",
@@ -32,7 +32,7 @@ def modules() -> list[str]:
     Being importable is not enough, because the image builder also finds the packages of the host's
     Python, which are not compiled for WebAssembly.
     """
-    if not os.path.isdir(f"{_BAKED}/numpy"):
+    if not os.path.isdir(f"{_IMAGE_ROOT}/numpy"):
         return []
     numpy: Any = import_module("numpy")
     # f2py needs a compiler, and `from numpy import *` would try to import it.

@@ -9,7 +9,7 @@ import os
 from collections.abc import Callable
 from typing import Any
 
-from pymw_bridge.interpreter.guest.files import File, Folder, MemoryFiles, Sink, failure, status_of
+from pymw_bridge.interpreter.guest.files import File, Folder, MemoryFiles, Sink, os_error, status_of
 
 MAX_OPEN = 64
 _MODES = {"r": os.O_RDONLY, "w": os.O_WRONLY, "a": os.O_WRONLY, "x": os.O_WRONLY}
@@ -19,7 +19,7 @@ _FLAGS = {
     "a": os.O_CREAT | os.O_APPEND,
     "x": os.O_CREAT | os.O_EXCL,
 }
-_MARKS = (
+_BYTE_ORDER_MARKS = (
     (codecs.BOM_UTF8, "utf-8-sig"),
     (codecs.BOM_UTF16_LE, "utf-16"),
     (codecs.BOM_UTF16_BE, "utf-16"),
@@ -38,8 +38,8 @@ class OpenFile(io.RawIOBase):
         self._may_read = flags & _ACCESS in (os.O_RDONLY, os.O_RDWR)
         self._may_write = flags & _ACCESS in (os.O_WRONLY, os.O_RDWR)
         self._appends = bool(flags & os.O_APPEND)
-        self._at = len(file.data) if self._appends else 0
-        self._number = table.enter(self)
+        self._position = len(file.data) if self._appends else 0
+        self._number = table.allocate(self)
         file.opened += 1
         self.mode = (
             "rb+" if self._may_read and self._may_write else "rb" if self._may_read else "wb"
@@ -65,7 +65,7 @@ class OpenFile(io.RawIOBase):
     def encoding(self) -> str:
         """Guess the text encoding from a byte order mark, or else choose UTF-8 or Windows-1252."""
         data = self._file.data
-        for mark, name in _MARKS:
+        for mark, name in _BYTE_ORDER_MARKS:
             if data.startswith(mark):
                 return name
         try:
@@ -84,9 +84,9 @@ class OpenFile(io.RawIOBase):
         if not self._may_read:
             raise io.UnsupportedOperation("not readable")
         view = memoryview(buffer).cast("B")
-        piece = self._file.data[self._at : self._at + len(view)]
+        piece = self._file.data[self._position : self._position + len(view)]
         view[: len(piece)] = piece
-        self._at += len(piece)
+        self._position += len(piece)
         return len(piece)
 
     def write(self, data: Any, /) -> int:
@@ -98,13 +98,13 @@ class OpenFile(io.RawIOBase):
         if isinstance(self._file, Sink):
             return len(piece)
         if self._appends:
-            self._at = len(self._file.data)
-        content = self._own(max(self._at + len(piece), len(self._file.data)))
-        content[self._at : self._at + len(piece)] = piece
-        self._at += len(piece)
+            self._position = len(self._file.data)
+        content = self._writable_content(max(self._position + len(piece), len(self._file.data)))
+        content[self._position : self._position + len(piece)] = piece
+        self._position += len(piece)
         return len(piece)
 
-    def _own(self, size: int) -> bytearray:
+    def _writable_content(self, size: int) -> bytearray:
         """Return the content as a mutable copy of at least `size` bytes, charged to the quota."""
         data = self._file.data
         owned = isinstance(data, bytearray)
@@ -117,30 +117,30 @@ class OpenFile(io.RawIOBase):
 
     def seek(self, offset: int, whence: int = 0, /) -> int:
         self._check_open()
-        start = {0: 0, 1: self._at, 2: len(self._file.data)}[whence]
+        start = {0: 0, 1: self._position, 2: len(self._file.data)}[whence]
         if start + offset < 0:
-            raise failure(errno.EINVAL)
-        self._at = start + offset
-        return self._at
+            raise os_error(errno.EINVAL)
+        self._position = start + offset
+        return self._position
 
     def truncate(self, size: int | None = None, /) -> int:
         """Shrink or extend the file to `size` bytes, by default to the current position."""
         self._check_open()
         if not self._may_write:
             raise io.UnsupportedOperation("not writable")
-        size = self._at if size is None else size
+        size = self._position if size is None else size
         if size < 0 or isinstance(self._file, Sink):
-            raise failure(errno.EINVAL)
+            raise os_error(errno.EINVAL)
         if size == 0:
             self._table.files.empty(self._file)
         else:
-            del self._own(size)[size:]
+            del self._writable_content(size)[size:]
         return size
 
     def close(self) -> None:
         """Close the file and release its descriptor."""
         if not self.closed:
-            self._table.leave(self._number)
+            self._table.release(self._number)
             self._file.opened -= self._number >= 0
         super().close()
 
@@ -152,29 +152,29 @@ class OpenFiles:
         self.files = files
         self._open: dict[int, OpenFile] = {}
 
-    def enter(self, file: OpenFile) -> int:
+    def allocate(self, file: OpenFile) -> int:
         """Assign the lowest free descriptor to the file and return the descriptor."""
         number = next(n for n in range(3, 4 + len(self._open)) if n not in self._open)
         if number >= MAX_OPEN:
-            raise failure(errno.EMFILE)
+            raise os_error(errno.EMFILE)
         self._open[number] = file
         return number
 
-    def leave(self, number: int) -> None:
+    def release(self, number: int) -> None:
         """Free the descriptor of a closed file."""
         self._open.pop(number, None)
 
     def at(self, number: int) -> OpenFile:
         """Return the open file for a descriptor. Raise `OSError` (EBADF) if there is none."""
         if number not in self._open:
-            raise failure(errno.EBADF)
+            raise os_error(errno.EBADF)
         return self._open[number]
 
     def raw(self, path: Any, flags: int) -> OpenFile:
         """Open `path` with `os.open` flags and return the unbuffered file."""
         if flags & os.O_CREAT and os.fsdecode(path).endswith("/"):
             self.files.parent(path)
-            raise failure(errno.EISDIR, os.fsdecode(path))
+            raise os_error(errno.EISDIR, os.fsdecode(path))
         try:
             node: File | Folder = self.files.find(path)
         except FileNotFoundError:
@@ -183,9 +183,9 @@ class OpenFiles:
             node = self.files.make_file(path)
         else:
             if flags & os.O_CREAT and flags & os.O_EXCL:
-                raise failure(errno.EEXIST, os.fsdecode(path))
+                raise os_error(errno.EEXIST, os.fsdecode(path))
         if isinstance(node, Folder):
-            raise failure(errno.EISDIR, os.fsdecode(path))
+            raise os_error(errno.EISDIR, os.fsdecode(path))
         if flags & os.O_TRUNC:
             self.files.empty(node)
         return OpenFile(self, node, path, flags)
@@ -202,7 +202,7 @@ class OpenFiles:
         opener: Callable[[Any, int], int] | None = None,
     ) -> Any:
         """Open an in-memory file. This method replaces the built-in `open`."""
-        kind, updating = _kind(mode)
+        kind, updating = _parse_mode(mode)
         if "b" in mode:
             _check_binary({"encoding": encoding, "errors": errors, "newline": newline})
         flags = _FLAGS[kind] | (os.O_RDWR if updating else _MODES[kind])
@@ -227,7 +227,7 @@ class OpenFiles:
         return self.open(path, "rb")
 
 
-def _kind(mode: str) -> tuple[str, bool]:
+def _parse_mode(mode: str) -> tuple[str, bool]:
     letters = set(mode)
     if letters - set("rwaxbt+") or len(letters) != len(mode):
         raise ValueError(f"invalid mode: {mode!r}")

@@ -11,10 +11,10 @@ import stat as kinds
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from pymw_bridge.interpreter.guest.files import Link, MemoryFiles, failure
+from pymw_bridge.interpreter.guest.files import Link, MemoryFiles, os_error
 from pymw_bridge.interpreter.guest.open_files import OpenFiles
 
-REFUSED = [
+UNSUPPORTED = [
     "closerange",
     "device_encoding",
     "dup",
@@ -105,7 +105,7 @@ class System:
             for name in dir(type(self))
             if not name.startswith("_") and name != "functions"
         }
-        return {**dict.fromkeys(REFUSED, _refuse), **own}
+        return {**dict.fromkeys(UNSUPPORTED, _unsupported), **own}
 
     def stat(self, path: Any, *, dir_fd: None = None, follow_symlinks: bool = True) -> Any:
         """Emulate `os.stat` for a path or a file descriptor."""
@@ -153,7 +153,7 @@ class System:
         entry = self._files.entry(path)
         if isinstance(entry, Link):
             return entry.target
-        raise failure(errno.EINVAL, os.fsdecode(path))
+        raise os_error(errno.EINVAL, os.fsdecode(path))
 
     def access(self, path: Any, mode: int, **options: Any) -> bool:
         """Emulate `os.access`. Every existing path is accessible in every mode."""
@@ -228,5 +228,5 @@ class System:
         return 0o022
 
 
-def _refuse(*arguments: Any, **options: Any) -> Any:
-    raise failure(errno.ENOSYS)
+def _unsupported(*arguments: Any, **options: Any) -> Any:
+    raise os_error(errno.ENOSYS)

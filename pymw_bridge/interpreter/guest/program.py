@@ -15,13 +15,13 @@ import guest_entry  # type: ignore[import-not-found]  # noqa: E402
 import wit_world  # type: ignore[import-not-found]  # noqa: E402
 
 from pymw_bridge.interpreter.guest.bootstrap import Machine  # noqa: E402
-from pymw_bridge.interpreter.guest.scheduler import TURNS  # noqa: E402
+from pymw_bridge.interpreter.guest.scheduler import SCHEDULER  # noqa: E402
 
 _machine = Machine(wit_world)
 guest_entry.prepare(_machine)
 _machine.install()
 guest_entry.rehearse(_machine)
-_machine.settle()
+_machine.freeze()
 
 
 class WitWorld:
@@ -32,5 +32,5 @@ class WitWorld:
         return the reply.
         """
         reply: str = guest_entry.answer(request)
-        TURNS.finish()
+        SCHEDULER.finish()
         return reply

@@ -24,36 +24,40 @@ from collections.abc import Callable
 from functools import partial
 
 from pymw_bridge.interpreter.guest.alarms import Alarm, Alarms
-from pymw_bridge.interpreter.guest.bytecode import can_begin_again, will_limit
+from pymw_bridge.interpreter.guest.bytecode import can_restart, will_wait_with_timeout
 
-NOBODY = "nothing can end this wait: there is only one thread in the sandbox"
-BESIDE = "this thread waits for an agent that stands still: nothing runs beside an agent"
-ENDED = "this call was ended at the time-out of an earlier wait: nothing runs beside an agent"
+DEADLOCK_MESSAGE = "nothing can end this wait: there is only one thread in the sandbox"
+BLOCKED_THREAD_MESSAGE = (
+    "this thread waits for an agent that stands still: nothing runs beside an agent"
+)
+TERMINATED_MESSAGE = (
+    "this call was ended at the time-out of an earlier wait: nothing runs beside an agent"
+)
 
 SECOND = 10**9
-GRACE = SECOND // 4
+START_DELAY = SECOND // 4
 """Nanoseconds after which a thread starts anyway if the expected timed wait has not begun."""
-LONG = 0.25
+LONG_WAIT_SECONDS = 0.25
 """Minimum length, in seconds, of a wait that also limits how long other threads may run.
 
 During a shorter wait, other threads run to completion.
 """
-IDLE = SECOND
+MAX_IDLE = SECOND
 """Total nanoseconds that a thread may wait while the agent's main thread could continue."""
-BUSY = 2_000
+BUSY_WAIT_THRESHOLD = 2_000
 """A loop that polls an event in fewer nanoseconds per iteration counts as busy-waiting."""
-POLITE = SECOND // 20
+MAX_TIMER_DELAY = SECOND // 20
 """Maximum nanoseconds that a timer is delayed by a `with lock:` block or by another timer."""
-MOST_SKIPPED = 200
+MAX_SKIPPED_EVENTS = 200
 
 
-class Control(BaseException):
+class Unwind(BaseException):
     """Base class of the exceptions that unwind emulated threads. Only the scheduler
     handles them.
     """
 
 
-class PutOff(Control):
+class Deferred(Unwind):
     """Unwinds a waiting thread so that the scheduler can restart the thread later.
 
     The thread restarts at the time `until`. If `wakes` is true, it also restarts when a lock or
@@ -64,14 +68,14 @@ class PutOff(Control):
         self.until, self.wakes = until, wakes
 
 
-class Ended(Control):
+class TimeLimitExpired(Unwind):
     """Unwinds a thread or pool call whose time limit has expired."""
 
     def __init__(self, job: Job) -> None:
         self.job = job
 
 
-class Passed(Control):
+class SignalError(Unwind):
     """Carries a signal handler's exception through all nested threads to the agent's
     main thread.
     """
@@ -83,48 +87,48 @@ class Passed(Control):
 class Job:
     """A unit of work for the scheduler: a thread, or a call submitted to a thread pool."""
 
-    over = False  # The job has finished or has been abandoned.
+    finished = False  # The job has finished or has been abandoned.
     quiet = False  # Its effect is visible only by polling, so it need not interrupt running code.
-    patient = True  # The code below it on the stack is waiting for it to finish.
-    idle = looks = looked = 0
-    fresh = True  # It has not started yet.
-    waits = False  # It begins with a wait, so starting it delays no other code.
-    brief = False  # It is allowed to run to completion, without a time limit.
-    deaf = False  # Only the timeout can end its wait.
+    awaited = True  # The code below it on the stack is waiting for it to finish.
+    idle = polls = last_polled = 0
+    unstarted = True  # It has not started yet.
+    starts_with_wait = False  # It begins with a wait, so starting it delays no other code.
+    unlimited = False  # It is allowed to run to completion, without a time limit.
+    timeout_only = False  # Only the timeout can end its wait.
     alarm: Alarm | None = None
     limit: Alarm | None = None
     began: int | None = None  # The time from which its initial wait is measured.
     until: int | None = None  # The end of the wait during which it was unwound.
     resumes = False
-    seen = 0  # The scheduler's `changes` counter when the job last ran.
+    seen_changes = 0  # The scheduler's `changes` counter when the job last ran.
 
     def run(self) -> None:
         """Do the job's work. Implementations must let `Unwind` exceptions propagate."""
         raise NotImplementedError
 
-    def end(self) -> None:
+    def on_time_limit(self) -> None:
         """Handle the expiry of the job's time limit. Subclasses may override this hook."""
 
-    def leave(self) -> None:
+    def on_finished(self) -> None:
         """Clean up after the job has ended. Subclasses may override this hook."""
 
 
-class Turns:
+class Scheduler:
     """Runs a guest's emulated threads and alarms on its single stack."""
 
     def __init__(self) -> None:
         self.clock: Callable[[], int] = lambda: 0
-        self.let_pass: Callable[[int], None] = lambda nanoseconds: None
+        self.advance_clock: Callable[[int], None] = lambda nanoseconds: None
         self.alarms = Alarms()
         self.current: Job | None = None
         self.changes = 0
         self.locked = 0
-        self._fresh: deque[Job] = deque()
+        self._unstarted: deque[Job] = deque()
         self._sleepers: list[Job] = []
         self._ended: list[Job] = []
-        self._beat = self._rang = 0
+        self._last_poll = self._last_fired = 0
         # The next job's deadline, and whether the code below it waits for it.
-        self._given: tuple[int | None, bool] = (None, False)
+        self._next_limit: tuple[int | None, bool] = (None, False)
 
     # Alarms.
 
@@ -133,32 +137,36 @@ class Turns:
         now = self.clock()
         if not self.alarms.is_due(now):
             return now
-        while self._happen(now, polite=True):
+        while self._fire_next(now, may_delay=True):
             pass
         return self.clock()
 
-    def look(self) -> None:
+    def fire_due(self) -> None:
         """Fire all due alarms. The clock is read only if an alarm is pending."""
         if self.alarms.next is not None:
             self.time()
 
-    def _happen(self, now: int, polite: bool = False) -> bool:
+    def _fire_next(self, now: int, may_delay: bool = False) -> bool:
         if not self.alarms.is_due(now):
             return False
         alarm = self.alarms.first()
-        if polite and not alarm.of_agent and self._is_engaged(now, alarm):
+        if may_delay and not alarm.of_agent and self._must_delay(now, alarm):
             return False
         self.alarms.drop(alarm)
-        self._rang = now
+        self._last_fired = now
         alarm.action()
         return True
 
-    def _is_engaged(self, now: int, alarm: Alarm) -> bool:
-        if self.current is not None and self.current.brief and now < self._rang + POLITE:
+    def _must_delay(self, now: int, alarm: Alarm) -> bool:
+        if (
+            self.current is not None
+            and self.current.unlimited
+            and now < self._last_fired + MAX_TIMER_DELAY
+        ):
             return True
-        return self.locked > 0 and now < alarm.when + POLITE
+        return self.locked > 0 and now < alarm.when + MAX_TIMER_DELAY
 
-    def beat(self, events: int) -> int:
+    def poll(self, events: int) -> int:
         """Fire due alarms during a computation, and return how many monitoring events to skip.
 
         `events` is the number of monitoring events since the previous call.
@@ -168,10 +176,14 @@ class Turns:
             # Keeps monitoring active, so that nested jobs can be interrupted too.
             sys.call_tracing(self.time, ())
             now = self.clock()
-        per_event = max((now - self._beat) // events, 1)
-        self._beat = now
+        per_event = max((now - self._last_poll) // events, 1)
+        self._last_poll = now
         left = (self.alarms.next or now) - now
-        return min(max(left // per_event // 2, 1), MOST_SKIPPED) if left > 0 else MOST_SKIPPED
+        return (
+            min(max(left // per_event // 2, 1), MAX_SKIPPED_EVENTS)
+            if left > 0
+            else MAX_SKIPPED_EVENTS
+        )
 
     # Running jobs.
 
@@ -180,20 +192,20 @@ class Turns:
 
         If no such wait begins within `START_DELAY`, the job starts without a limit.
         """
-        job.began = self._rang = self.clock()
-        if job.waits or not (self.locked or will_limit(sys._getframe(1))):
+        job.began = self._last_fired = self.clock()
+        if job.starts_with_wait or not (self.locked or will_wait_with_timeout(sys._getframe(1))):
             self.begin(job)
         else:
-            job.alarm = self.alarms.at(job.began + GRACE, partial(self.begin, job))
-            self._fresh.append(job)
+            job.alarm = self.alarms.at(job.began + START_DELAY, partial(self.begin, job))
+            self._unstarted.append(job)
 
-    def ask(self) -> None:
+    def run_pending(self) -> None:
         """Fire due alarms and, on the main thread, run all runnable jobs.
 
         Called when code checks on the progress of other threads.
         """
-        self.look()
-        if self.current is None and (self._fresh or self._sleepers):
+        self.fire_due()
+        if self.current is None and (self._unstarted or self._sleepers):
             while (job := self._runnable()) is not None:
                 self.begin(job)
 
@@ -207,12 +219,12 @@ class Turns:
                 sys.excepthook(*sys.exc_info())
 
     def _runnable(self) -> Job | None:
-        while self._fresh:
-            job = self._fresh.popleft()
-            if job.fresh and not job.over:
+        while self._unstarted:
+            job = self._unstarted.popleft()
+            if job.unstarted and not job.finished:
                 return job
         for job in self._sleepers:
-            if job.seen != self.changes:
+            if job.seen_changes != self.changes:
                 return job
         return None
 
@@ -222,29 +234,29 @@ class Turns:
         The available time is shared equally with the jobs that have not started yet, unless `alone`
         is true.
         """
-        self._take(job)
-        saved = self.current, self.locked, self._given
-        limit, awaited = self._given
-        if job.brief:
+        self._unschedule(job)
+        saved = self.current, self.locked, self._next_limit
+        limit, awaited = self._next_limit
+        if job.unlimited:
             limit = None
         if limit is not None and not alone:
             now = self.clock()
-            limit = now + (limit - now) // (len(self._fresh) + 1)
-        job.patient = awaited and (self.current is None or self.current.patient)
-        job.seen = self.changes
-        self.current, self.locked, self._given = job, 0, (None, False)
+            limit = now + (limit - now) // (len(self._unstarted) + 1)
+        job.awaited = awaited and (self.current is None or self.current.awaited)
+        job.seen_changes = self.changes
+        self.current, self.locked, self._next_limit = job, 0, (None, False)
         if limit is not None:
             job.limit = self.alarms.at(limit, partial(self._end, job))
         try:
             job.run()
-        except PutOff as wait:
-            self._put_off(job, wait)
-        except Ended as end:
-            job.end()
+        except Deferred as wait:
+            self._defer(job, wait)
+        except TimeLimitExpired as end:
+            job.on_time_limit()
             self._ended.append(job)
             if end.job is not job:
                 raise
-        except Passed as passed:
+        except SignalError as passed:
             self.close(job)
             if saved[0] is None:
                 raise passed.error from None
@@ -253,33 +265,33 @@ class Turns:
             self.close(job)
         finally:
             self.alarms.drop(job.limit)
-            self.current, self.locked, self._given = saved
+            self.current, self.locked, self._next_limit = saved
 
     def _end(self, job: Job) -> None:
         job.limit = self.alarms.at(
             self.clock() + SECOND // 1_000, partial(self._end, job)
         )  # Repeat if the job catches the exception.
-        raise Ended(job)
+        raise TimeLimitExpired(job)
 
-    def _take(self, job: Job) -> None:
+    def _unschedule(self, job: Job) -> None:
         self.alarms.drop(job.alarm)
-        job.alarm, job.fresh = None, False
+        job.alarm, job.unstarted = None, False
         if job in self._sleepers:
             self._sleepers.remove(job)
 
     def close(self, job: Job) -> None:
         """Mark the job as finished, unschedule it and call its clean-up hook."""
-        self._take(job)
-        if not job.over:
-            job.over = True
-            job.leave()
+        self._unschedule(job)
+        if not job.finished:
+            job.finished = True
+            job.on_finished()
 
-    def _put_off(self, job: Job, wait: PutOff) -> None:
+    def _defer(self, job: Job, wait: Deferred) -> None:
         job.until, job.resumes = wait.until, True
         if wait.until is not None:
             job.alarm = self.alarms.at(wait.until, partial(self.begin, job), quiet=job.quiet)
-        if wait.wakes and not (job.deaf and wait.until is not None):
-            job.seen = self.changes
+        if wait.wakes and not (job.timeout_only and wait.until is not None):
+            job.seen_changes = self.changes
             self._sleepers.append(job)
 
     # Waiting.
@@ -300,56 +312,56 @@ class Turns:
         """
         if done():
             return True
-        until = self._until(seconds, wakes)
+        until = self._deadline(seconds, wakes)
         if self.current is None and (seconds is None or of is not None or not wakes):
             # A caller that waits again has either asked these terminated jobs to stop, or would
             # wait in vain.
             while self._ended:
                 self.close(self._ended.pop())
-        saved = self._given
+        saved = self._next_limit
         if until is None:
-            self._given = None, True
-        elif of is not None or (seconds is not None and seconds >= LONG):
-            self._given = until, True
+            self._next_limit = None, True
+        elif of is not None or (seconds is not None and seconds >= LONG_WAIT_SECONDS):
+            self._next_limit = until, True
         else:
-            self._given = None, False
+            self._next_limit = None, False
         try:
-            if of is not None and of.fresh:
+            if of is not None and of.unstarted:
                 self.begin(of, alone=True)
             while not done():
                 if not self._step(until):
                     return done()
             return True
         finally:
-            self._given = saved
+            self._next_limit = saved
 
     def sleep(self, nanoseconds: int) -> None:
         """Advance the virtual clock, running other jobs and alarms in the meantime."""
-        if self.alarms.next is None and not (self.current or self._fresh or self._sleepers):
-            self.let_pass(nanoseconds)
+        if self.alarms.next is None and not (self.current or self._unstarted or self._sleepers):
+            self.advance_clock(nanoseconds)
             return
         seconds = nanoseconds / SECOND
-        if seconds < LONG:
-            self.ask()
+        if seconds < LONG_WAIT_SECONDS:
+            self.run_pending()
         self.wait(lambda: False, seconds, wakes=False)
 
-    def _until(self, seconds: float | None, wakes: bool) -> int | None:
+    def _deadline(self, seconds: float | None, wakes: bool) -> int | None:
         """Return the deadline of a wait that starts now, or None if the wait has no timeout.
 
         Raises `Deferred` if the current job can instead be unwound and restarted after the wait.
         """
         now, job = self.clock(), self.current
         length = None if seconds is None else round(seconds * SECOND)
-        if job is None or length == 0 or not can_begin_again(sys._getframe(1), _BEGIN):
+        if job is None or length == 0 or not can_restart(sys._getframe(1), _BEGIN):
             return None if length is None else now + length
         until = None if length is None else (job.began or now) + length
         if job.resumes and job.until is not None and now >= job.until:
             job.resumes = False
             return job.until
-        if job.resumes and job.seen == self.changes:
+        if job.resumes and job.seen_changes == self.changes:
             until = job.until
         job.began = None
-        raise PutOff(until, wakes)
+        raise Deferred(until, wakes)
 
     def _step(self, until: int | None) -> bool:
         """Fire one alarm, run one job or advance the clock. Return False once `until`
@@ -358,7 +370,7 @@ class Turns:
         now = self.clock()
         if until is not None and now >= until:
             return False
-        if self._happen(now):
+        if self._fire_next(now):
             return True
         job = self._runnable()
         if job is not None:
@@ -366,41 +378,41 @@ class Turns:
             return True
         times = [time for time in (self.alarms.next, until) if time is not None]
         if not times:
-            raise RuntimeError(NOBODY)
+            raise RuntimeError(DEADLOCK_MESSAGE)
         self._idle(min(times) - now)
-        self.let_pass(min(times) - now)
+        self.advance_clock(min(times) - now)
         return True
 
     def _idle(self, length: int) -> None:
         job = self.current
-        if job is not None and not job.patient:
+        if job is not None and not job.awaited:
             job.idle += length
-            if job.idle > IDLE:
-                raise RuntimeError(BESIDE)
+            if job.idle > MAX_IDLE:
+                raise RuntimeError(BLOCKED_THREAD_MESSAGE)
 
-    def look_in_vain(self) -> None:
+    def record_failed_poll(self) -> None:
         """Record that an event was polled while unset, and count busy-waiting as idle time."""
         job = self.current
         if job is None or self.alarms.next is not None:
             return
-        job.looks += 1
-        if job.looks % 1_000 == 0:
+        job.polls += 1
+        if job.polls % 1_000 == 0:
             now = self.clock()
-            if now - job.looked < 1_000 * BUSY:
-                self._idle(now - job.looked)
-            job.looked = now
+            if now - job.last_polled < 1_000 * BUSY_WAIT_THRESHOLD:
+                self._idle(now - job.last_polled)
+            job.last_polled = now
 
-    def tell_agent(self, function: Callable[[], None]) -> None:
+    def call_handler(self, function: Callable[[], None]) -> None:
         """Call a signal handler, and send any exception from it to the agent's main thread."""
         try:
             function()
-        except Control:
+        except Unwind:
             raise
         except BaseException as error:
             if self.current is None:
                 raise
-            raise Passed(error) from None
+            raise SignalError(error) from None
 
 
-_BEGIN = Turns.begin.__code__
-TURNS = Turns()
+_BEGIN = Scheduler.begin.__code__
+SCHEDULER = Scheduler()

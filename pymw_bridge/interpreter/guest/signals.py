@@ -10,57 +10,57 @@ from math import ceil, isnan
 from typing import Any
 
 from pymw_bridge.interpreter.guest.alarms import Alarm
-from pymw_bridge.interpreter.guest.bytecode import is_baked
-from pymw_bridge.interpreter.guest.scheduler import SECOND, TURNS
+from pymw_bridge.interpreter.guest.bytecode import is_image_code
+from pymw_bridge.interpreter.guest.scheduler import SCHEDULER, SECOND
 
 _TIMERS = ("ITIMER_REAL", "ITIMER_VIRTUAL", "ITIMER_PROF")  # The index is the constant's value.
-_LONGEST = 2**31
+_MAX_SECONDS = 2**31
 
 
 class _Timer:
     """An interval timer that calls a signal handler once or repeatedly."""
 
-    rung = 0  # The number of signals that all timers together have delivered.
+    delivered = 0  # The number of signals that all timers together have delivered.
 
-    def __init__(self, ring: Callable[[], None]) -> None:
-        self._ring = ring
+    def __init__(self, deliver: Callable[[], None]) -> None:
+        self._deliver = deliver
         self._alarm: Alarm | None = None
         self._interval = 0.0
-        self._rings = False
+        self._in_handler = False
 
     def set(self, seconds: float, interval: float = 0.0) -> tuple[float, float]:
         """Start the timer, or stop it if `seconds` is 0. Return the previous
         `(delay, interval)`.
         """
-        before = self.left()
-        TURNS.alarms.drop(self._alarm)
+        before = self.remaining()
+        SCHEDULER.alarms.drop(self._alarm)
         self._alarm, self._interval = None, interval
         if seconds > 0:
-            self._set_for(TURNS.clock() + ceil(seconds * SECOND))
+            self._set_for(SCHEDULER.clock() + ceil(seconds * SECOND))
         return before
 
-    def left(self) -> tuple[float, float]:
+    def remaining(self) -> tuple[float, float]:
         """Return the seconds until the timer next fires, and its repeat interval."""
         if self._alarm is None:
             return 0.0, 0.0
-        return max(self._alarm.when - TURNS.clock(), 1_000) / SECOND, self._interval
+        return max(self._alarm.when - SCHEDULER.clock(), 1_000) / SECOND, self._interval
 
     def _set_for(self, when: int) -> None:
-        self._alarm = TURNS.alarms.at(when, self._signal, of_agent=True)
+        self._alarm = SCHEDULER.alarms.at(when, self._signal, of_agent=True)
 
     def _signal(self) -> None:
         alarm, self._alarm = self._alarm, None
         if alarm is not None and self._interval > 0:
-            self._set_for(max(alarm.when + ceil(self._interval * SECOND), TURNS.clock()))
-        if self._rings:
+            self._set_for(max(alarm.when + ceil(self._interval * SECOND), SCHEDULER.clock()))
+        if self._in_handler:
             # A signal that arrives while its handler is running is merged with the current one.
             return
-        _Timer.rung += 1
-        self._rings = True
+        _Timer.delivered += 1
+        self._in_handler = True
         try:
-            TURNS.tell_agent(self._ring)
+            SCHEDULER.call_handler(self._deliver)
         finally:
-            self._rings = False
+            self._in_handler = False
 
 
 def install() -> None:
@@ -71,7 +71,7 @@ def install() -> None:
         return handlers.get(number, signal.SIG_DFL)
 
     def set_handler(number: int, handler: Any, /) -> Any:
-        if TURNS.current is not None:
+        if SCHEDULER.current is not None:
             raise ValueError("signal only works in main thread of the main interpreter")
         if not callable(handler) and handler not in (signal.SIG_DFL, signal.SIG_IGN):
             raise TypeError(
@@ -86,7 +86,7 @@ def install() -> None:
         if handler == signal.SIG_DFL:
             raise SystemExit(f"{number.name} came, and no handler was set for it")
         if callable(handler):
-            handler(int(number), _interrupted())
+            handler(int(number), _interrupted_frame())
 
     numbers = (signal.SIGALRM, signal.SIGVTALRM, signal.SIGPROF)
     timers = [_Timer(partial(deliver, number)) for number in numbers]
@@ -112,7 +112,7 @@ def _replace_timers(module: Any, timers: list[_Timer]) -> None:
                 raise ValueError("Invalid value NaN (not a number)")
             if length < 0:
                 raise OSError(22, "Invalid argument")
-            if length > _LONGEST:
+            if length > _MAX_SECONDS:
                 raise OverflowError("timestamp too large to convert to C PyTime_t")
         return timer(which).set(seconds, interval)
 
@@ -120,20 +120,20 @@ def _replace_timers(module: Any, timers: list[_Timer]) -> None:
         if not hasattr(seconds, "__index__"):
             name = type(seconds).__name__
             raise TypeError(f"'{name}' object cannot be interpreted as an integer")
-        return ceil(timers[0].set(min(int(seconds) % 2**32, _LONGEST))[0])
+        return ceil(timers[0].set(min(int(seconds) % 2**32, _MAX_SECONDS))[0])
 
     module.alarm, module.setitimer = alarm, setitimer
-    module.getitimer = lambda which: timer(which).left()
+    module.getitimer = lambda which: timer(which).remaining()
 
 
 def _pause() -> None:
-    delivered = _Timer.rung
-    TURNS.wait(lambda: _Timer.rung != delivered, wakes=False)
+    delivered = _Timer.delivered
+    SCHEDULER.wait(lambda: _Timer.delivered != delivered, wakes=False)
 
 
-def _interrupted() -> Any:
+def _interrupted_frame() -> Any:
     """Return the innermost stack frame of the agent's own code, which the signal interrupted."""
     frame = sys._getframe(1)
-    while frame.f_back is not None and is_baked(frame.f_code.co_filename):
+    while frame.f_back is not None and is_image_code(frame.f_code.co_filename):
         frame = frame.f_back
     return frame

@@ -6,7 +6,7 @@ import io
 from collections.abc import Callable
 from typing import Any
 
-_PIECE = 32 * 1024
+_CHUNK_SIZE = 32 * 1024
 
 
 class HostStream(io.RawIOBase):
@@ -24,14 +24,14 @@ class HostStream(io.RawIOBase):
 
     def write(self, data: Any, /) -> int:
         """Send at most one chunk and return its length. The buffered writer sends the rest."""
-        piece = bytes(data[:_PIECE])
+        piece = bytes(data[:_CHUNK_SIZE])
         self._write(self._number, piece.decode("latin-1"))
         return len(piece)
 
 
 def text_stream(number: int, write: Callable[[int, str], None]) -> io.TextIOWrapper:
     """Return a line-buffered text stream for use as `sys.stdout` (1) or `sys.stderr` (2)."""
-    raw = io.BufferedWriter(HostStream(number, write), _PIECE)
+    raw = io.BufferedWriter(HostStream(number, write), _CHUNK_SIZE)
     return io.TextIOWrapper(raw, "utf-8", "backslashreplace", "\n", line_buffering=True)
 
 

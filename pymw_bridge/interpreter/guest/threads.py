@@ -19,24 +19,32 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from pymw_bridge.interpreter.guest import interrupts, locks
-from pymw_bridge.interpreter.guest.bytecode import waits_first
-from pymw_bridge.interpreter.guest.scheduler import ENDED, TURNS, Control, Job, PutOff
+from pymw_bridge.interpreter.guest.bytecode import starts_with_wait
+from pymw_bridge.interpreter.guest.scheduler import (
+    SCHEDULER,
+    TERMINATED_MESSAGE,
+    Deferred,
+    Job,
+    Unwind,
+)
 
 _active: dict[int, Any] = threading._active  # type: ignore[attr-defined]
 _numbers = itertools.count(1)
-_told: list[bool] = []
-TOO_LONG = "was ended when its time was over: nothing runs beside an agent in the sandbox"
-_AGENT = threading.get_ident()
+_warned: list[bool] = []
+TIME_LIMIT_MESSAGE = "was ended when its time was over: nothing runs beside an agent in the sandbox"
+_MAIN_THREAD_ID = threading.get_ident()
 
 
 def install() -> None:
     """Patch `threading`, `_thread` and `concurrent.futures` to use emulated threads."""
-    TURNS.alarms.interrupt = interrupts.prepare(TURNS.beat)
+    SCHEDULER.alarms.interrupt = interrupts.prepare(SCHEDULER.poll)
     locks.install()
-    locks.spread({id(threading.get_ident): _get_ident, id(threading.local): _threading_local.local})
+    locks.replace_everywhere(
+        {id(threading.get_ident): _get_ident, id(threading.local): _threading_local.local}
+    )
     thread: Any = threading.Thread
     thread.start, thread.join = _start, _join
-    thread.is_alive = locks.asking(_is_alive)
+    thread.is_alive = locks.yielding(_is_alive)
     thread._sandbox_job = None
     timer: Any = threading.Timer
     timer.run, timer.cancel = _run_timer, _cancel
@@ -51,39 +59,39 @@ def install() -> None:
 
 
 def _get_ident() -> int:
-    job = TURNS.current
-    return job.ident if isinstance(job, _Numbered) else _AGENT
+    job = SCHEDULER.current
+    return job.ident if isinstance(job, _JobWithThreadId) else _MAIN_THREAD_ID
 
 
-class _Numbered(Job):
+class _JobWithThreadId(Job):
     """A scheduler job with its own thread identifier, distinct from the main thread's."""
 
     def __init__(self, thread: Any) -> None:
         self.thread = thread
-        self.ident = _AGENT + next(_numbers)
+        self.ident = _MAIN_THREAD_ID + next(_numbers)
         thread._ident = self.ident
         _active[self.ident] = thread
 
-    def end(self) -> None:
+    def on_time_limit(self) -> None:
         """Print a warning that the thread was terminated, at most once per guest."""
-        if not _told:
-            _told.append(True)
+        if not _warned:
+            _warned.append(True)
             with contextlib.suppress(Exception):
-                print(f"{self.thread.name} {TOO_LONG}", file=sys.stderr)
+                print(f"{self.thread.name} {TIME_LIMIT_MESSAGE}", file=sys.stderr)
 
-    def leave(self) -> None:
+    def on_finished(self) -> None:
         """Remove the thread from the `threading` module's list of active threads."""
         _active.pop(self.ident, None)
 
 
-class _ThreadJob(_Numbered):
+class _ThreadJob(_JobWithThreadId):
     def __init__(self, thread: Any) -> None:
         super().__init__(thread)
         self.context = contextvars.Context()
         plain = type(thread).run is threading.Thread.run
-        self.waits = waits_first(thread._target if plain else type(thread).run)
-        self.brief = isinstance(thread, threading.Timer)
-        self.deaf = type(thread).run is threading.Timer.run
+        self.starts_with_wait = starts_with_wait(thread._target if plain else type(thread).run)
+        self.unlimited = isinstance(thread, threading.Timer)
+        self.timeout_only = type(thread).run is threading.Timer.run
         self.quiet = _only_sets_event(thread)
 
     def run(self) -> None:
@@ -92,11 +100,11 @@ class _ThreadJob(_Numbered):
         kept = {name: getattr(thread, name, None) for name in ("_target", "_args", "_kwargs")}
         try:
             self.context.run(thread.run)
-        except PutOff:
+        except Deferred:
             # `Thread.run` deletes these attributes, but a restart needs them.
             vars(thread).update(kept)
             raise
-        except Control:
+        except Unwind:
             raise
         except SystemExit:
             return
@@ -120,21 +128,21 @@ def _start(self: Any) -> None:
         raise RuntimeError("threads can only be started once")
     job = self._sandbox_job = _ThreadJob(self)
     self._started._flag = True
-    TURNS.start(job)
+    SCHEDULER.start(job)
 
 
 def _join(self: Any, timeout: float | None = None) -> None:
     job = self._sandbox_job
     if job is None:
         raise RuntimeError("cannot join thread before it is started")
-    if job is TURNS.current:
+    if job is SCHEDULER.current:
         raise RuntimeError("cannot join current thread")
-    TURNS.wait(lambda: job.over, timeout and max(timeout, 0), of=job)
+    SCHEDULER.wait(lambda: job.finished, timeout and max(timeout, 0), of=job)
 
 
 def _is_alive(self: Any) -> bool:
     return self is threading.main_thread() or (
-        self._sandbox_job is not None and not self._sandbox_job.over
+        self._sandbox_job is not None and not self._sandbox_job.finished
     )
 
 
@@ -156,7 +164,7 @@ def _cancel(self: Any) -> None:
     self.finished.set()
     job = self._sandbox_job
     if job is not None and job.alarm is not None and type(self).run is threading.Timer.run:
-        TURNS.close(job)
+        SCHEDULER.close(job)
 
 
 def _start_function(
@@ -171,7 +179,7 @@ def _start_function(
     return thread.ident or 0
 
 
-class _Call(_Numbered):
+class _PoolCall(_JobWithThreadId):
     """A scheduler job for a call that was submitted to a `ThreadPoolExecutor`."""
 
     def __init__(self, thread: Any, future: Any, function: Callable[[], Any]) -> None:
@@ -189,18 +197,18 @@ class _Call(_Numbered):
         self._running = True
         try:
             result = self._function()
-        except Control:
+        except Unwind:
             raise
         except BaseException as error:
             self._future.set_exception(error)
         else:
             self._future.set_result(result)
 
-    def leave(self) -> None:
+    def on_finished(self) -> None:
         """Fail the future if the call was terminated, so that waiting code gets an error."""
-        super().leave()
+        super().on_finished()
         if not self._future.done():
-            self._future.set_exception(RuntimeError(ENDED))
+            self._future.set_exception(RuntimeError(TERMINATED_MESSAGE))
 
 
 class _Future(concurrent.futures.Future[Any]):
@@ -217,9 +225,9 @@ class _Future(concurrent.futures.Future[Any]):
         return super().exception(timeout and 0)
 
     def _await(self, timeout: float | None) -> None:
-        TURNS.wait(super().done, timeout and max(timeout, 0), of=self.call)
+        SCHEDULER.wait(super().done, timeout and max(timeout, 0), of=self.call)
 
-    done = locks.asking(concurrent.futures.Future.done)
+    done = locks.yielding(concurrent.futures.Future.done)
 
 
 def _submit(self: Any, function: Callable[..., Any], /, *arguments: Any, **options: Any) -> Any:
@@ -228,8 +236,8 @@ def _submit(self: Any, function: Callable[..., Any], /, *arguments: Any, **optio
     future = _Future()
     name = f"{self._thread_name_prefix or 'ThreadPoolExecutor'}_0"
     worker = threading.Thread(name=name)
-    future.call = _Call(worker, future, lambda: function(*arguments, **options))
-    TURNS.start(future.call)
+    future.call = _PoolCall(worker, future, lambda: function(*arguments, **options))
+    SCHEDULER.start(future.call)
     _calls_of(self).add(future)
     return future
 

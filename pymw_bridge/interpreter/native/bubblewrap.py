@@ -32,7 +32,7 @@ _OTHER_PACKAGES = (
 
 
 @dataclass(frozen=True)
-class Room:
+class Mounts:
     """The files to mount in the jail.
 
     `programs` are the paths of the code to run, and `packages` is an optional folder of extra
@@ -49,22 +49,22 @@ def find() -> str | None:
     return shutil.which("bwrap", path=f"{os.environ.get('PATH', os.defpath)}:/usr/bin")
 
 
-def command(room: Room, info: int) -> list[str]:
+def command(mounts: Mounts, info: int) -> list[str]:
     """Return the command that starts Python under bubblewrap. Append Python's arguments to it.
 
     Bubblewrap writes the jailed process's PID, as JSON, to the file descriptor `info`.
     """
     python = os.path.realpath(sys.executable)
-    readable = [*limits.SHARED, *limits.standard_folders(), python, *_own_library()]
+    readable = [*limits.SHARED, *limits.standard_folders(), python, *_libpython()]
     return [
-        *_shell(),
+        *_base_command(),
         *("--info-fd", str(info)),
         *_folders([*readable, *limits.DEVICES, f"{PROGRAMS}/x"]),
         *_read_only(readable),
-        *_hidden(),
+        *_hide_packages(),
         *_devices(),
-        *_programs(room),
-        *_writable(HOME, room.size),
+        *_programs(mounts),
+        *_writable(HOME, mounts.size),
         *("--remount-ro", "/", "--chdir", HOME, "--", python),
     ]
 
@@ -72,14 +72,14 @@ def command(room: Room, info: int) -> list[str]:
 def environment() -> dict[str, str]:
     """Return the environment variables that the jailed Python needs to find its shared library."""
     library = sysconfig.get_config_var("LIBDIR")
-    return {"LD_LIBRARY_PATH": str(library)} if _own_library() else {}
+    return {"LD_LIBRARY_PATH": str(library)} if _libpython() else {}
 
 
-def refusal() -> str | None:
+def probe_error() -> str | None:
     """Try to start bubblewrap, and return its error message, or None if it works on
     this machine.
     """
-    probe = [*_shell(), "--ro-bind", "/", "/", *_writable("/tmp", 4096), "--", "true"]  # noqa: S108
+    probe = [*_base_command(), "--ro-bind", "/", "/", *_writable("/tmp", 4096), "--", "true"]  # noqa: S108
     try:
         done = subprocess.run(  # noqa: S603 - our own program and arguments
             probe, capture_output=True, text=True, timeout=_PROBE_SECONDS, check=False, cwd="/"
@@ -89,7 +89,7 @@ def refusal() -> str | None:
     return None if done.returncode == 0 else done.stderr.strip()[-200:] or "no reason given"
 
 
-def _shell() -> list[str]:
+def _base_command() -> list[str]:
     """Return the start of the `bwrap` command, with all namespaces and minimal privileges.
 
     When root starts the jail, the process begins as root with only the capabilities to change its
@@ -123,7 +123,7 @@ def _read_only(paths: Iterable[str]) -> Iterator[str]:
             yield from ("--ro-bind", path, path)
 
 
-def _own_library() -> list[str]:
+def _libpython() -> list[str]:
     """Return the path of `libpython` as a list, or `[]` unless it is outside the system folders."""
     if not sysconfig.get_config_var("Py_ENABLE_SHARED"):
         return []
@@ -133,7 +133,7 @@ def _own_library() -> list[str]:
     return [path] if os.path.exists(path) and not path.startswith(limits.SHARED) else []
 
 
-def _hidden() -> Iterator[str]:
+def _hide_packages() -> Iterator[str]:
     """Yield the arguments that hide the host's installed Python packages behind empty mounts."""
     library = os.path.dirname(os.__file__)
     patterns = [f"{library}/*-packages"]
@@ -148,7 +148,7 @@ def _devices() -> Iterator[str]:
         yield from ("--dev-bind", path, path)
 
 
-def _programs(mounts: Room) -> Iterator[str]:
+def _programs(mounts: Mounts) -> Iterator[str]:
     for path in mounts.programs:
         yield from ("--ro-bind", str(path), f"{PROGRAMS}/{path.name}")
     if mounts.packages is not None:

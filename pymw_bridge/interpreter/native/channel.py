@@ -15,11 +15,11 @@ from typing import Any
 
 from pymw_bridge.interpreter.native.frames import BadFrame, FrameBuffer, pack
 from pymw_bridge.interpreter.native.stopwatch import Stopwatch
-from pymw_bridge.interpreter.output_buffer import Captured
+from pymw_bridge.interpreter.output_buffer import OutputBuffer
 
-_PIECE = 65_536
-_WATCH_EVERY = 0.5
-_LEAST_PAUSE = 0.001
+_CHUNK_SIZE = 65_536
+_WATCH_INTERVAL = 0.5
+_MIN_POLL_TIMEOUT = 0.001
 _GONE = select.POLLHUP | select.POLLERR | select.POLLNVAL
 
 
@@ -56,7 +56,7 @@ class Channel:
         *,
         requests: int,
         replies: int,
-        outputs: dict[int, Captured],
+        outputs: dict[int, OutputBuffer],
         reply_limit: int,
         watch: Callable[[], None],
         stopwatch: Stopwatch,
@@ -110,19 +110,19 @@ class Channel:
         last = monotonic() + cap
         while (reply := self._buffer.pop()) is None:
             left = seconds - self._stopwatch.seconds()
-            if left <= 0 and self._stopwatch.exact() and self._stopwatch.seconds() >= seconds:
+            if left <= 0 and self._stopwatch.is_exact() and self._stopwatch.seconds() >= seconds:
                 raise TooSlow
             if monotonic() > last:
                 raise Stalled(cap)
-            pause = min(max(left, _LEAST_PAUSE), _WATCH_EVERY)
+            pause = min(max(left, _MIN_POLL_TIMEOUT), _WATCH_INTERVAL)
             for descriptor, event in self._poll.poll(math.ceil(pause * 1000)):
-                self._attend(descriptor, event)
-            self._look_after()
+                self._handle_event(descriptor, event)
+            self._watch_if_due()
         return reply
 
-    def _look_after(self) -> None:
+    def _watch_if_due(self) -> None:
         now = monotonic()
-        if now - self._watched >= _WATCH_EVERY:
+        if now - self._watched >= _WATCH_INTERVAL:
             self._watched = now
             self._watch()
 
@@ -144,24 +144,24 @@ class Channel:
         if self._unsent:
             self._poll.register(self._requests, select.POLLOUT)
         else:
-            self._forget(self._requests)
+            self._unregister(self._requests)
 
-    def _forget(self, descriptor: int) -> None:
+    def _unregister(self, descriptor: int) -> None:
         try:
             self._poll.unregister(descriptor)
         except KeyError:
             return
 
-    def _attend(self, descriptor: int, event: int) -> None:
+    def _handle_event(self, descriptor: int, event: int) -> None:
         if descriptor == self._requests:
             self._continue_sending()
         elif descriptor == self._replies:
             self._read_reply()
         elif not self._read_output(descriptor) or (event & _GONE and not event & select.POLLIN):
-            self._forget(descriptor)
+            self._unregister(descriptor)
 
     def _read_reply(self) -> None:
-        piece = os.read(self._replies, _PIECE)
+        piece = os.read(self._replies, _CHUNK_SIZE)
         if not piece:
             raise Closed
         self._buffer.feed(piece)
@@ -169,7 +169,7 @@ class Channel:
     def _read_output(self, descriptor: int) -> bool:
         """Read the available output from one pipe into its buffer. Return False at end of file."""
         try:
-            piece = os.read(descriptor, _PIECE)
+            piece = os.read(descriptor, _CHUNK_SIZE)
         except BlockingIOError:
             return True
         self._outputs[descriptor].feed(piece)

@@ -22,12 +22,12 @@ from pymw_bridge.interpreter.native.process import (
     Program,
 )
 from pymw_bridge.interpreter.native.stopwatch import Stopwatch
-from pymw_bridge.interpreter.output_buffer import Captured, Outputs
+from pymw_bridge.interpreter.output_buffer import OutputBuffer, Outputs
 
-_LAST_WORDS = 500
+_STDERR_TAIL_LENGTH = 500
 
 
-class Cell:
+class JailClient:
     """Starts one jailed process and sends requests to it.
 
     The constructor does not wait for the process, so several processes can start in parallel.
@@ -49,7 +49,7 @@ class Cell:
         limits: ProcessLimits | None = None,
         *,
         packages: Path | None = None,
-        patient: bool = True,
+        exclude_cpu_wait: bool = True,
         outputs: Outputs | None = None,
         layers: tuple[str, ...] = LAYERS,
     ) -> None:
@@ -60,7 +60,7 @@ class Cell:
         self.outputs = outputs or Outputs(limits.output_bytes)
         self._files = files
         self._reply_limit = limits.reply_bytes
-        self._patient = patient
+        self._exclude_cpu_wait = exclude_cpu_wait
         self._open, self._ready = True, False
         self._stopwatch: Stopwatch | None = None
         requests, self._to_process = os.pipe()
@@ -78,12 +78,12 @@ class Cell:
                 os.close(descriptor)
 
     @property
-    def stdout(self) -> Captured:
+    def stdout(self) -> OutputBuffer:
         """The buffer with the process's standard output."""
         return self.outputs.stdout
 
     @property
-    def stderr(self) -> Captured:
+    def stderr(self) -> OutputBuffer:
         """The buffer with the process's standard error."""
         return self.outputs.stderr
 
@@ -100,12 +100,14 @@ class Cell:
         if self._ready:
             return
         try:
-            channel = self._connect(Stopwatch(self.process.find(), patient=self._patient))
+            channel = self._connect(
+                Stopwatch(self.process.find(), exclude_cpu_wait=self._exclude_cpu_wait)
+            )
             files = {name: base64.b64encode(data).decode() for name, data in self._files.items()}
             channel.send(files)
             greeting = channel.wait(BOOT_SECONDS)
         except (NotStarted, TooSlow, Stalled, Closed, BadFrame) as error:
-            raise NotStarted(self.last_words()) from error
+            raise NotStarted(self.close_and_get_stderr()) from error
         if greeting != "ready":
             raise NotIsolated(greeting["unavailable"])
         self.process.inspect()
@@ -134,12 +136,12 @@ class Cell:
         )
         return self._channel
 
-    def last_words(self) -> str:
+    def close_and_get_stderr(self) -> str:
         """Kill the process and return the end of its standard error, for use in an
         error message.
         """
         self.close()
-        return self.stderr.text()[-_LAST_WORDS:] or "no reason given"
+        return self.stderr.text()[-_STDERR_TAIL_LENGTH:] or "no reason given"
 
     @property
     def seconds(self) -> float:
@@ -167,7 +169,7 @@ class Cell:
         self._open = False
         self.process.end()
         if self._stopwatch is None:
-            self._connect(Stopwatch(-1, patient=False))
+            self._connect(Stopwatch(-1, exclude_cpu_wait=False))
         self._channel.close()
         if self._stopwatch is not None:
             self._stopwatch.close()

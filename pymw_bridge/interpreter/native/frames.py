@@ -8,7 +8,7 @@ import struct
 from typing import Any
 
 _LENGTH = struct.Struct(">I")
-_PIECE = 65_536  # The capacity of a pipe. A larger read buffer would be wasted.
+_CHUNK_SIZE = 65_536  # The capacity of a pipe. A larger read buffer would be wasted.
 
 
 class BadFrame(ValueError):
@@ -71,7 +71,7 @@ def read_frame(descriptor: int) -> Any:
 def _read_exactly(descriptor: int, size: int) -> bytes:
     pieces = bytearray()
     while len(pieces) < size:
-        piece = os.read(descriptor, min(size - len(pieces), _PIECE))
+        piece = os.read(descriptor, min(size - len(pieces), _CHUNK_SIZE))
         if not piece:
             raise EOFError
         pieces += piece

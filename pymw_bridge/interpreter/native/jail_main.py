@@ -21,7 +21,7 @@ from typing import Any
 
 from pymw_bridge.interpreter.native.frames import pack, read_frame, write_all
 from pymw_bridge.interpreter.native.limits import ProcessLimits
-from pymw_bridge.interpreter.native.lockdown import JailError, Walls, enter
+from pymw_bridge.interpreter.native.lockdown import JailError, Lockdown, enter
 
 
 def main() -> None:
@@ -30,12 +30,12 @@ def main() -> None:
     """
     requests, replies, notes = (int(sys.argv[index]) for index in (1, 2, 6))
     settings, program = json.loads(sys.argv[3]), import_module(sys.argv[4])
-    lockdown = Walls(**{**settings, "limits": ProcessLimits(**settings["limits"])})
+    lockdown = Lockdown(**{**settings, "limits": ProcessLimits(**settings["limits"])})
     try:
         answer = program.prepare(lockdown.folder, lambda text: write_all(notes, text.encode()))
-        _forget_arguments(lockdown.packages)
+        _reset_environment(lockdown.packages)
         enter(lockdown)
-        _keep(read_frame(requests))
+        _write_files(read_frame(requests))
     except (JailError, OSError) as error:
         write_all(replies, pack({"unavailable": str(error)}))
         os._exit(1)
@@ -43,7 +43,7 @@ def main() -> None:
     _serve(answer, program.OUT_OF_MEMORY, requests, replies)
 
 
-def _forget_arguments(packages: str | None) -> None:
+def _reset_environment(packages: str | None) -> None:
     paths = sys.argv[5].split(":")
     sys.argv[:] = ["agent"]
     os.environ.pop("LD_LIBRARY_PATH", None)
@@ -69,7 +69,7 @@ def _serve(
         write_all(replies, reply)
 
 
-def _keep(files: dict[str, str]) -> None:
+def _write_files(files: dict[str, str]) -> None:
     """Write the Base64-encoded files from the parent's first message to the working directory."""
     for name, content in files.items():
         folder = os.path.dirname(name)

@@ -36,7 +36,7 @@ def missing_layers() -> dict[str, str]:
     return {layer: clause for layer, clause in lacking.items() if clause is not None}
 
 
-def layers_here() -> tuple[str, ...]:
+def available_layers() -> tuple[str, ...]:
     """Return the isolation layers that this machine supports. "limits" is always included."""
     missing = missing_layers()
     return tuple(layer for layer in LAYERS if layer not in missing)
@@ -45,7 +45,7 @@ def layers_here() -> tuple[str, ...]:
 def _missing_namespaces() -> str | None:
     if bubblewrap.find() is None:
         return "bubblewrap 0.7 or later (Debian package: bubblewrap)"
-    error = bubblewrap.refusal()
+    error = bubblewrap.probe_error()
     return (
         None if error is None else f"permission to create namespaces (bubblewrap reported: {error})"
     )

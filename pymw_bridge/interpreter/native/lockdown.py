@@ -28,7 +28,7 @@ class JailError(Exception):
 
 
 @dataclass(frozen=True)
-class Walls:
+class Lockdown:
     """The settings with which a jailed process isolates itself.
 
     `layers` are names from `layers.LAYERS`. `parent` is the parent's PID as the process sees it,
@@ -44,26 +44,26 @@ class Walls:
     packages: str | None = None
 
 
-def enter(walls: Walls) -> None:
+def enter(lockdown: Lockdown) -> None:
     """Apply all requested isolation layers to the current process, or raise `JailError`."""
-    if "namespaces" in walls.layers and os.getpid() != 1:
+    if "namespaces" in lockdown.layers and os.getpid() != 1:
         raise JailError("the process is not in its own PID namespace")
     try:
-        _enter(walls)
+        _enter(lockdown)
     except OSError as error:
         raise JailError(f"{error.strerror or error}") from error
 
 
-def _enter(lockdown: Walls) -> None:
+def _enter(lockdown: Lockdown) -> None:
     ruleset = _ruleset(lockdown) if "landlock" in lockdown.layers else None
     if "limits" in lockdown.layers:
-        _limit(lockdown.limits)
+        _set_rlimits(lockdown.limits)
     if lockdown.user is not None:
         if "namespaces" not in lockdown.layers:
-            _keep_open(filter(None, [*limits.standard_folders(), lockdown.packages]))
-        _become(lockdown.user)
+            _import_via_descriptors(filter(None, [*limits.standard_folders(), lockdown.packages]))
+        _switch_user(lockdown.user)
     if sys.platform == "linux":
-        _settle(lockdown.parent)
+        _set_process_flags(lockdown.parent)
     if "user" in lockdown.layers and os.geteuid() == 0:
         raise JailError("the process is still running as root")
     if ruleset is not None:
@@ -72,13 +72,13 @@ def _enter(lockdown: Walls) -> None:
         seccomp.restrict(syscalls.program(platform.machine()))
 
 
-def _ruleset(lockdown: Walls) -> int:
+def _ruleset(lockdown: Lockdown) -> int:
     if landlock.version() == 0:
         raise JailError("the kernel does not support Landlock")
     return landlock.build(_allowed(lockdown))
 
 
-def _allowed(lockdown: Walls) -> Iterator[landlock.Allowed]:
+def _allowed(lockdown: Lockdown) -> Iterator[landlock.Allowed]:
     yield landlock.Allowed(lockdown.folder, landlock.PRIVATE)
     readable = (*limits.standard_folders(), *limits.SHARED, *filter(None, [lockdown.packages]))
     for path in readable:
@@ -87,7 +87,7 @@ def _allowed(lockdown: Walls) -> Iterator[landlock.Allowed]:
         yield landlock.Allowed(path, landlock.READ | landlock.WRITE_FILE)
 
 
-def _limit(limits: ProcessLimits) -> None:
+def _set_rlimits(limits: ProcessLimits) -> None:
     """Lower this process's resource limits. Hard limits that are already lower are kept."""
     for name, value in (
         ("RLIMIT_AS", limits.memory),
@@ -106,7 +106,7 @@ def _limit(limits: ProcessLimits) -> None:
             raise JailError(f"this system cannot apply the resource limit {name}") from error
 
 
-def _keep_open(folders: Iterator[str]) -> None:
+def _import_via_descriptors(folders: Iterator[str]) -> None:
     """Rewrite the import paths to reach `folders` through open file descriptors.
 
     Python is often installed in a private home directory, which the jail's user cannot enter. The
@@ -127,14 +127,14 @@ def _keep_open(folders: Iterator[str]) -> None:
     sys.path_importer_cache.clear()
 
 
-def _become(user: int) -> None:
+def _switch_user(user: int) -> None:
     """Switch permanently from root to this user and group ID, and drop supplementary groups."""
     os.setgroups([])
     os.setgid(user)
     os.setuid(user)
 
 
-def _settle(parent: int) -> None:
+def _set_process_flags(parent: int) -> None:
     """Forbid new privileges and core dumps, and have the process killed when its parent exits.
 
     Call this after switching user, which resets such settings.

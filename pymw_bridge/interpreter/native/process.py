@@ -18,16 +18,16 @@ from time import monotonic
 from pymw_bridge.interpreter.native import bubblewrap, workdir
 from pymw_bridge.interpreter.native.layers import FIRST_USER, USERS
 from pymw_bridge.interpreter.native.limits import MEGABYTE, ProcessLimits
-from pymw_bridge.interpreter.native.lockdown import Walls
+from pymw_bridge.interpreter.native.lockdown import Lockdown
 
 BOOT_SECONDS = 30.0
 # Seconds that a process may take to exit after closing its pipe, on a busy machine.
-LAST_BREATH = 5.0
+EXIT_TIMEOUT = 5.0
 BRIDGE = Path(__file__).resolve().parents[2]
 _PAGE = 4096
 # When a signal kills the process, bubblewrap exits with 128 plus the signal number.
 _SIGNALLED = 128
-_APART = ("pid", "net", "mnt", "ipc", "uts", "cgroup")
+_REQUIRED_NAMESPACES = ("pid", "net", "mnt", "ipc", "uts", "cgroup")
 # The arguments are the request and reply descriptors, the lockdown settings, the program's module,
 # the import path to use until the lockdown, and the descriptor for notes.
 _START = (
@@ -112,7 +112,7 @@ class JailedProcess:
         try:
             self.popen = self._start(pipes, info)
         except BaseException:
-            self._forget()
+            self._release()
             raise
         finally:
             os.close(info)
@@ -120,9 +120,9 @@ class JailedProcess:
 
     def _start(self, pipes: tuple[int, int, int], info: int) -> subprocess.Popen[bytes]:
         home = str(self.folder or bubblewrap.HOME)
-        user = FIRST_USER + secrets.randbelow(USERS) if self._becomes_another() else None
+        user = FIRST_USER + secrets.randbelow(USERS) if self._switches_user() else None
         if self.folder is None:
-            mounts = bubblewrap.Room(
+            mounts = bubblewrap.Mounts(
                 self._program.roots, self._packages, self._allowed.folder_bytes
             )
             python = bubblewrap.command(mounts, info)
@@ -134,7 +134,7 @@ class JailedProcess:
             programs = ":".join({str(package.parent): None for package in self._program.roots})
             packages, parent = str(self._packages), os.getpid()
         packages_path = packages if self._packages is not None else None
-        lockdown = Walls(self._layers, home, self._allowed, parent, user, packages_path)
+        lockdown = Lockdown(self._layers, home, self._allowed, parent, user, packages_path)
         requests, replies, notes = map(str, pipes)
         arguments = [
             requests,
@@ -155,7 +155,7 @@ class JailedProcess:
             start_new_session=True,
         )
 
-    def _becomes_another(self) -> bool:
+    def _switches_user(self) -> bool:
         return os.geteuid() == 0 and "user" in self._layers
 
     def find(self) -> int:
@@ -163,7 +163,7 @@ class JailedProcess:
         on failure.
         """
         if self.folder is None:
-            self.number = self._number_in_namespace()
+            self.number = self._read_child_pid()
             try:
                 self._handle = os.pidfd_open(self.number)
                 parent = int(_status(self.number)["PPid"])
@@ -173,7 +173,7 @@ class JailedProcess:
                 raise NotStarted
         return self.number
 
-    def _number_in_namespace(self) -> int:
+    def _read_child_pid(self) -> int:
         """Wait for bubblewrap to report the PID of the jailed process, and return that PID."""
         text, end = b"", monotonic() + BOOT_SECONDS
         poller = select.poll()
@@ -195,7 +195,7 @@ class JailedProcess:
         if self.folder is not None:
             return
         try:
-            problems = [*_shared_namespaces(self.number), *self._open_walls()]
+            problems = [*_shared_namespaces(self.number), *self._isolation_problems()]
             self._mounted = os.open(f"/proc/{self.number}/root{bubblewrap.HOME}", os.O_PATH)
         except OSError as error:
             raise NotIsolated(
@@ -204,7 +204,7 @@ class JailedProcess:
         if problems:
             raise NotIsolated(", ".join(problems))
 
-    def _open_walls(self) -> Iterator[str]:
+    def _isolation_problems(self) -> Iterator[str]:
         status = _status(self.number)
         if int(status["CapEff"], 16) or int(status["CapPrm"], 16) or status["NoNewPrivs"] != "1":
             yield "the process has privileges or can gain them"
@@ -243,7 +243,7 @@ class JailedProcess:
         A negative code means that the process was killed by that signal.
         """
         try:
-            code = self.popen.wait(timeout=LAST_BREATH)
+            code = self.popen.wait(timeout=EXIT_TIMEOUT)
         except subprocess.TimeoutExpired:
             return None
         return _SIGNALLED - code if code > _SIGNALLED else code
@@ -256,9 +256,9 @@ class JailedProcess:
             self.popen.wait(timeout=BOOT_SECONDS)
         self.popen.kill()
         self.popen.wait()
-        self._forget()
+        self._release()
 
-    def _forget(self) -> None:
+    def _release(self) -> None:
         for descriptor in (self._info, self._handle, self._mounted):
             if descriptor >= 0:
                 os.close(descriptor)
@@ -267,7 +267,7 @@ class JailedProcess:
 
 
 def _shared_namespaces(process: int) -> Iterator[str]:
-    for name in (*_APART, *(["user"] if os.geteuid() != 0 else [])):
+    for name in (*_REQUIRED_NAMESPACES, *(["user"] if os.geteuid() != 0 else [])):
         ours, its = (os.readlink(f"/proc/{it}/ns/{name}") for it in (os.getpid(), process))
         if ours == its:
             yield f"the process shares the {name} namespace with its parent"

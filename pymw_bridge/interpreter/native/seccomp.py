@@ -37,9 +37,9 @@ def step(code: int, value: int, if_true: int = 0, if_false: int = 0) -> bytes:
     return struct.pack("=HBBI", code, if_true, if_false, value)
 
 
-def argument(place: int) -> int:
+def argument(index: int) -> int:
     """Return the offset in `seccomp_data` of the low 32 bits of a call's argument (0 = first)."""
-    return _ARGUMENTS_OFFSET + 8 * place
+    return _ARGUMENTS_OFFSET + 8 * index
 
 
 def head(machine: str) -> list[bytes]:

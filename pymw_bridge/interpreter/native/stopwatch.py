@@ -19,19 +19,19 @@ class Stopwatch:
     scheduler statistics.
     """
 
-    def __init__(self, process: int, *, patient: bool = True) -> None:
+    def __init__(self, process: int, *, exclude_cpu_wait: bool = True) -> None:
         self._process = process
         self._last = 0.0, 0.0
-        self._worked: float | None = None
+        self._cpu_seconds: float | None = None
         self._file = -1
-        if patient:
+        if exclude_cpu_wait:
             with contextlib.suppress(OSError):
                 self._file = os.open(f"/proc/{process}/schedstat", os.O_RDONLY | os.O_CLOEXEC)
         self.start()
 
     def start(self) -> None:
         """Start timing a new call."""
-        self._worked = None
+        self._cpu_seconds = None
         self._began, self._waited_before = monotonic(), self._waiting()
 
     def seconds(self) -> float:
@@ -39,7 +39,7 @@ class Stopwatch:
         waited = self._waiting() - self._waited_before
         return max(monotonic() - self._began - waited, 0.0)
 
-    def exact(self) -> bool:
+    def is_exact(self) -> bool:
         """Return True if `seconds` accounts for all CPU waits so far. If not, retry shortly.
 
         The kernel records a wait only when the wait ends. A runnable process may therefore be in an
@@ -47,9 +47,9 @@ class Stopwatch:
         """
         if self._file < 0 or not self._is_ready_to_run():
             return True
-        worked, before = self._counts()[0], self._worked
+        worked, before = self._counts()[0], self._cpu_seconds
         has_worked = before is not None and worked != before
-        self._worked = None if has_worked else worked
+        self._cpu_seconds = None if has_worked else worked
         return has_worked
 
     def _is_ready_to_run(self) -> bool:

@@ -135,7 +135,7 @@ _COMMANDS: dict[str, tuple[tuple[int, int], tuple[int, ...]]] = {
     # Querying terminal attributes and window size, and setting or clearing close-on-exec.
     "ioctl": ((16, 29), (0x5401, 0x5413, 0x5450, 0x5451)),
 }
-_ENDS: dict[str, tuple[int, int]] = {"exit": (60, 93), "exit_group": (231, 94)}
+_EXIT_CALLS: dict[str, tuple[int, int]] = {"exit": (60, 93), "exit_group": (231, 94)}
 _SIGNAL_BIT = 0x80
 
 
@@ -144,7 +144,7 @@ def program(machine: str) -> bytes:
     column = seccomp.MACHINES.index(machine)
     known = (numbers[column] for numbers in ALLOWED.values())
     numbers = sorted(number for number in known if number is not None)
-    special = _commands(column) + _ends(column)
+    special = _command_rules(column) + _exit_rules(column)
     body = [
         # On a match, jump to the final ALLOW, over the remaining numbers, the special calls and the
         # rejection.
@@ -162,7 +162,7 @@ def program(machine: str) -> bytes:
     )
 
 
-def _commands(column: int) -> list[bytes]:
+def _command_rules(column: int) -> list[bytes]:
     """Return BPF instructions that allow only the listed commands of `fcntl` and `ioctl`.
 
     Other system calls fall through to the following instructions.
@@ -182,9 +182,9 @@ def _commands(column: int) -> list[bytes]:
     return steps
 
 
-def _ends(column: int) -> list[bytes]:
+def _exit_rules(column: int) -> list[bytes]:
     steps = []
-    for numbers in _ENDS.values():
+    for numbers in _EXIT_CALLS.values():
         steps += [
             step(seccomp.JUMP_IF_EQUAL, numbers[column], 0, 4),
             step(seccomp.LOAD, seccomp.argument(0)),

@@ -13,7 +13,7 @@ from pymw_bridge.interpreter.native.limits import ProcessLimits
 
 _PREFIX = "pacman-team-"
 _MOVED = "moved-"
-_SURELY_OVER = 6 * 3600.0  # In seconds. This is longer than any match.
+_STALE_AFTER = 6 * 3600.0  # In seconds. This is longer than any match.
 
 
 def make() -> Path:
@@ -26,11 +26,13 @@ def sweep() -> None:
     """Delete old working directories that killed processes have left behind."""
     for folder in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         with contextlib.suppress(OSError):
-            if folder.lstat().st_mtime < time.time() - _SURELY_OVER and not _owner_lives(folder):
+            if folder.lstat().st_mtime < time.time() - _STALE_AFTER and not _owner_is_running(
+                folder
+            ):
                 clear(folder)
 
 
-def _owner_lives(folder: Path) -> bool:
+def _owner_is_running(folder: Path) -> bool:
     owner = folder.name.removeprefix(_PREFIX).partition("-")[0]
     return not owner.isdigit() or Path("/proc", owner).exists()
 
@@ -52,13 +54,13 @@ def _flatten(folder: Path) -> bool:
     This avoids both long paths and recursion. Return True if any folders remain.
     """
     moved = 0
-    for entry in _inside(str(folder)):
+    for entry in _list_entries(str(folder)):
         if not entry.is_dir(follow_symlinks=False):
             os.unlink(entry.path)
             continue
-        for child in _inside(entry.path):
+        for child in _list_entries(entry.path):
             if child.is_dir(follow_symlinks=False):
-                _make_ours(child.path)  # Moving a folder requires write permission on it.
+                _make_accessible(child.path)  # Moving a folder requires write permission on it.
                 os.rename(child.path, folder / f"{_MOVED}{time.monotonic_ns()}-{moved}")
                 moved += 1
             else:
@@ -67,13 +69,13 @@ def _flatten(folder: Path) -> bool:
     return moved > 0
 
 
-def _inside(path: str) -> list[os.DirEntry[str]]:
-    _make_ours(path)
+def _list_entries(path: str) -> list[os.DirEntry[str]]:
+    _make_accessible(path)
     with os.scandir(path) as found:
         return list(found)
 
 
-def _make_ours(path: str) -> None:
+def _make_accessible(path: str) -> None:
     status = os.lstat(path)
     owner = os.geteuid() if hasattr(os, "geteuid") else status.st_uid
     if status.st_uid == owner and status.st_mode & 0o700 != 0o700:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-STAND_INS = {
+REPLACEMENTS = {
     f"pymw_bridge.interpreter.{name}": Path(__file__).with_name(f"{name}.py")
     for name in ("guest_thread", "wasm")
 }

@@ -13,6 +13,6 @@ def in_guest_thread(function: Callable[[], T]) -> T:
     return function()
 
 
-def outside(function: Callable[[], T]) -> T:
+def in_calling_thread(function: Callable[[], T]) -> T:
     """Call `function` directly, because there is no other thread inside a guest."""
     return function()

@@ -24,14 +24,14 @@ import wit_world  # type: ignore[import-not-found]
 
 from pymw_bridge.interpreter.constants import MEMORY, WASMTIME
 from pymw_bridge.interpreter.errors import InterpreterError
-from pymw_bridge.interpreter.metering import TODAY, Metering
-from pymw_bridge.interpreter.traps import Ending, verdict
+from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
+from pymw_bridge.interpreter.traps import TrapInfo, classify_trap
 
 KEPT = 64 * 1024
-_PIECE = 1 << 20
+_CHUNK_SIZE = 1 << 20
 
 
-def missing_part() -> None:
+def unavailable_reason() -> None:
     """Return None: this code already runs in a guest, so the host is able to run guests."""
 
 
@@ -48,7 +48,7 @@ class Guest:
         seed: bytes,
         write: Any,
         memory: int = MEMORY,
-        metering: Metering = TODAY,
+        metering: Metering = DEFAULT_METERING,
     ) -> None:
         self.fuel = 0
         self._write = write
@@ -58,43 +58,43 @@ class Guest:
         if status != "ok":
             raise InterpreterError(f"this machine could not start the sandbox: {rest}")
         self._number = int(rest)
-        self._living = True
+        self._is_open = True
 
     def call(self, request: str, fuel: int) -> str:
         """Send a request to the guest with a budget of `fuel`, and return the reply.
 
         Raises the same exceptions as `interpreter.wasm.Guest.call`.
         """
-        if not self._living:
+        if not self._is_open:
             raise InterpreterError("this guest has ended")
         response = wit_world.guest_call(self._number, fuel, request)
         head, _, text = response.partition("\n")
         status, count, streams, *cause = head.split(" ", 4)
         for stream in streams[1:]:
-            self._hear(int(stream))
+            self._forward_output(int(stream))
         if status == "ok":
             self.fuel = int(count)
             return str(text)
         self.close()
         kind, message = cause
         left = int(count)
-        raise verdict(
-            Ending(text, left, fuel - left, **({} if kind == "none" else {kind: message}))
+        raise classify_trap(
+            TrapInfo(text, left, fuel - left, **({} if kind == "none" else {kind: message}))
         )
 
-    def _hear(self, stream: int) -> None:
+    def _forward_output(self, stream: int) -> None:
         size, _, text = wit_world.guest_printed(self._number, stream).partition("\n")
         data = text.encode("latin-1")
         left_out = int(size) - len(data)
         self._write(stream, data[:KEPT])
         # Pad with zeros in place of the omitted bytes. No output buffer keeps bytes this far from
         # both ends.
-        for start in range(0, left_out, _PIECE):
-            self._write(stream, bytes(min(_PIECE, left_out - start)))
+        for start in range(0, left_out, _CHUNK_SIZE):
+            self._write(stream, bytes(min(_CHUNK_SIZE, left_out - start)))
         self._write(stream, data[KEPT:])
 
     def close(self) -> None:
         """Free the guest's memory. Safe to call more than once."""
-        if self._living:
-            self._living = False
+        if self._is_open:
+            self._is_open = False
             wit_world.guest_close(self._number)

@@ -36,7 +36,7 @@ LINK = (
 )
 _WITH_VALUE = {"-MQ", "-MF", "-MT", "-include", "-isystem", "-I", "-D"}
 _ONLY_COMPILES = {"-c", "-E", "-S", "-fsyntax-only"}
-_FOR_THE_LINKER = ("-Wl,", "-l", "-L", "-shared")
+_LINKER_FLAGS = ("-Wl,", "-l", "-L", "-shared")
 _SOURCES = (".c", ".cc", ".cpp", ".cxx")
 
 
@@ -68,7 +68,7 @@ class Arguments:
 
 def _is_left_out(argument: str) -> bool:
     is_host_include = argument.startswith("-I") and "/python3." in argument
-    return argument == "-g" or argument.startswith(_FOR_THE_LINKER) or is_host_include
+    return argument == "-g" or argument.startswith(_LINKER_FLAGS) or is_host_include
 
 
 def main(zig: str, kit: str, language: str, arguments: list[str]) -> int:

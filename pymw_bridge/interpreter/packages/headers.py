@@ -19,14 +19,14 @@ from pymw_bridge.interpreter.errors import ImageError
 
 NEWER = Path(__file__).parent / "c" / "newer.h"
 OLDEST, NEWEST = 11, 14
-_LIVES_FOR_EVER = "(op->ob_refcnt >= (1L << 30))"
+_IS_IMMORTAL = "(op->ob_refcnt >= (1L << 30))"
 _TYPE, _TEXT = "cpython/object.h", "cpython/unicodeobject.h"
 
 EDITS = (
     (11, _TYPE, r"vectorcallfunc tp_vectorcall;", r"\g<0> unsigned char tp_watched;"),
     (11, _TYPE, r"PyObject \*getitem;", r"\g<0> uint32_t getitem_version;"),
-    (11, "object.h", r"\bop->ob_refcnt\+\+;", rf"if (!{_LIVES_FOR_EVER}) \g<0>"),
-    (11, "object.h", r"if \((--op->ob_refcnt == 0)\)", rf"if (!{_LIVES_FOR_EVER} && \1)"),
+    (11, "object.h", r"\bop->ob_refcnt\+\+;", rf"if (!{_IS_IMMORTAL}) \g<0>"),
+    (11, "object.h", r"if \((--op->ob_refcnt == 0)\)", rf"if (!{_IS_IMMORTAL} && \1)"),
     (11, _TEXT, r"wchar_t \*wstr; ", r""),
     (11, _TEXT, r"Py_ssize_t wstr_length; ", r""),
     (11, _TEXT, r"_PyASCIIObject_CAST\(\w+\)->wstr\b", r"((wchar_t *)0)"),
@@ -40,7 +40,7 @@ EDITS = (
 """Header patches, as (last minor version that needs the patch, file, regex, replacement)."""
 
 
-def own_headers() -> Path:
+def host_headers() -> Path:
     """Return the host Python's header folder. Raise `ImageError` if it is missing or
     unsupported.
     """
@@ -72,7 +72,7 @@ def make(base: Path, settings: Mapping[str, Any], folder: Path) -> None:
         if int(minor) <= last:
             _edit(folder / name, pattern, new)
     if int(minor) in (12, 13):
-        _edit(folder / "object.h", r"\(?op->ob_refcnt == _Py_IMMORTAL_REFCNT\)?", _LIVES_FOR_EVER)
+        _edit(folder / "object.h", r"\(?op->ob_refcnt == _Py_IMMORTAL_REFCNT\)?", _IS_IMMORTAL)
     shutil.copyfile(NEWER, folder / NEWER.name)
     _edit(folder / "Python.h", r"#endif[^\n]*\s*\Z", rf'#include "{NEWER.name}"\n\g<0>')
 

@@ -19,7 +19,7 @@ from typing import Any
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION
 
-KNOWN_BY = {
+MARKER_EXPORTS = {
     "libc.so": "strtold",
     "libpython3.14.so": "PyLong_FromLong",
     "libc++.so": "_ZNSt3__220__throw_system_errorEiPKc",
@@ -31,20 +31,20 @@ KNOWN_BY = {
 }
 """Maps each library's file name to a function that only that library exports."""
 _SETTINGS = "_sysconfig_vars__wasi_wasm32-wasi.json"
-_FRAME = b"\x28\xb5\x2f\xfd"
+_ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
 _WASM, _EXPORTS = b"\0asm", 7
-_MOST_EXPORTS = 4_000
+_MAX_EXPORTS = 4_000
 """Only the combined module that contains all the libraries has more exports than this."""
 
 
 def unpack(folder: Path) -> dict[str, Any]:
     """Extract the libraries into `folder` and return the interpreter's `sysconfig` variables."""
-    missing, settings = dict(KNOWN_BY), None
-    for piece in _pieces(_builder().read_bytes()):
+    missing, settings = dict(MARKER_EXPORTS), None
+    for piece in _zstd_frames(_builder().read_bytes()):
         if piece.startswith(_WASM):
             exported = _exports(piece)
             names = [name for name, function in missing.items() if function in exported]
-            if names and len(exported) < _MOST_EXPORTS:
+            if names and len(exported) < _MAX_EXPORTS:
                 (folder / names[0]).write_bytes(piece)
                 del missing[names[0]]
         elif settings is None and _SETTINGS.encode() in piece:
@@ -65,10 +65,10 @@ def _builder() -> Path:
     return found[0]
 
 
-def _pieces(program: bytes) -> Iterator[bytes]:
+def _zstd_frames(program: bytes) -> Iterator[bytes]:
     """Yield the decompressed content of every zstd frame that is embedded in the binary."""
     zstandard: Any = import_module("zstandard")  # Installed from tools.txt.
-    view, at = memoryview(program), program.find(_FRAME)
+    view, at = memoryview(program), program.find(_ZSTD_MAGIC)
     while at >= 0:
         unpacker = zstandard.ZstdDecompressor().decompressobj()
         try:
@@ -78,7 +78,7 @@ def _pieces(program: bytes) -> Iterator[bytes]:
         if piece and unpacker.eof:
             yield piece
             at = len(program) - len(unpacker.unused_data) - 1
-        at = program.find(_FRAME, at + 1)
+        at = program.find(_ZSTD_MAGIC, at + 1)
 
 
 def _read_settings(piece: bytes) -> dict[str, Any] | None:
@@ -92,18 +92,18 @@ def _exports(module: bytes) -> set[str]:
     at, names = 8, set()
     while at < len(module):
         section = module[at]
-        size, at = _number(module, at + 1)
+        size, at = _read_uint(module, at + 1)
         if section == _EXPORTS:
-            count, offset = _number(module, at)
+            count, offset = _read_uint(module, at)
             for _ in range(count):
-                length, offset = _number(module, offset)
+                length, offset = _read_uint(module, offset)
                 names.add(module[offset : offset + length].decode())
-                _, offset = _number(module, offset + length + 1)
+                _, offset = _read_uint(module, offset + length + 1)
         at += size
     return names
 
 
-def _number(module: bytes, at: int) -> tuple[int, int]:
+def _read_uint(module: bytes, at: int) -> tuple[int, int]:
     """Decode the unsigned LEB128 integer at offset `at`. Return its value and the next offset."""
     value = shift = 0
     while True:

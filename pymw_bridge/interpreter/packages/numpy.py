@@ -18,14 +18,14 @@ from pathlib import Path
 from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.packages import compiler, headers, libraries
-from pymw_bridge.interpreter.packages.steps import making, run
+from pymw_bridge.interpreter.packages.steps import atomic_folder, run
 from pymw_bridge.interpreter.packages.tools import Tools, download_source
 from pymw_bridge.interpreter.recipe import BUILDER_VERSION
 
 HERE = Path(__file__).parent
-NEEDED_ROOM = 2 * 10**9
-MEMORY_OF_A_COMPILER = 10**9
-MOST_COMPILERS = 4
+MIN_FREE_BYTES = 2 * 10**9
+MEMORY_PER_COMPILER = 10**9
+MAX_COMPILERS = 4
 SUFFIX = ".cpython-314-wasm32-wasi.so"
 _OPTIONS = (
     *("-Dbuildtype=release", "-Dblas=none", "-Dlapack=none", "-Dallow-noblas=true"),
@@ -33,7 +33,7 @@ _OPTIONS = (
     *("-Ddisable-svml=true", "-Ddisable-intel-sort=true", "-Dcpu-baseline=none"),
     "-Dcpu-dispatch=none",
 )
-_LEFT_OUT = {"tests", "f2py", "distutils", "_pyinstaller", "doc", "include"}
+_EXCLUDED = {"tests", "f2py", "distutils", "_pyinstaller", "doc", "include"}
 _COMPILED = re.compile(r"^(numpy/\S+\.so): ", re.MULTILINE)
 _NOT_NEEDED = re.compile("test|_simd")
 _DONE = re.compile(r"\[(\d+)/(\d+)\]")
@@ -50,24 +50,24 @@ def key() -> str:
     return digest.hexdigest()
 
 
-def make(store: Path, tell: Progress) -> Path:
+def make(store: Path, progress: Progress) -> Path:
     """Build numpy if necessary, and return the folder to include in a runtime image.
 
     The result is stored in `store` under a name derived from `key()`. Only one process may call
     this at a time. Raises `ImageError` with a one-sentence reason if the build fails.
     """
-    with making(store / key()[:32]) as made:
+    with atomic_folder(store / key()[:32]) as made:
         if made is None:
             return store / key()[:32]
         work = store / f"work-{key()[:16]}"
-        _forget_others(store, work)
+        _delete_other_builds(store, work)
         _require_machine(store)
-        _Build(work, tell).into(made)
+        _Build(work, progress).build_into(made)
     shutil.rmtree(work, ignore_errors=True)
     return store / key()[:32]
 
 
-def _forget_others(store: Path, work: Path) -> None:
+def _delete_other_builds(store: Path, work: Path) -> None:
     """Delete the finished and unfinished builds of other versions from `store`."""
     for path in store.iterdir():
         if path.name != f"{key()[:32]}.new" and path != work:
@@ -81,34 +81,34 @@ def _require_machine(store: Path) -> None:
             " your course's site and pass it with --image."
         )
     free = shutil.disk_usage(store).free
-    if free < NEEDED_ROOM:
+    if free < MIN_FREE_BYTES:
         raise ImageError(
-            f"Building numpy for the sandbox temporarily needs {NEEDED_ROOM / 1e9:.0f} GB of disk"
-            f" space, but {store} has only {free / 1e9:.1f} GB free."
+            f"Building numpy for the sandbox temporarily needs {MIN_FREE_BYTES / 1e9:.0f} GB of "
+            f"disk space, but {store} has only {free / 1e9:.1f} GB free."
         )
 
 
-def compilers() -> int:
+def compiler_count() -> int:
     """Return how many compilers can run in parallel without exhausting this machine's memory."""
     try:
         meminfo = Path("/proc/meminfo").read_text("ascii")
         available = int(meminfo.partition("MemAvailable:")[2].split()[0]) * 1024
     except (OSError, ValueError, IndexError):
         available = 0
-    return max(1, min(MOST_COMPILERS, os.cpu_count() or 1, available // MEMORY_OF_A_COMPILER))
+    return max(1, min(MAX_COMPILERS, os.cpu_count() or 1, available // MEMORY_PER_COMPILER))
 
 
 class _Build:
     """One numpy build in its own working folder. Steps that are already complete are skipped."""
 
-    def __init__(self, work: Path, tell: Progress) -> None:
-        self._tell = tell
-        self._headers = headers.own_headers()
+    def __init__(self, work: Path, progress: Progress) -> None:
+        self._progress = progress
+        self._headers = headers.host_headers()
         self._kit, self._source, self._build = work / "kit", work / "source", work / "build"
-        tell("Downloading the build tools for numpy (about 100 MB)")
+        progress("Downloading the build tools for numpy (about 100 MB)")
         self._tools = Tools(work / "tools")
 
-    def into(self, made: Path) -> None:
+    def build_into(self, made: Path) -> None:
         """Run all build steps and put the importable numpy package in the folder `made`."""
         self._make_kit()
         self._download()
@@ -129,10 +129,10 @@ class _Build:
         """Create the folder with the interpreter's headers and libraries that the
         compiler needs.
         """
-        with making(self._kit) as new:
+        with atomic_folder(self._kit) as new:
             if new is None:
                 return
-            self._tell("Extracting the Python libraries from the image builder")
+            self._progress("Extracting the Python libraries from the image builder")
             (new / "lib").mkdir()
             sys.path.append(str(self._tools.folder))
             settings = libraries.unpack(new / "lib")
@@ -156,10 +156,10 @@ class _Build:
             self._run([self._tools.zig, "build-lib", *target, library, runtime], "linked")
 
     def _download(self) -> None:
-        with making(self._source) as new:
+        with atomic_folder(self._source) as new:
             if new is None:
                 return
-            self._tell("Downloading the numpy source code")
+            self._progress("Downloading the numpy source code")
             download_source(HERE / "numpy.txt", new)
             (archive,) = new.glob("*.tar.gz")
             with tarfile.open(archive) as content:
@@ -171,17 +171,17 @@ class _Build:
         configured = self._build / "configured"
         if configured.exists():
             return
-        self._tell("Configuring numpy")
+        self._progress("Configuring numpy")
         shutil.rmtree(self._build, ignore_errors=True)
         cross = self._kit / "cross.ini"
-        cross.write_text(self._machine(), "utf-8")
+        cross.write_text(self._cross_file(), "utf-8")
         source = self._source / "numpy"
         meson = source / "vendored-meson" / "meson" / "meson.py"
         setup = [sys.executable, str(meson), "setup", str(self._build), str(source)]
         self._run([*setup, "--cross-file", cross, *_OPTIONS], "configured")
         configured.touch()
 
-    def _machine(self) -> str:
+    def _cross_file(self) -> str:
         """Return the content of the meson cross file that describes the WASI target."""
         programs = {
             "c": self._compiler("cc"),
@@ -208,10 +208,10 @@ class _Build:
 
         def line(text: str) -> None:
             if done := _DONE.match(text):
-                self._tell(f"Compiling numpy: {done[1]} of {done[2]} steps")
+                self._progress(f"Compiling numpy: {done[1]} of {done[2]} steps")
 
         modules = [name for name in wanted if not _NOT_NEEDED.search(name)]
-        self._run([*ninja, "-j", str(compilers()), *modules], "compiled", line)
+        self._run([*ninja, "-j", str(compiler_count()), *modules], "compiled", line)
 
     def _collect(self, made: Path) -> None:
         """Copy numpy's Python files and compiled modules into the folder `made`."""
@@ -224,7 +224,7 @@ class _Build:
         ):
             for path in paths:
                 inner = path.relative_to(base)
-                if _LEFT_OUT.isdisjoint(inner.parts) and not path.is_dir():
+                if _EXCLUDED.isdisjoint(inner.parts) and not path.is_dir():
                     if path.suffix == ".so":
                         inner = inner.with_name(path.name.partition(".")[0] + SUFFIX)
                     (made / inner).parent.mkdir(parents=True, exist_ok=True)

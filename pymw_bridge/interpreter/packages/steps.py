@@ -14,11 +14,11 @@ from pathlib import Path
 from pymw_bridge.interpreter.errors import ImageError
 
 _PR_SET_PDEATHSIG = 1
-_TOLD = 1_500
+_OUTPUT_TAIL_LENGTH = 1_500
 
 
 @contextmanager
-def making(folder: Path) -> Iterator[Path | None]:
+def atomic_folder(folder: Path) -> Iterator[Path | None]:
     """Yield a temporary folder that is renamed to `folder` when the block succeeds.
 
     Yield None if `folder` already exists.
@@ -53,17 +53,17 @@ def run(
         stderr=subprocess.STDOUT,
         text=True,
         errors="replace",
-        preexec_fn=_ends_with_us(),
+        preexec_fn=_die_with_parent(),
     ) as process:
         assert process.stdout is not None  # noqa: S101 - stdout is a pipe
         for text in process.stdout:
-            last = (last + text)[-_TOLD:]
+            last = (last + text)[-_OUTPUT_TAIL_LENGTH:]
             line(text.rstrip())
     if process.returncode != 0:
         raise ImageError(f"{failure}: {' '.join(last.split()) or 'no reason given'}")
 
 
-def _ends_with_us() -> Callable[[], None] | None:
+def _die_with_parent() -> Callable[[], None] | None:
     if sys.platform != "linux":
         return None
     import ctypes

@@ -6,14 +6,14 @@ import os
 import sys
 from pathlib import Path
 
-from pymw_bridge.interpreter.packages.steps import making, run
+from pymw_bridge.interpreter.packages.steps import atomic_folder, run
 
 HERE = Path(__file__).parent
 # pip doubles the delay between retries, up to half a minute, so a short network outage does not
 # fail the build.
-_PATIENT = ["--retries", "8"]
-_PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--no-input", "-q", *_PATIENT]
-_ONLY_OURS = {"PIP_CONSTRAINT": "", "PIP_REQUIRE_VIRTUALENV": "0"}
+_RETRIES = ["--retries", "8"]
+_PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--no-input", "-q", *_RETRIES]
+_PIP_OVERRIDES = {"PIP_CONSTRAINT": "", "PIP_REQUIRE_VIRTUALENV": "0"}
 
 
 class Tools:
@@ -23,12 +23,12 @@ class Tools:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        with making(folder) as new:
+        with atomic_folder(folder) as new:
             if new is not None:
                 options = ["--no-deps", "--only-binary", ":all:", "--require-hashes"]
                 run(
                     [*_PIP, "install", *options, "--target", new, "-r", HERE / "tools.txt"],
-                    _ONLY_OURS,
+                    _PIP_OVERRIDES,
                     "The build tools for numpy could not be installed from PyPI",
                 )
 
@@ -64,6 +64,6 @@ def download_source(requirements: Path, folder: Path) -> None:
     options = ["--no-deps", "--no-binary", ":all:", "--no-build-isolation", "--require-hashes"]
     run(
         [*_PIP, "download", *options, "-d", folder, "-r", requirements],
-        {**_ONLY_OURS, "PYTHONPATH": str(HERE / "backend")},
+        {**_PIP_OVERRIDES, "PYTHONPATH": str(HERE / "backend")},
         f"The {requirements.stem} source code could not be downloaded from PyPI",
     )

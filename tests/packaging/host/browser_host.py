@@ -28,9 +28,9 @@ import pytest
 
 from pymw_bridge.interpreter.images import Image
 from tests.live_site import ROOT, free_port
-from tests.subprocesses import await_gone, descendants, program
-from tests.timeouts import PLENTY
-from tournament.core.http.csp import OF_WORKERS, SCRIPTS
+from tests.subprocesses import await_gone, descendants, find_program
+from tests.timeouts import LONG_TIMEOUT
+from tournament.core.http.csp import SCRIPT_SOURCES, WORKER_POLICIES
 
 from .native_guests import Refused
 
@@ -39,7 +39,7 @@ IN_BROWSERS = [
     pytest.param(name, marks=[pytest.mark.browser, pytest.mark.xdist_group(name)])
     for name in BROWSERS
 ]
-_POLICY = f"default-src 'self'; script-src {' '.join(SCRIPTS)}"
+_POLICY = f"default-src 'self'; script-src {' '.join(SCRIPT_SOURCES)}"
 _PAGE = b'<!doctype html><script type="module" src="/tests/packaging/host/tab.js"></script>'
 
 
@@ -61,7 +61,7 @@ class Tab:
         Raise `Refused` if the function throws.
         """
         self.questions.put([name, *arguments])
-        answer = self.answers.get(timeout=5 * PLENTY)
+        answer = self.answers.get(timeout=5 * LONG_TIMEOUT)
         if "error" in answer:
             raise Refused(answer["error"])
         return answer.get("value")
@@ -82,12 +82,12 @@ class Tab:
         texts = {name: data.decode("latin-1") for name, data in files.items()}
         return self.ask("run", self.offer(*images), request, texts)
 
-    def talk(self, image: Image, most_pages: int = 0) -> Tab:
+    def talk(self, image: Image, max_pages: int = 0) -> Tab:
         """Start a new session with `image`, discarding all existing guests.
 
         `max_pages` simulates a device that limits each guest to that many memory pages.
         """
-        self.ask("begin", *self.offer(image), most_pages)
+        self.ask("begin", *self.offer(image), max_pages)
         return self
 
     def __getattr__(self, name: str) -> Any:
@@ -133,7 +133,7 @@ class _Handler(BaseHTTPRequestHandler):
     def _send(self, content: bytes, kind: str) -> None:
         self.send_response(200)
         self.send_header("Content-Type", kind)
-        self.send_header("Content-Security-Policy", OF_WORKERS.get(self.path, _POLICY))
+        self.send_header("Content-Security-Policy", WORKER_POLICIES.get(self.path, _POLICY))
         self.send_header("Cache-Control", "max-age=3600")
         for name in ("Content-Length", "Image-Length"):
             self.send_header(name, str(len(content)))
@@ -152,13 +152,13 @@ def command_for(browser: str, home: Path) -> list[str]:
     """
     unused_port = free_port()
     if browser == "chromium":
-        shell = program("chromium-headless-shell", "chromium-headless-shell")
+        shell = find_program("chromium-headless-shell", "chromium-headless-shell")
         # Without a debugging port, the shell exits immediately.
         flags = ["--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"]
         return [shell, *flags, f"--user-data-dir={home}", f"--proxy-server=127.0.0.1:{unused_port}"]
     if browser == "webkit":
         mini = next(Path("/usr/lib").glob("*/webkit2gtk-*/MiniBrowser"))
-        return [program("xvfb-run", "xvfb xauth"), "-a", str(mini)]
+        return [find_program("xvfb-run", "xvfb xauth"), "-a", str(mini)]
     preferences = {
         "network.proxy.type": 1,
         "network.proxy.socks": "127.0.0.1",
@@ -174,11 +174,11 @@ def command_for(browser: str, home: Path) -> list[str]:
     }
     lines = (f'user_pref("{name}", {json.dumps(value)});\n' for name, value in preferences.items())
     (home / "user.js").write_text("".join(lines))
-    return [program("firefox-esr", "firefox-esr"), "--headless", "--profile", str(home)]
+    return [find_program("firefox-esr", "firefox-esr"), "--headless", "--profile", str(home)]
 
 
 @contextmanager
-def opened(browser: str) -> Iterator[Tab]:
+def open_browser(browser: str) -> Iterator[Tab]:
     """Start the browser with a fresh profile, yield its tab, and kill the browser afterwards."""
     with (
         tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home,

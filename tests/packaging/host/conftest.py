@@ -12,15 +12,15 @@ import pytest
 
 from pacman_engine.runtime import current_image
 
-from .browser_host import IN_BROWSERS, opened
-from .native_guests import talk
+from .browser_host import IN_BROWSERS, open_browser
+from .native_guests import start_native_host
 
 
 @pytest.fixture(scope="package")
 def tab_in():
     """Provide `tab_in(browser)`, which returns one shared tab per browser for this package."""
     with ExitStack() as stack:
-        yield cache(lambda browser: stack.enter_context(opened(browser)))
+        yield cache(lambda browser: stack.enter_context(open_browser(browser)))
 
 
 @pytest.fixture(params=IN_BROWSERS)
@@ -30,7 +30,7 @@ def tab(request, tab_in):
 
 @pytest.fixture(scope="module")
 def native_talk(tmp_path_factory):
-    with talk(current_image(), tmp_path_factory.mktemp("talk")) as wit_world:
+    with start_native_host(current_image(), tmp_path_factory.mktemp("talk")) as wit_world:
         yield wit_world
 
 

@@ -31,7 +31,7 @@ SANITIZERS = ("-O0",)
 if not _USE_ZIG:
     SANITIZERS += ("-fsanitize=address,undefined", "-fno-sanitize-recover=all")
 _LIBRARIES = ("-lpthread", "-ldl", "-lm")
-ENDINGS = ("done", "refused", "later", "failed")
+EXIT_STATUS_NAMES = ("done", "refused", "later", "failed")
 
 
 def c_compiler() -> list[str]:
@@ -59,7 +59,7 @@ def compiled(name: str, sources: list[Path], *flags: str) -> Path:
     return program
 
 
-def bring_code(image: Image, folder: Path) -> Path:
+def copy_machine_code(image: Image, folder: Path) -> Path:
     """Copy the image's machine code into `folder`, as if an earlier job had compiled it.
 
     The code comes from the Python runtime's cache. Both runtimes generate identical code.
@@ -91,11 +91,11 @@ class Host:
         with tempfile.TemporaryDirectory() as name:
             folder = Path(name)
             slot = shutil.copytree(self._slot, folder / "slot")
-            code = bring_code(self._image, folder / "code")
+            code = copy_machine_code(self._image, folder / "code")
             command = [host(), "--library", LIBRARY, "--code", code, "run", self._image.path]
             done = subprocess.run(command, cwd=slot, stderr=subprocess.PIPE)
             if done.returncode != 0:
-                return ENDINGS[done.returncode], done.stderr.splitlines()[0]
+                return EXIT_STATUS_NAMES[done.returncode], done.stderr.splitlines()[0]
             checkpoint = slot / "checkpoint.json"
             self.checkpoint = checkpoint.read_text() if checkpoint.exists() else ""
             return "done", (slot / "result").read_bytes()

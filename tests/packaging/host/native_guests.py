@@ -13,26 +13,26 @@ from typing import Any
 from unittest.mock import patch
 
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.interpreter.nested import STAND_INS
+from pymw_bridge.interpreter.nested import REPLACEMENTS
 
-from .native import LIBRARY, SANITIZERS, SOURCES, bring_code, compiled
+from .native import LIBRARY, SANITIZERS, SOURCES, compiled, copy_machine_code
 
 
 class Refused(Exception):
     """The runtime rejected a host call. A real guest would be terminated for making that call."""
 
 
-class Talk:
+class NativeHostProxy:
     """Replacement for `wit_world` that forwards each call to the host functions in `program.c`."""
 
     def __init__(self, process: subprocess.Popen[bytes]) -> None:
         self._to, self._from = process.stdin, process.stdout
-        self._hear()
+        self._read_reply()
 
     def __getattr__(self, name: str) -> Any:
-        return partial(self._ask, name.replace("_", "-"))
+        return partial(self._call, name.replace("_", "-"))
 
-    def _ask(self, name: str, *arguments: int | str) -> str:
+    def _call(self, name: str, *arguments: int | str) -> str:
         self._to.write(f"{name}\n".encode())
         for value in arguments:
             if isinstance(value, str):
@@ -42,9 +42,9 @@ class Talk:
                 self._to.write(f"n {value}\n".encode())
         self._to.write(b"\n")
         self._to.flush()
-        return self._hear()
+        return self._read_reply()
 
-    def _hear(self) -> str:
+    def _read_reply(self) -> str:
         word, size = self._from.readline().split()
         text = self._from.read(int(size)).decode()
         if word != b"ok":
@@ -53,24 +53,24 @@ class Talk:
 
 
 @contextmanager
-def talk(image: Image, folder: Path) -> Iterator[Talk]:
+def start_native_host(image: Image, folder: Path) -> Iterator[NativeHostProxy]:
     """Start the native runtime with `image`, and yield a proxy for its host functions.
 
     The image's machine code is stored under `folder`.
     """
     sources = [path for path in sorted(SOURCES.glob("*.c")) if path.name != "main.c"]
     program = compiled("talk", [*sources, Path(__file__).with_name("talk.c")], *SANITIZERS)
-    command = [program, LIBRARY, bring_code(image, folder / "code"), image.path]
+    command = [program, LIBRARY, copy_machine_code(image, folder / "code"), image.path]
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
     with subprocess.Popen(command, cwd=folder, **pipes) as process:
-        yield Talk(process)
+        yield NativeHostProxy(process)
         process.stdin.close()
         assert process.wait() == 0
 
 
-def guest_class(wit_world: Talk) -> Any:
+def guest_class(wit_world: NativeHostProxy) -> Any:
     """Return the `Guest` class that is used inside images, bound to the given host functions."""
-    path = STAND_INS["pymw_bridge.interpreter.wasm"]
+    path = REPLACEMENTS["pymw_bridge.interpreter.wasm"]
     spec = importlib.util.spec_from_file_location("remote_wasm", path)
     module = importlib.util.module_from_spec(spec)
     with patch.dict(sys.modules, wit_world=wit_world):

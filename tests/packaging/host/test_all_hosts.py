@@ -91,6 +91,6 @@ def test_a_browser_stack_overflow_is_a_host_fault(tab):
 
 
 def test_memory_denied_by_the_device_is_a_host_fault(tab):
-    small = tab.talk(current_image(), most_pages=1000)
+    small = tab.talk(current_image(), max_pages=1000)
     with pytest.raises(HostFault, match="this device has too little memory"):
         play_attack(BODIES["takes all memory and plays on"], small)

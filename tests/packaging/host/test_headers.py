@@ -15,19 +15,19 @@ from wasmtime import _bindings as wasmtime
 from wasmtime import _ffi as kinds
 
 from pymw_bridge.interpreter import constants, engine, host_functions, wasm
-from pymw_bridge.interpreter.nested import STAND_INS
+from pymw_bridge.interpreter.nested import REPLACEMENTS
 
 from .native import ROOT, SOURCES, c_compiler
 
 DEFINED = dict(
     re.findall(r"^ *#define (\w+) (.+?)(?: /\*.*)?$", (SOURCES / "constants.h").read_text(), re.M)
 )
-KEPT = re.search(r"^KEPT = (.+)$", STAND_INS["pymw_bridge.interpreter.wasm"].read_text(), re.M)
+KEPT = re.search(r"^KEPT = (.+)$", REPLACEMENTS["pymw_bridge.interpreter.wasm"].read_text(), re.M)
 IN_PYTHON = {
     **vars(constants),
     **vars(host_functions),
     **vars(wasm),
-    **{name.upper(): value for name, value in engine.MOST.items()},
+    **{name.upper(): value for name, value in engine.STORE_LIMITS.items()},
     "KEPT": eval(KEPT[1]),
 }
 

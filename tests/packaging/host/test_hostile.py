@@ -12,9 +12,9 @@ import pytest
 
 from pacman_engine.runtime import current_image
 from pymw_bridge.interpreter.constants import WASMTIME
-from pymw_bridge.interpreter.metering import TODAY
+from pymw_bridge.interpreter.metering import DEFAULT_METERING
 
-from .native import ENDINGS, LIBRARY, SANITIZERS, SOURCES, compiled, host
+from .native import EXIT_STATUS_NAMES, LIBRARY, SANITIZERS, SOURCES, compiled, host
 from .native_guests import Refused
 
 SECONDS = 2
@@ -31,18 +31,18 @@ def test_text_and_digest_functions_survive_fuzzing():
     assert int(done.stdout) > 1_000
 
 
-TERMS = f"{WASMTIME} 1000000 {TODAY.host_call} 1 1 1 1"
+TERMS = f"{WASMTIME} 1000000 {DEFAULT_METERING.host_call} 1 1 1 1"
 NUMBERS = (0, 1, 2, 3, 15, 16, 2**31, 2**32 - 1)
 
 
-def random_text(lots: random.Random, sha256: str) -> str:
+def random_text(rng: random.Random, sha256: str) -> str:
     """Return a random argument: a meaningful string or a prefix of one, often with junk
     appended.
     """
     known = [sha256, TERMS, "", "task", "init_data.xml", "../code", "C:\\x", "\xff" * 1_001, "ok 1"]
-    text = lots.choice(known)
-    cut = text[: lots.randrange(len(text) + 1)] if lots.random() < 0.5 else text
-    return cut + lots.choice(["", "", " ", "\0", "\n", "\U0001f600", "9" * 30, "-1"])
+    text = rng.choice(known)
+    cut = text[: rng.randrange(len(text) + 1)] if rng.random() < 0.5 else text
+    return cut + rng.choice(["", "", " ", "\0", "\n", "\U0001f600", "9" * 30, "-1"])
 
 
 def test_random_host_calls_do_not_crash_the_host(wit_world):
@@ -80,7 +80,7 @@ def run(folder: Path, library: object, image: object) -> tuple[str, str]:
     """Run the native runtime, and return its exit status name and the first line of its stderr."""
     command = [host(), "--library", library, "--code", folder, "run", image]
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
-    return ENDINGS[done.returncode], done.stderr.splitlines()[0]
+    return EXIT_STATUS_NAMES[done.returncode], done.stderr.splitlines()[0]
 
 
 @pytest.mark.parametrize("change", ["missing", "half", "longer"])

@@ -48,9 +48,9 @@ GRAMMAR = {
 }
 
 
-def expand_grammar(text: str, lots: random.Random, depth: int = 0) -> str:
+def expand_grammar(text: str, rng: random.Random, depth: int = 0) -> str:
     return "".join(
-        expand_grammar(lots.choice(GRAMMAR[letter][: 2 if depth > 3 else None]), lots, depth + 1)
+        expand_grammar(rng.choice(GRAMMAR[letter][: 2 if depth > 3 else None]), rng, depth + 1)
         if letter in GRAMMAR
         else letter
         for letter in text

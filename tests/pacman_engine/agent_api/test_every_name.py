@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from pacman_engine.agent_api import importing
-from pacman_engine.agent_api.keyword_aliases import by_word
+from pacman_engine.agent_api.keyword_aliases import camel_to_snake
 from pacman_engine.agent_api.naming_style import is_camel, snake_case
 from tests.pacman_engine.agent_api.boards import small_state
 
@@ -212,7 +212,7 @@ def aliased_functions() -> Iterator[tuple[str, Any, Any]]:
 def test_parameters_are_spelled_like_the_function() -> None:
     compared = 0
     for where, camel, snake in aliased_functions():
-        expected = [by_word(name) for name in inspect.signature(camel).parameters]
+        expected = [camel_to_snake(name) for name in inspect.signature(camel).parameters]
         assert list(inspect.signature(snake).parameters) == expected, where
         compared += 1
     assert compared > 100

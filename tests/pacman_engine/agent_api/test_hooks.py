@@ -101,7 +101,7 @@ def test_a_locally_defined_factory_determines_the_naming_style() -> None:
 
     create_team.__module__ = "someTeam"
     vars(module)["create_team"] = create_team
-    assert hooks.team_spelling(module) is Spelling.SNAKE
+    assert hooks.team_naming_style(module) is Spelling.SNAKE
 
 
 def test_an_agent_only_needs_a_get_action_method() -> None:

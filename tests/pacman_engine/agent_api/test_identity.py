@@ -12,7 +12,7 @@ from pacman_engine.faults import FaultKind, Side
 from pacman_engine.layout import Layout
 from pacman_engine.replay import End, actions_md5, verify
 from pacman_engine.rules import CLASSIC, MODERN, Rules
-from pacman_engine.shared_rng import IdentityGame
+from pacman_engine.shared_rng import SharedRngGame
 from tests.pacman_engine.agent_api.boards import records, small_board
 
 
@@ -23,7 +23,7 @@ def baseline() -> Any:
 @pytest.mark.parametrize("rules", [CLASSIC, MODERN], ids=["classic", "modern"])
 def test_the_baseline_reproduces_the_original_game_exactly(rules: Rules) -> None:
     header = records("g31_rmit_RANDOM23_CHAOS_BASE.json.gz")[0]
-    game = IdentityGame(rules, Layout.parse("\n".join(header["layout"])), "8", 1200)
+    game = SharedRngGame(rules, Layout.parse("\n".join(header["layout"])), "8", 1200)
     with importing.installed():
         next_random = game.play(baseline, baseline)
     replay = game.replay(("baseline", "baseline"))
@@ -61,7 +61,7 @@ def raise_system_exit(state: Any) -> None:
     ],
 )
 def test_a_fault_in_a_move_ends_the_game(action: Any, kind: FaultKind) -> None:
-    game = IdentityGame(MODERN, small_board(), "1", 40)
+    game = SharedRngGame(MODERN, small_board(), "1", 40)
     game.play(lambda: Team("Stop"), lambda: Team(action))
     (fault,) = game.faults
     assert (fault.team, fault.kind) == (Side.BLUE, kind)
@@ -77,5 +77,5 @@ def test_an_agent_without_an_observation_function_sees_everything() -> None:
         seen.append(state.getAgentPosition(1))
         return "Stop"
 
-    IdentityGame(MODERN, small_board(), "1", 8).play(lambda: Team(look), lambda: Team("Stop"))
+    SharedRngGame(MODERN, small_board(), "1", 8).play(lambda: Team(look), lambda: Team("Stop"))
     assert set(seen) == {(12, 6)}

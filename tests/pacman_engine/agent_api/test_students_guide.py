@@ -21,12 +21,12 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN, successor
 from pacman_engine.state import State
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import Bystander
+from pacman_engine.teams.check_teams import IdleTeam
 from pacman_engine.teams.diagnosis.fault_messages import readable_stderr
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.archive import TeamArchive
-from pymw_bridge.interpreter.guest.scheduler import BESIDE
+from pymw_bridge.interpreter.guest.scheduler import BLOCKED_THREAD_MESSAGE
 
 DOCS = Path(__file__).parents[3] / "docs"
 PAGES = ("getting-started.md", "api.md", "recipes.md", "rules.md", "troubleshooting.md")
@@ -81,7 +81,7 @@ def fault_of(text: str) -> dict[str, Any]:
     archive = TeamArchive({"careless.py": text.encode()}, "careless.py")
     team = Contestant("team", opener("none", archive), {})
     spec = MatchSpec(load_layout("nightgarden"), MODERN, "guide", 0, 8)
-    record = play_match(spec, team, Contestant("nobody", Bystander, {}))
+    record = play_match(spec, team, Contestant("nobody", IdleTeam, {}))
     fault: dict[str, Any] = record.logs[Side.RED]["fault"]
     return fault
 
@@ -104,7 +104,9 @@ def test_every_error_message_in_the_guide_has_a_hint() -> None:
     messages = re.findall(r"^\| `(.*?)` \|", table, flags=re.MULTILINE)
     assert len(messages) >= 20
     for shown in messages:
-        message = shown.replace(readable_stderr(BESIDE), BESIDE)  # hints match the recorded text
+        message = shown.replace(
+            readable_stderr(BLOCKED_THREAD_MESSAGE), BLOCKED_THREAD_MESSAGE
+        )  # hints match the recorded text
         error = message.partition(":")[0]
         kind = FaultKind.CRASH
         if "Illegal" in message:

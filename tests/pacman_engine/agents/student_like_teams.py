@@ -275,7 +275,7 @@ def archive(source: str, **beside: str) -> TeamArchive:
     return TeamArchive({k: textwrap.dedent(v).encode() for k, v in files.items()}, "myTeam.py")
 
 
-THINKERS = {
+STUDENT_LIKE_TEAMS = {
     "monte carlo": archive(MONTE_CARLO),
     "minimax": archive(MINIMAX),
     "particles": archive(PARTICLES),

@@ -19,7 +19,7 @@ from pacman_engine.rules import MODERN
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from tests.pacman_engine.agents.student_like_teams import HEAD, archive
-from tests.timeouts import PATIENT
+from tests.timeouts import GENEROUS_LIMITS
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 
@@ -239,7 +239,7 @@ def play(backend: str, red: TeamArchive) -> MatchRecord:
     spec = MatchSpec(load_layout("glowworm"), MODERN, "5eed", 0, MOVES)
     blue = find_team("baseline")
     sides = [Contestant("team", opener(backend, one), {}) for one in (red, blue)]
-    return play_match(spec, sides[0], sides[1], limits=PATIENT)
+    return play_match(spec, sides[0], sides[1], limits=GENEROUS_LIMITS)
 
 
 @pytest.fixture(scope="module")

@@ -21,8 +21,8 @@ from pacman_engine.replay import actions_md5, play_through, verify
 from pacman_engine.rules import CLASSIC, MODERN, Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
-from tests.pacman_engine.agents.student_like_teams import HEAD, LEARNER, THINKERS, archive
-from tests.timeouts import PATIENT
+from tests.pacman_engine.agents.student_like_teams import HEAD, LEARNER, STUDENT_LIKE_TEAMS, archive
+from tests.timeouts import GENEROUS_LIMITS
 
 BOARD = "glowworm"
 MOVES = 60
@@ -52,19 +52,24 @@ def play_shared_rng(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tupl
 
 
 @pytest.mark.parametrize("rules", ["classic", "modern"])
-@pytest.mark.parametrize("name", THINKERS)
+@pytest.mark.parametrize("name", STUDENT_LIKE_TEAMS)
 def test_a_shared_rng_game_is_exactly_reproducible(name: str, rules: str) -> None:
-    games = [play_shared_rng(THINKERS[name], find_team("baseline"), rules=rules) for _ in range(2)]
+    games = [
+        play_shared_rng(STUDENT_LIKE_TEAMS[name], find_team("baseline"), rules=rules)
+        for _ in range(2)
+    ]
     (one, next_one), (other, next_other) = games
     assert one["faults"] == []
     assert len(one["moves"]) == MOVES
     assert actions_md5(one) == actions_md5(other)
     assert next_one == next_other
-    other_seed, _ = play_shared_rng(THINKERS[name], find_team("baseline"), rules=rules, seed="8")
+    other_seed, _ = play_shared_rng(
+        STUDENT_LIKE_TEAMS[name], find_team("baseline"), rules=rules, seed="8"
+    )
     assert actions_md5(other_seed) != actions_md5(one)
 
 
-@pytest.mark.parametrize("name", THINKERS)
+@pytest.mark.parametrize("name", STUDENT_LIKE_TEAMS)
 def test_a_team_plays_the_same_in_process_and_in_a_subprocess(
     name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -75,9 +80,9 @@ def test_a_team_plays_the_same_in_process_and_in_a_subprocess(
         monkeypatch.setenv("PYTHONHASHSEED", hash_seed)
         sides = [
             Contestant(n, opener(backend, team), {})
-            for n, team in ((name, THINKERS[name]), ("greedy", find_team("greedy")))
+            for n, team in ((name, STUDENT_LIKE_TEAMS[name]), ("greedy", find_team("greedy")))
         ]
-        record = play_match(spec, sides[0], sides[1], limits=PATIENT)
+        record = play_match(spec, sides[0], sides[1], limits=GENEROUS_LIMITS)
         assert record.replay["faults"] == [], record.logs["red"]["fault"]
         digests.add(record.replay["digest"])
     assert len(digests) == 1
@@ -85,7 +90,7 @@ def test_a_team_plays_the_same_in_process_and_in_a_subprocess(
 
 def test_games_do_not_depend_on_how_strings_are_hashed(tmp_path: Path) -> None:
     """Two interpreters with different hash seeds play the same game."""
-    for name, content in THINKERS["monte carlo"].files.items():
+    for name, content in STUDENT_LIKE_TEAMS["monte carlo"].files.items():
         (tmp_path / name).write_bytes(content)
     command = [sys.executable, "-m", "pacman_engine", "play", "--red", str(tmp_path)]
     command += ["--blue", "baseline", "--layout", BOARD, "--length", "60", "--seed", "3"]
@@ -102,7 +107,7 @@ def test_games_do_not_depend_on_how_strings_are_hashed(tmp_path: Path) -> None:
 @pytest.mark.parametrize("rules", [CLASSIC, MODERN], ids=["classic", "modern"])
 def test_simulated_successors_match_the_real_states(rules: Rules) -> None:
     replay, _ = play_shared_rng(
-        THINKERS["minimax"], THINKERS["snake"], rules=rules.name, length=100
+        STUDENT_LIKE_TEAMS["minimax"], STUDENT_LIKE_TEAMS["snake"], rules=rules.name, length=100
     )
     before = None
     for number, core in enumerate(play_through(replay)):
@@ -122,12 +127,14 @@ def test_teams_with_equal_file_names_stay_separate_in_one_process() -> None:
 
     def learner(name: str) -> TeamArchive:
         mark = f"def alpha():\n assert whose == {name!r}\n return 0.1\nwhose = {name!r}"
-        features = f"whose = {name!r}\n" + THINKERS["learner"].files["features.py"].decode()
+        features = (
+            f"whose = {name!r}\n" + STUDENT_LIKE_TEAMS["learner"].files["features.py"].decode()
+        )
         source = LEARNER + (
             "    def getWeights(self):\n        import features\n"
             f"        assert features.whose == {name!r}\n"
         )
-        weights = THINKERS["learner"].files["weights.json"].decode()
+        weights = STUDENT_LIKE_TEAMS["learner"].files["weights.json"].decode()
         return archive(source, features__py=features, late__py=mark, weights__json=weights)
 
     replay, _ = play_shared_rng(learner("red"), learner("blue"), length=24)
@@ -156,7 +163,7 @@ def test_shared_rng_mode_restores_the_process_state() -> None:
     import random
 
     before = random.getstate(), os.getcwd(), sys.path[:], set(sys.modules)
-    play_shared_rng(THINKERS["learner"], THINKERS["snake"], length=8)
+    play_shared_rng(STUDENT_LIKE_TEAMS["learner"], STUDENT_LIKE_TEAMS["snake"], length=8)
     after = random.getstate(), os.getcwd(), sys.path[:], set(sys.modules)
     assert after[:3] == before[:3]
     assert not {"myTeam", "features", "game", "contest"} & (after[3] - before[3])

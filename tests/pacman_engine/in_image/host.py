@@ -14,7 +14,7 @@ from pymw_bridge.interpreter.constants import FUEL_PER_SECOND, MEMORY, WASMTIME
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.metering import Metering
-from pymw_bridge.interpreter.traps import Ending
+from pymw_bridge.interpreter.traps import TrapInfo
 from pymw_bridge.interpreter.wasm import Guest
 
 OUTPUT_EDGE_BYTES = 64 * 1024  # see pymw_bridge/interpreter/nested/wasm.py
@@ -24,7 +24,7 @@ ONE_HOUR_OF_FUEL = 3_600 * FUEL_PER_SECOND
 class Ended(Exception):
     """Raised when a call to a team's guest ends without returning a reply."""
 
-    def __init__(self, ending: Ending) -> None:
+    def __init__(self, ending: TrapInfo) -> None:
         super().__init__(ending)
         self.ending = ending
 
@@ -43,10 +43,10 @@ class Program(Guest):
         memory = 4 * MEMORY  # enough for the largest text a team's guest can produce
         super().__init__(image, seed=b"program", write=lambda stream, data: None, memory=memory)
 
-    def _find(self, linker: Any, component: Any) -> Callable[..., Any]:
+    def _instantiate(self, linker: Any, component: Any) -> Callable[..., Any]:
         with linker.root() as root:
             self._imports._add(root, self._functions)
-        return super()._find(linker, component)
+        return super()._instantiate(linker, component)
 
 
 class Host:

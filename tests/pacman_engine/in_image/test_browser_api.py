@@ -38,10 +38,10 @@ def send_request(do, files, updates=None, **more):
     Intermediate updates are appended to the list `updates`, if one is given.
     """
     question = {"do": do, "name": "agent.zip", "main": "", "image": current_image().sha256, **more}
-    slot = browser_api.Slot(
+    slot = browser_api.RequestIO(
         files.__getitem__, ([] if updates is None else updates).append, lambda share: None
     )
-    return json.loads(json.dumps(browser_api.answer(question, slot)))
+    return json.loads(json.dumps(browser_api.handle_request(question, slot)))
 
 
 def play(updates=None, opponent=GREEDY):
@@ -63,8 +63,8 @@ def zipped(files):
 
 def test_live_updates_do_not_change_the_match(monkeypatch):
     throttled = play()
-    monkeypatch.setattr(practice, "_REST", 0)
-    monkeypatch.setattr(practice, "_SHARE", 1e9)
+    monkeypatch.setattr(practice, "_MIN_UPDATE_INTERVAL", 0)
+    monkeypatch.setattr(practice, "_MAX_UPDATE_FRACTION", 1e9)
     assert play(updates := []) == throttled
     assert [part["film"]["moves"] for part in updates] == list(
         range(throttled["film"]["moves"] + 1)

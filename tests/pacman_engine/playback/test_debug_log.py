@@ -11,9 +11,9 @@ from pacman_engine.faults import Fault, FaultKind, Side
 from pacman_engine.fuel import fuel_document
 from pacman_engine.match_log import TeamLog
 from pacman_engine.observation import in_sight, match_noise, observe
-from pacman_engine.playback import as_json, notes_of
-from pacman_engine.playback.debug_log import SHOWN_TEXT
-from pacman_engine.playback.rle import unpacked
+from pacman_engine.playback import as_json, build_debug_log
+from pacman_engine.playback.debug_log import MAX_TEXT_LENGTH
+from pacman_engine.playback.rle import decode_runs
 from pacman_engine.replay import play_through
 from pacman_engine.teams.interface import Output
 from pacman_engine.teams.limits import TimeLimits
@@ -36,7 +36,7 @@ def log(*calls):
 
 def logged_calls(*calls):
     """Return the debug log entries for the given calls of the red team."""
-    return notes_of(match({0: "EEE"}), Side.RED, log(*calls))["calls"]
+    return build_debug_log(match({0: "EEE"}), Side.RED, log(*calls))["calls"]
 
 
 def with_move_times(replay, seconds):
@@ -58,14 +58,14 @@ def with_move_times(replay, seconds):
 def test_the_log_has_the_observations_that_the_referee_sent(side):
     replay = match({0: "EEEEE", 1: "WWW"})
     states = list(play_through(replay))
-    notes = json.loads(as_json(notes_of(replay, side, EMPTY)))
+    notes = json.loads(as_json(build_debug_log(replay, side, EMPTY)))
     for agent, entry in notes["agents"].items():
         assert entry["turns"] == list(range(int(agent), 20, 4))
         for number, turn in enumerate(entry["turns"]):
             known = observe(states[turn], int(agent), match_noise("5eed", turn, int(agent)))
             for enemy, distances in entry["told"].items():
                 assert distances[number] == known.distances[int(enemy)]
-                seen = list(unpacked(notes["seen"][enemy]))[turn]
+                seen = list(decode_runs(notes["seen"][enemy]))[turn]
                 assert bool(seen) == known.state.agents[int(enemy)].visible
     assert {bool(in_sight(state, 0, 1)) for state in states} == {True, False}
 
@@ -76,7 +76,7 @@ def test_each_move_has_its_time_and_slow_moves_are_highlighted():
     written = TeamLog()
     written.warn(0, 8, 1.5)
     replay = with_move_times(match({0: "EEE"}), seconds)
-    notes = notes_of(replay, Side.RED, written.document())
+    notes = build_debug_log(replay, Side.RED, written.document())
     assert notes["agents"]["0"]["seconds"] == [0.01, 0.75, 1.5]
     assert notes["moments"] == [
         [4, "slow", 0, "Agent 0 took 0.75 s"],
@@ -87,8 +87,8 @@ def test_each_move_has_its_time_and_slow_moves_are_highlighted():
 def test_a_timed_out_move_is_logged_as_a_turn():
     late = Fault(Side.RED, 0, 12, FaultKind.MOVE_TIME)
     written = TeamLog()
-    written.moved(12, 3.0)
-    notes = notes_of(match({0: "EEE"}, [late]), Side.RED, written.document())
+    written.record_move(12, 3.0)
+    notes = build_debug_log(match({0: "EEE"}, [late]), Side.RED, written.document())
     assert notes["agents"]["0"]["turns"] == [0, 4, 8, 12]
     assert notes["agents"]["0"]["seconds"] == [None, None, None, 3.0]
 
@@ -104,7 +104,7 @@ def test_huge_output_is_truncated_with_a_notice():
     (one,) = logged_calls(call(stdout="again\n" * 1_000_000))
     assert one["cut"]
     assert "5,992,000 characters omitted" in one["stdout"]
-    assert len(one["stdout"]) < SHOWN_TEXT + 100
+    assert len(one["stdout"]) < MAX_TEXT_LENGTH + 100
 
 
 def test_drawings_outside_of_the_board_are_left_out():
@@ -121,5 +121,5 @@ def test_calls_of_other_agents_or_unplayed_moves_are_ignored():
 
 def test_an_old_log_without_calls_shows_its_output_in_one_entry():
     older = {**{k: v for k, v in EMPTY.items() if k != "calls"}, "stdout": "all of it"}
-    (one,) = notes_of(match({0: "E"}), Side.BLUE, older)["calls"]
+    (one,) = build_debug_log(match({0: "E"}), Side.BLUE, older)["calls"]
     assert (one["call"], one["stdout"]) == ("match", "all of it")

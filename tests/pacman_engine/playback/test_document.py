@@ -7,7 +7,7 @@ import json
 import pytest
 
 from pacman_engine.faults import Fault, FaultKind, Side
-from pacman_engine.playback import as_json, film_of
+from pacman_engine.playback import as_json, build_playback
 from pacman_engine.playback.frames import frames
 from pacman_engine.replay import ReplayError, play_through, verify
 from pacman_engine.rules import CLASSIC, MODERN
@@ -26,37 +26,37 @@ def visible_parts(position):
 def test_the_frames_are_the_positions_of_the_match(rules):
     for seed in range(5):
         replay = random_replay(seed, rules)
-        playback = json.loads(as_json(film_of(replay)))
+        playback = json.loads(as_json(build_playback(replay)))
         assert list(map(visible_parts, frames(playback))) == list(
             map(visible_parts, play_through(replay))
         )
 
 
 def test_the_same_match_has_the_same_bytes():
-    assert as_json(film_of(match({0: RAID}))) == as_json(film_of(match({0: RAID})))
+    assert as_json(build_playback(match({0: RAID}))) == as_json(build_playback(match({0: RAID})))
 
 
 def test_a_change_of_lead_is_a_highlight():
     replay = match({0: RAID})
     assert verify(replay) == []
-    assert film_of(replay)["moments"] == [
+    assert build_playback(replay)["moments"] == [
         [33, "lead", 0, "Agent 0 (red) brings 2 food home and red leads by 2"]
     ]
 
 
 def test_capsules_and_deaths_are_highlights_even_on_a_start_cell():
-    assert film_of(match({0: "EEEEEEEESSENN"}))["moments"] == [
+    assert build_playback(match({0: "EEEEEEEESSENN"}))["moments"] == [
         [41, "capsule", 0, "Agent 0 (red) eats a capsule"],
         [49, "death", 1, "Agent 1 (blue) is eaten"],
         [50, "death", 0, "Agent 0 (red) is eaten and loses 1 food"],
     ]
-    assert film_of(match({0: "EEEEEES", 1: "WWW"}))["moments"] == [
+    assert build_playback(match({0: "EEEEEES", 1: "WWW"}))["moments"] == [
         [21, "death", 0, "Agent 0 (red) is eaten and loses 1 food"]
     ]
 
 
 def test_the_deciding_moment_is_the_winners_largest_delivery():
-    film = film_of(match({0: RAID + "EEWW"}))
+    film = build_playback(match({0: RAID + "EEWW"}))
     assert film["decided"] == {
         "move": 33,
         "text": ["red", " brought 2 food home at move 33 and led by 2"],
@@ -65,7 +65,7 @@ def test_the_deciding_moment_is_the_winners_largest_delivery():
 
 def test_a_fault_is_always_the_deciding_moment():
     crash = Fault(Side.RED, 0, 36, FaultKind.CRASH)
-    film = film_of(match({0: RAID}, [crash]))
+    film = build_playback(match({0: RAID}, [crash]))
     assert film["decided"] == {"move": 36, "text": ["red", " crashed at move 36"]}
     assert film["moments"][-1] == [36, "fault", 0, "Agent 0 (red) crashed at move 36"]
     assert film["end"] == {
@@ -77,12 +77,12 @@ def test_a_fault_is_always_the_deciding_moment():
 
 
 def test_a_draw_has_no_deciding_moment():
-    assert film_of(match({0: "E", 1: "W"}))["decided"] is None
+    assert build_playback(match({0: "E", 1: "W"}))["decided"] is None
 
 
 def test_a_match_with_other_rules_has_a_remark_and_no_false_highlights():
     replay = {**match({0: "EE"}), "rules_version": "0", "moves": "E---W---N---N---S---N---"}
-    film = film_of(replay)
+    film = build_playback(replay)
     assert "rules version '0'" in film["remark"]
     assert film["moments"] == []
     assert film["moves"] == 24
@@ -90,4 +90,4 @@ def test_a_match_with_other_rules_has_a_remark_and_no_false_highlights():
 
 def test_an_illegal_replay_has_no_playback():
     with pytest.raises(ReplayError, match="illegal"):
-        film_of({**match({0: "EE"}), "moves": "WWWW"})
+        build_playback({**match({0: "EE"}), "moves": "WWWW"})

@@ -11,14 +11,14 @@ from hypothesis import strategies as st
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import (
-    FUEL,
-    beyond_limits,
+    FUEL_SCHEMA,
     fuel_document,
-    inconsistencies,
-    seconds_of,
+    fuel_inconsistencies,
+    fuel_limit_violations,
+    fuel_to_seconds,
 )
 from pacman_engine.referee import play_match
-from pacman_engine.schema import problems
+from pacman_engine.schema import schema_errors
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
@@ -129,11 +129,11 @@ def test_time_limits_are_exact_to_one_unit_of_fuel():
 )
 def test_every_played_match_has_a_valid_fuel_record(plan, starter):
     record, _, _ = played(plan, plan, spec=match(length=20, starter=starter))
-    assert list(problems(record.fuel, FUEL)) == []
+    assert list(schema_errors(record.fuel, FUEL_SCHEMA)) == []
     moves = len(record.replay["moves"])
-    errors = inconsistencies(record.fuel, backend="wasm", moves=moves, starter=starter)
+    errors = fuel_inconsistencies(record.fuel, backend="wasm", moves=moves, starter=starter)
     assert list(errors) == []
-    assert list(beyond_limits(record.fuel, starter=starter, limits=TimeLimits())) == []
+    assert list(fuel_limit_violations(record.fuel, starter=starter, limits=TimeLimits())) == []
 
 
 def number_paths(document, path=()):
@@ -155,27 +155,27 @@ def test_no_number_of_a_record_can_be_changed_alone(change):
         for step in path[:-1]:
             place = place[step]
         place[path[-1]] += change
-        assert list(inconsistencies(forged, backend="wasm", moves=9, starter=0)), path
+        assert list(fuel_inconsistencies(forged, backend="wasm", moves=9, starter=0)), path
 
 
 @pytest.mark.parametrize("moves", [8, 10])
 def test_a_record_with_the_wrong_number_of_moves_is_inconsistent(moves):
     record, _, _ = played(spec=match(length=9))
-    (errors,) = inconsistencies(record.fuel, backend="wasm", moves=moves, starter=0)
+    (errors,) = fuel_inconsistencies(record.fuel, backend="wasm", moves=moves, starter=0)
     assert "9 moves" in errors
 
 
 def test_only_the_wasm_backend_has_a_fuel_record():
     record, _, _ = played(spec=match(length=9))
     for backend in ("native", "process", "none"):
-        assert list(inconsistencies(record.fuel, backend=backend, moves=9, starter=0))
-        assert not list(inconsistencies(None, backend=backend, moves=9, starter=0))
-    assert list(inconsistencies(None, backend="wasm", moves=9, starter=0))
+        assert list(fuel_inconsistencies(record.fuel, backend=backend, moves=9, starter=0))
+        assert not list(fuel_inconsistencies(None, backend=backend, moves=9, starter=0))
+    assert list(fuel_inconsistencies(None, backend="wasm", moves=9, starter=0))
 
 
 def limit_violations(startup=(0, 0, 0, 0), moves=(), **limits):
     record = fuel_document(startup, [round(s * FUEL_PER_SECOND) for s in moves], 0)
-    return list(beyond_limits(record, starter=0, limits=TimeLimits(**limits)))
+    return list(fuel_limit_violations(record, starter=0, limits=TimeLimits(**limits)))
 
 
 def test_a_record_that_exceeds_the_time_limits_is_detected():
@@ -193,11 +193,11 @@ def test_validation_rounds_totals_like_the_referee():
     # Thirds of a second do not add up exactly. The referee and the validator must round in the same
     # way, or a match that met its limits would fail validation.
     third = FUEL_PER_SECOND // 3
-    steps = [seconds_of(third)] * 30
+    steps = [fuel_to_seconds(third)] * 30
     total = list(accumulate(steps))[-1]
     moves = [third if n % 4 == 0 else 0 for n in range(120)]
     record = fuel_document([0] * 4, moves, 0)
-    assert not list(beyond_limits(record, starter=0, limits=TimeLimits(total=total)))
+    assert not list(fuel_limit_violations(record, starter=0, limits=TimeLimits(total=total)))
 
 
 @pytest.mark.parametrize(
@@ -218,8 +218,8 @@ def test_validation_rounds_totals_like_the_referee():
 )
 def test_a_record_of_the_wrong_shape_is_rejected(change):
     record = fuel_document([0] * 4, [1, 2], 0)
-    assert list(problems(record, FUEL)) == []
-    assert list(problems({**record, **change}, FUEL))
+    assert list(schema_errors(record, FUEL_SCHEMA)) == []
+    assert list(schema_errors({**record, **change}, FUEL_SCHEMA))
 
 
 def test_calls_before_a_fault_are_still_charged():

@@ -12,7 +12,7 @@ from pacman_engine.replay import verify
 from pacman_engine.state import DIRECTIONS
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.interface import Output, TeamFault
-from pacman_engine.teams.runners.rpc_client import CallingTeam
+from pacman_engine.teams.runners.rpc_client import RpcTeam
 from pacman_engine.teams.upload.archive import TeamArchive
 
 from .scripted import match, scripted
@@ -54,7 +54,7 @@ REPLIES = st.one_of(
 OK_REPLY = {"ok": None}
 
 
-class Replying(CallingTeam):
+class Replying(RpcTeam):
     """A team that returns a fixed sequence of raw replies, regardless of the request."""
 
     def __init__(self, setup, replies, from_move):

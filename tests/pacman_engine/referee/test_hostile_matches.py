@@ -12,7 +12,7 @@ from pacman_engine.referee import Contestant, play_match
 from pacman_engine.replay import verify
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
-from tests.timeouts import PATIENT
+from tests.timeouts import GENEROUS_LIMITS
 
 from .scripted import match
 
@@ -64,7 +64,7 @@ def test_an_attack_costs_only_its_own_team_the_match(attack, hostile_is_red):
         Contestant("baseline", opener("process", find_team("baseline")), {}),
     ]
     spec = match(layout=load_layout("glowworm"), length=60)
-    limits = replace(PATIENT, move=1.5) if attack in ENDLESS else PATIENT
+    limits = replace(GENEROUS_LIMITS, move=1.5) if attack in ENDLESS else GENEROUS_LIMITS
     record = play_match(spec, *(sides if hostile_is_red else sides[::-1]), limits=limits)
     (fault,) = record.replay["faults"]
     guilty, other = ("red", "blue") if hostile_is_red else ("blue", "red")

@@ -11,7 +11,7 @@ from pacman_engine.teams.backends import opener
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import find_team
-from tests.timeouts import PATIENT
+from tests.timeouts import GENEROUS_LIMITS
 
 from .scripted import fault, match, scripted
 
@@ -202,5 +202,5 @@ def test_a_team_plays_the_same_match_in_a_process_of_its_own(pair, monkeypatch):
         from pacman_engine.layout import load_layout
 
         spec = match(layout=load_layout("glowworm"), length=300)
-        digests.add(play_match(spec, red, blue, limits=PATIENT).replay["digest"])
+        digests.add(play_match(spec, red, blue, limits=GENEROUS_LIMITS).replay["digest"])
     assert len(digests) == 1

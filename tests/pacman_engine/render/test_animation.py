@@ -13,7 +13,7 @@ from pacman_engine.faults import Fault, FaultKind, Side
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.mazes import generate_maze
 from pacman_engine.render import render_frame, render_gif, render_still
-from pacman_engine.render.frame import Picture
+from pacman_engine.render.frame import FrameRenderer
 from pacman_engine.replay import End, ReplayError, build_replay, play_through
 from pacman_engine.rules import CLASSIC, MODERN
 from pacman_engine.state import State
@@ -89,7 +89,7 @@ def test_the_sample_match_contains_every_kind_of_event(match):
 @pytest.mark.slow
 def test_every_cell_of_every_frame_shows_the_right_content(match):
     states = list(play_through(match))
-    picture = Picture(states[0].layout)
+    picture = FrameRenderer(states[0].layout)
     shown = list(frames(render_gif(match)))
     assert len(shown) == len(states) + 1
     for number, (state, image) in enumerate(zip(states, shown, strict=False)):
@@ -99,7 +99,7 @@ def test_every_cell_of_every_frame_shows_the_right_content(match):
 @pytest.mark.slow
 def test_gif_frames_match_individually_rendered_frames(match):
     states = list(play_through(match))
-    picture = Picture(states[0].layout)
+    picture = FrameRenderer(states[0].layout)
     board = (0, picture.corner((0, picture.layout.height - 1))[1], picture.width, picture.height)
     for number, (state, image) in enumerate(zip(states, frames(render_gif(match)), strict=False)):
         if number % 9 == 0 or state.food_added or state.capsule_eaten:
@@ -111,7 +111,7 @@ def test_gif_frames_match_individually_rendered_frames(match):
 def test_the_header_is_updated_every_tenth_move_and_on_score_changes(match):
     states = list(play_through(match))
     names = {"red": match["red"], "blue": match["blue"]}
-    top = Picture(states[0].layout).corner((0, states[0].layout.height - 1))[1]
+    top = FrameRenderer(states[0].layout).corner((0, states[0].layout.height - 1))[1]
     for number, (state, image) in enumerate(zip(states, frames(render_gif(match)), strict=False)):
         if number % 10 == 0 or state.score_change:
             alone = render_frame(state, move=number, **names).convert("RGB")
@@ -141,7 +141,7 @@ def test_the_gif_loops_and_pauses_on_its_last_frame(match):
 @pytest.mark.slow
 def test_the_last_frame_has_a_banner_over_the_board(match):
     *_, before, last = frames(render_gif(match))
-    x, y = Picture(load_layout(match["layout_name"])).middle()
+    x, y = FrameRenderer(load_layout(match["layout_name"])).middle()
     plate, rim = (x - 60, y - 30), (x, y - 38)
     assert last.getpixel(plate) == (0x18, 0x1A, 0x2E) != before.getpixel(plate)
     winner = FIRST[0] if match["score"] > 0 else FIRST[1]
@@ -189,7 +189,7 @@ def test_moves_that_change_nothing_are_frames_too():
     layout = load_layout("glowworm")
     replay = recorded(State.initial(layout, CLASSIC, 0), ["Stop"] * 25, starter=1)
     shown = list(frames(render_gif(replay)))
-    picture = Picture(layout)
+    picture = FrameRenderer(layout)
     assert len(shown) == 27
     for state, image in zip(play_through(replay), shown, strict=False):
         assert wrong_cells(state, picture, image) == []
@@ -201,7 +201,7 @@ def test_boards_of_every_size_are_drawn_whole(size):
     replay = recorded(State.initial(layout, MODERN, 0), ["Stop"] * 4)
     shown = list(frames(render_gif(replay)))
     state = next(play_through(replay))
-    assert wrong_cells(state, Picture(layout), shown[0]) == []
+    assert wrong_cells(state, FrameRenderer(layout), shown[0]) == []
     assert max(shown[0].size) <= 800
 
 

@@ -5,15 +5,16 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.faults import Fault, FaultKind, Side
-from pacman_engine.playback.result_text import ending
-from pacman_engine.render.banner import BANNER_HEIGHT, banner, verdict
-from pacman_engine.render.text import fitting, printable, text_width
+from pacman_engine.playback.result_text import describe_ending
+from pacman_engine.render.banner import BANNER_HEIGHT, banner
+from pacman_engine.render.banner import banner_text as verdict
+from pacman_engine.render.text import printable, text_width, truncate_to_width
 
 
 def ended(end, score=0, faults=(), moves="N" * 12):
     documents = [fault.document() for fault in faults]
     replay = {"end": end, "score": score, "moves": moves, "faults": documents}
-    return {"red": "Ada's", "blue": "Bob's", "end": ending(replay)}
+    return {"red": "Ada's", "blue": "Bob's", "end": describe_ending(replay)}
 
 
 def banner_text(film):
@@ -77,7 +78,7 @@ def test_names_are_shown_in_letters_that_the_font_has():
 
 
 def test_a_text_that_is_too_wide_ends_in_an_ellipsis():
-    cut = fitting("Nightcrawlers", 15, 60)
+    cut = truncate_to_width("Nightcrawlers", 15, 60)
     assert cut.endswith("…")
     assert text_width(cut, 15) <= 60
-    assert fitting("Owls", 15, 60) == "Owls"
+    assert truncate_to_width("Owls", 15, 60) == "Owls"

@@ -7,24 +7,24 @@ from itertools import combinations, product
 import pytest
 
 from pacman_engine.render.palette import Ink, nearest, rgb
-from pacman_engine.render.sprites import Figure, Form, Item, Look, draw_look
+from pacman_engine.render.sprites import Appearance, Figure, Form, Item, draw_cell
 
 SIZES = (11, 13, 15, 17, 19, 21)
 DIRECTIONS = ("North", "South", "East", "West")
 
 
-def lone(**changes) -> Look:
+def lone(**changes) -> Appearance:
     figure = Figure(True, False, Form.GHOST, "East", 0, 0)._replace(**changes)
-    return Look(True, Item.NOTHING, (figure,))
+    return Appearance(True, Item.NOTHING, (figure,))
 
 
 def centre(size, look):
-    return Ink(draw_look(size, look)[size * size // 2])
+    return Ink(draw_cell(size, look)[size * size // 2])
 
 
 def shape(size, look):
     """Return a mask of the pixels that differ from the floor."""
-    return bytes(pixel not in (Ink.RED_FLOOR, Ink.BLUE_FLOOR) for pixel in draw_look(size, look))
+    return bytes(pixel not in (Ink.RED_FLOOR, Ink.BLUE_FLOOR) for pixel in draw_cell(size, look))
 
 
 def corner(size, look):
@@ -46,7 +46,7 @@ def test_the_centre_of_a_figure_has_its_teams_colour(size, direction):
 
 @pytest.mark.parametrize("size", SIZES)
 def test_floor_dot_and_capsule_are_told_apart_by_their_centre_and_size(size):
-    empty, dot, capsule = (draw_look(size, Look(False, item, ())) for item in Item)
+    empty, dot, capsule = (draw_cell(size, Appearance(False, item, ())) for item in Item)
     assert set(empty) == {Ink.BLUE_FLOOR}
     assert dot[size * size // 2] == capsule[size * size // 2] == Ink.DOT
     assert capsule.count(Ink.DOT) > 2 * dot.count(Ink.DOT)
@@ -62,21 +62,21 @@ def test_red_and_blue_differ_in_shape_not_only_in_colour(size, form):
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("form", [Form.PACMAN, Form.GHOST])
 def test_the_direction_can_be_seen(size, form):
-    drawn = {draw_look(size, lone(form=form, direction=way)) for way in DIRECTIONS}
+    drawn = {draw_cell(size, lone(form=form, direction=way)) for way in DIRECTIONS}
     assert len(drawn) == 4
 
 
 @pytest.mark.parametrize("size", SIZES)
 def test_a_scared_ghost_looks_different_and_flickers_before_it_recovers(size):
-    brave, scared = (draw_look(size, lone(form=form)) for form in (Form.GHOST, Form.SCARED))
-    flicker = {draw_look(size, lone(form=Form.CALMING, stride=stride)) for stride in (0, 1)}
+    brave, scared = (draw_cell(size, lone(form=form)) for form in (Form.GHOST, Form.SCARED))
+    flicker = {draw_cell(size, lone(form=Form.CALMING, stride=stride)) for stride in (0, 1)}
     assert brave != scared
     assert len(flicker) == 2
 
 
 @pytest.mark.parametrize("size", SIZES[1:])
 def test_a_larger_load_shows_more_yellow(size):
-    drawn = [draw_look(size, lone(form=Form.PACMAN, load=load)) for load in range(4)]
+    drawn = [draw_cell(size, lone(form=Form.PACMAN, load=load)) for load in range(4)]
     yellow = [pixels.count(Ink.DOT) for pixels in drawn]
     assert yellow[0] == 0
     assert yellow == sorted(set(yellow))
@@ -88,7 +88,7 @@ def test_agents_that_share_a_cell_are_all_visible(crowd):
         Figure(is_red, second, Form.GHOST, "East", 0, 0)
         for is_red, second in product((True, False), (False, True))
     )[:crowd]
-    pixels = draw_look(17, Look(True, Item.NOTHING, figures))
+    pixels = draw_cell(17, Appearance(True, Item.NOTHING, figures))
     colours = (Ink.RED, Ink.PALE_RED, Ink.BLUE, Ink.PALE_BLUE)
     assert all(pixels.count(ink) >= 8 for ink in colours[:crowd])
 

@@ -19,7 +19,7 @@ from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.interface import TeamFault, TeamSetup
 from pacman_engine.teams.runners.native import JailedTeam
 from pacman_engine.teams.upload.archive import TeamArchive
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 BOARD = """\
 %%%%%%%%%%
@@ -100,15 +100,15 @@ class Play:
     def ready(self, archive, limits=None, **kwargs):
         """Open, load and create a team, start its first agent and return the team."""
         team = self.open(archive, limits, **kwargs)
-        team.load(PLENTY)
-        team.create(PLENTY)
-        team.start(0, initial(), PLENTY)
+        team.load(LONG_TIMEOUT)
+        team.create(LONG_TIMEOUT)
+        team.start(0, initial(), LONG_TIMEOUT)
         return team
 
     def move(self, body, **files):
         """Run one move of an agent whose `attack` function is `body`, and return the action."""
         team = self.ready(attacker(body, **files))
-        return team.act(0, observation(), PLENTY)[0]
+        return team.act(0, observation(), LONG_TIMEOUT)[0]
 
 
 def fault_of(call):
@@ -118,13 +118,13 @@ def fault_of(call):
     return caught.value
 
 
-def move_fault(play, body, seconds=PLENTY, limits=None, **files):
+def move_fault(play, body, seconds=LONG_TIMEOUT, limits=None, **files):
     """Return the fault from the first move of an agent whose `attack` function is `body`."""
     team = play.ready(attacker(body, **files), limits)
     return fault_of(lambda: team.act(0, observation(), seconds))
 
 
-def check_waiting_is_free(team):
+def assert_cpu_wait_is_not_charged(team):
     """Assert that a team running `WORK` on a busy core is not charged for waiting for the CPU.
 
     The check is retried, because the agent's clock runs until its reply is read, and the test
@@ -132,7 +132,7 @@ def check_waiting_is_free(team):
     """
     for _ in range(_TRIES):
         began = monotonic()
-        action, seconds = team.act(0, observation(), PLENTY)
+        action, seconds = team.act(0, observation(), LONG_TIMEOUT)
         lasted = monotonic() - began
         assert action == "Stop"
         if 0.29 < seconds < _BUSY_THRESHOLD < lasted:

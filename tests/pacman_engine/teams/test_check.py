@@ -19,10 +19,10 @@ from pacman_engine.replay import verify
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.diagnosis.native_only import native_modules
-from pacman_engine.teams.interface import BackendUnavailable, HostFault, Missing, TeamFault
+from pacman_engine.teams.interface import BackendUnavailable, HostFault, MissingModule, TeamFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import find_team
-from tests.timeouts import PATIENT, PLENTY
+from tests.timeouts import GENEROUS_LIMITS, LONG_TIMEOUT
 
 from .conftest import PREAMBLE, archive_of, attacker
 
@@ -33,7 +33,7 @@ def states(report):
     return {step["name"]: step["state"] for step in report["steps"]}
 
 
-def checked(archive, backend="process", limits=PATIENT, **options):
+def checked(archive, backend="process", limits=GENEROUS_LIMITS, **options):
     """Check a team and return the final report and the list of all progress reports."""
     seen = []
     report = check_agent(archive, backend=backend, limits=limits, on_step=seen.append, **options)
@@ -54,7 +54,7 @@ def unhurried(monkeypatch):
 
 
 def test_the_first_verdict_is_promised_within_five_seconds():
-    assert check.FIRST_VERDICT < 5
+    assert check.FIRST_VERDICT_SECONDS < 5
 
 
 def test_a_good_team_is_ready_with_scores_and_a_replay():
@@ -91,8 +91,8 @@ HANGS = {
 
 @pytest.mark.parametrize("place", HANGS)
 def test_a_hanging_start_up_is_first_undecided_and_then_rejected(place, monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
-    monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
+    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
+    monkeypatch.setattr(check, "MAX_FAILING_SECONDS", 0.0)
     report, seen = checked(archive_of(HANGS[place]), limits=TimeLimits(startup=0.5))
     verdicts = [r["verdict"] for r in seen]
     assert verdicts == sorted(verdicts, key=[None, "undecided", "rejected"].index)
@@ -109,7 +109,7 @@ def test_a_stale_report_is_not_sent_after_the_undecided_verdict(monkeypatch):
             super().undecided()
 
     monkeypatch.setattr(check, "Reporter", Overtaken)
-    monkeypatch.setattr(check, "FIRST_VERDICT", 0.0)
+    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.0)
     _, seen = checked(find_team("wanderer"))
     verdicts = [r["verdict"] for r in seen]
     assert verdicts == sorted(verdicts, key=[None, "undecided", "ready"].index)
@@ -117,7 +117,7 @@ def test_a_stale_report_is_not_sent_after_the_undecided_verdict(monkeypatch):
 
 @pytest.mark.slow
 def test_a_slow_start_within_the_limit_is_accepted(monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
+    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
     report, seen = checked(archive_of("import time; time.sleep(1.0)\n" + SLOW_AND_GOOD))
     assert "undecided" in [r["verdict"] for r in seen]
     assert (report["verdict"], report["plays_in"]) == ("ready", ["process"])
@@ -127,17 +127,17 @@ SLOW_AND_GOOD = PREAMBLE + "def attack(agent, state): return 'Stop'"
 
 
 def test_a_hanging_first_move_is_rejected_at_the_move_limit(monkeypatch):
-    monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
-    report, _ = checked(attacker("while True: pass"), limits=replace(PATIENT, move=0.5))
+    monkeypatch.setattr(check, "MAX_FAILING_SECONDS", 0.0)
+    report, _ = checked(attacker("while True: pass"), limits=replace(GENEROUS_LIMITS, move=0.5))
     assert report["verdict"] == "rejected"
     assert report["fault"]["kind"] == "move_time"
 
 
 @pytest.mark.slow
 def test_a_team_that_is_slow_but_within_the_rules_is_not_rejected_for_it(monkeypatch):
-    monkeypatch.setattr(check, "ENOUGH_MOVES", 1.0)
+    monkeypatch.setattr(check, "FIRST_MOVES_SECONDS", 1.0)
     monkeypatch.setattr(check, "MATCH_SECONDS", 1.0)
-    limits = TimeLimits(move=PLENTY, warnings=100)  # a busy machine may make it slower still
+    limits = TimeLimits(move=LONG_TIMEOUT, warnings=100)  # a busy machine may make it slower still
     report, _ = checked(attacker("time.sleep(0.6); return 'Stop'"), limits=limits)
     assert report["verdict"] == "ready"
     moves = report["steps"][2]
@@ -168,7 +168,7 @@ class Agent(Agent):
 
 @pytest.mark.slow
 def test_a_final_method_that_needs_a_full_match_is_accepted(monkeypatch):
-    monkeypatch.setattr(check, "ENOUGH_MOVES", 0.0)
+    monkeypatch.setattr(check, "FIRST_MOVES_SECONDS", 0.0)
     monkeypatch.setattr(check, "MATCH_SECONDS", 0.0)
     report, _ = checked(archive_of(PREAMBLE + ENDING.format(moves="1 // (self.moves // 40)")))
     assert (report["verdict"], report["fault"]) == ("ready", None)
@@ -178,7 +178,7 @@ def test_a_final_method_that_needs_a_full_match_is_accepted(monkeypatch):
 
 @pytest.mark.slow
 def test_a_crash_in_final_after_a_full_match_is_rejected(monkeypatch):
-    monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
+    monkeypatch.setattr(check, "MAX_FAILING_SECONDS", 0.0)
     report, _ = checked(archive_of(PREAMBLE + ENDING.format(moves="self.motion")))
     assert (report["verdict"], report["fault"]["kind"]) == ("rejected", "final")
     assert states(report)["baseline"] == "failed"
@@ -266,29 +266,29 @@ def test_the_report_has_the_time_of_every_move():
     assert len(time["moves"]) == (len(report["replay"]["moves"]) + 1) // 2
     assert time["largest"] == max(seconds for _, seconds in time["moves"])
     assert time["moves"][time["largest_move"]][1] == time["largest"]
-    assert time["limits"] == PATIENT.document()
+    assert time["limits"] == GENEROUS_LIMITS.document()
 
 
 def test_a_machine_that_is_too_slow_for_the_first_moves_gives_no_verdict(monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
+    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
     monkeypatch.setattr(check, "UNDECIDED_SECONDS", 0.5)
     with pytest.raises(HostFault, match="too busy or too slow"):
         checked(archive_of("import time; time.sleep(1.5)"))
 
 
 def test_a_step_cut_off_by_the_wall_clock_is_skipped_not_failed(monkeypatch):
-    monkeypatch.setattr(check, "ENOUGH_MOVES", 0.1)
+    monkeypatch.setattr(check, "FIRST_MOVES_SECONDS", 0.1)
 
     def cut_short(report):
         if states(report)["self"] == "running":
             monkeypatch.setattr(check, "CHECK_SECONDS", 0.0)
 
     slow = attacker("time.sleep(0.3); return 'Stop'")
-    limits = TimeLimits(move=PLENTY, warnings=100)
+    limits = TimeLimits(move=LONG_TIMEOUT, warnings=100)
     report = check_agent(slow, backend="process", limits=limits, on_step=cut_short)
     assert report["verdict"] == "ready"
     assert states(report)["baseline"] == "skipped"
-    assert report["steps"][-1]["detail"] == check.NOT_IN_TIME
+    assert report["steps"][-1]["detail"] == check.TIMED_OUT_DETAIL
     assert any("ran out of time" in warning for warning in report["warnings"])
     assert report["time"]["moves"]
 
@@ -311,7 +311,7 @@ def test_the_callback_runs_in_the_calling_thread_and_can_cancel_the_check():
 
 def lacks(*modules, error="ModuleNotFoundError"):
     missing = tuple(
-        Missing(module=m, file="a.py", line=1, used_in="", used_line=0) for m in modules
+        MissingModule(module=m, file="a.py", line=1, used_in="", used_line=0) for m in modules
     )
     text = f"No module named '{modules[0]}'"
     return TeamFault(FaultKind.LOAD, text, error=error, module=modules[0], missing=missing)
@@ -416,7 +416,7 @@ def test_the_check_in_the_sandbox_is_reproducible(runtime_image, unhurried):
 
 @pytest.mark.slow
 def test_an_endless_start_up_runs_out_of_fuel_in_the_sandbox(runtime_image, monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
+    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
     limits = TimeLimits(startup=1.0)
     report, seen = checked(archive_of(HANGS["import"]), "wasm", limits=limits)
     assert "undecided" in [r["verdict"] for r in seen]

@@ -8,14 +8,14 @@ from pathlib import Path
 import pytest
 
 from pymw_bridge.boinc.sqlite.store import SqliteStore
-from tests.pymw_bridge.boinc.sqlite_project import World
+from tests.pymw_bridge.boinc.sqlite_project import SqliteProject
 
 
 @pytest.fixture
-def world(tmp_path: Path) -> Iterator[World]:
+def world(tmp_path: Path) -> Iterator[SqliteProject]:
     """A BOINC project with one app version and no workunits."""
     store = SqliteStore(tmp_path / "boinc.sqlite")
-    world = World(store, tmp_path)
+    world = SqliteProject(store, tmp_path)
     world.publish()
     yield world
     store.close()

@@ -44,7 +44,7 @@ def md5(content: bytes) -> str:
 
 
 @dataclass
-class Caller:
+class FakeClient:
     """A fake BOINC client's state for one project, from which it builds scheduler requests."""
 
     key: str
@@ -86,7 +86,7 @@ class Caller:
         return tuple(job for job in self.jobs if job not in names)
 
 
-def done(name: str, content: bytes = OUTPUT, **fields: object) -> ReportedResult:
+def success_report(name: str, content: bytes = OUTPUT, **fields: object) -> ReportedResult:
     """Build the report for a result that was computed and uploaded successfully."""
     report = ReportedResult(
         name=name,
@@ -100,7 +100,7 @@ def done(name: str, content: bytes = OUTPUT, **fields: object) -> ReportedResult
     return replace(report, **fields)
 
 
-def is_put_off(reply: SchedulerReply) -> bool:
+def is_deferred(reply: SchedulerReply) -> bool:
     """Return True if the reply only defers the client for one to two minutes.
 
     An error or a "project is down" reply would make the client back off for longer each time.
@@ -116,7 +116,7 @@ def upload_header(name: str, content: bytes, **fields: object) -> bytes:
     return write_upload_header(replace(upload, **fields))
 
 
-def submitted(
+def store_workunits(
     store: Store, units: Sequence[Workunit], *, results: int = 1, for_trusted: bool = False
 ) -> list[Workunit]:
     """Store the workunits, queue `results` unsent results for each, and return the workunits."""

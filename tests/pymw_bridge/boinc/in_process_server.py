@@ -25,7 +25,7 @@ from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
 
 
-class Desk(ABC):
+class InProcessServer(ABC):
     """Base class for the server that a `ScriptedHost` contacts. Subclasses implement `parts`."""
 
     store: Store

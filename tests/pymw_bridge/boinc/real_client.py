@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from tests.subprocesses import LIMIT, Service, await_true, program
+from tests.subprocesses import WAIT_TIMEOUT, Service, await_true, find_program
 from tournament.processes import subprocesses
 
 # Requests to any other machine go to a proxy that does not exist.
@@ -110,7 +110,7 @@ class RealClient(Service):
         flags = [f"--{flag}" for flag in _FLAGS]
         with (self.folder / "log.txt").open("ab") as log:
             self._process = subprocesses.start(
-                [program("boinc", "boinc-client"), "--dir", str(self.folder), *flags, *delays],
+                [find_program("boinc", "boinc-client"), "--dir", str(self.folder), *flags, *delays],
                 stdout=log,
                 stderr=subprocess.STDOUT,
             )
@@ -122,10 +122,10 @@ class RealClient(Service):
 
     # Commands.
 
-    def command(self, *words: str) -> str:
+    def command(self, *args: str) -> str:
         """Run `boinccmd` and return its output. Fail the test if the command fails."""
-        done = self._boinccmd(*words)
-        assert done.returncode == 0, f"{words}: {done.stdout}{done.stderr}\n{self.log()}"
+        done = self._boinccmd(*args)
+        assert done.returncode == 0, f"{args}: {done.stdout}{done.stderr}\n{self.log()}"
         return done.stdout
 
     def attach(self, url: str, key: str) -> None:
@@ -165,7 +165,9 @@ class RealClient(Service):
         """Return all client output since the folder was created, for diagnosing a failed test."""
         return (self.folder / "log.txt").read_text("utf-8", "replace")
 
-    def wait_for(self, condition: Callable[[], Any], what: str, limit: float = 4 * LIMIT) -> Any:
+    def wait_for(
+        self, condition: Callable[[], Any], what: str, limit: float = 4 * WAIT_TIMEOUT
+    ) -> Any:
         """Wait until `condition()` is true and return its value. Fail at once if the
         client exits.
         """
@@ -177,13 +179,13 @@ class RealClient(Service):
 
     def _boinccmd(self, *args: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
-            [program("boinccmd", "boinc-client"), "--unix_domain", *args],
+            [find_program("boinccmd", "boinc-client"), "--unix_domain", *args],
             cwd=self.folder,
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
             errors="replace",
-            timeout=LIMIT,
+            timeout=WAIT_TIMEOUT,
         )
 
 

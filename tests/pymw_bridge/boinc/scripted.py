@@ -36,7 +36,7 @@ from pymw_bridge.boinc.rows import AppFile, AppVersion
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.standalone.project import Project
 from pymw_bridge.boinc.states import ClientState
-from pymw_bridge.boinc.tasks.project import Resources, stand_alone
+from pymw_bridge.boinc.tasks.project import Resources, open_standalone
 from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
 from pymw_bridge.child.error_info import describe
@@ -44,7 +44,7 @@ from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.run import find_function
 from pymw_bridge.codec import ResultDocument, check_plain
 from pymw_bridge.interpreter.images import Image
-from tests.pymw_bridge.boinc.in_process_server import Desk
+from tests.pymw_bridge.boinc.in_process_server import InProcessServer
 
 LINUX = "x86_64-pc-linux-gnu"
 SOURCE = "/source/task.py"
@@ -99,7 +99,7 @@ def _function(document: WorkunitDocument) -> Callable:
 
 
 @dataclass
-class ScriptedProject(Desk):
+class ScriptedProject(InProcessServer):
     """A standalone BOINC project in a folder, with a dummy app that is never executed."""
 
     folder: Path
@@ -130,7 +130,7 @@ class ScriptedProject(Desk):
         """
         sha256 = hashlib.sha256(self.image.read_bytes()).hexdigest()
         return replace(
-            stand_alone(self.folder),
+            open_standalone(self.folder),
             function_image=lambda: Image(sha256, self.image),
             entries=self.entries,
             **changes,
@@ -204,7 +204,7 @@ class ScriptedHost:
     gone: bool = False
 
     def __post_init__(self) -> None:
-        self.lots = random.Random(f"{self.seed}/{self.owner}/{self.key}")
+        self.rng = random.Random(f"{self.seed}/{self.owner}/{self.key}")
 
     @cached_property
     def info(self) -> HostInfo:
@@ -221,20 +221,20 @@ class ScriptedHost:
 
     def step(self) -> bool:
         """Contact the scheduler once, then compute. Return True if any result was reported."""
-        if self.gone or self._lot(self.away):
+        if self.gone or self._happens(self.away):
             return False
         reported = list(self.reports)
         reply = self.project.rpc(self._request())
-        if self._lot(self.deaf):
+        if self._happens(self.deaf):
             return bool(reported)
-        self._learn(reply)
-        self.gone = self._lot(self.vanishes)
+        self._apply_reply(reply)
+        self.gone = self._happens(self.vanishes)
         for name in () if self.gone else list(self.jobs):
-            self._get_on(name)
+            self._advance(name)
         return bool(reported)
 
-    def _lot(self, chance: float) -> bool:
-        return chance > 0 and self.lots.random() < chance
+    def _happens(self, chance: float) -> bool:
+        return chance > 0 and self.rng.random() < chance
 
     def _request(self) -> SchedulerRequest:
         reported = {report.name for report in self.reports}
@@ -259,7 +259,7 @@ class ScriptedHost:
                 left = 60.0 * max(0.0, 1 - job.steps / self.slow)  # 60 s is the default estimate
                 yield InProgress(name, time_remaining=left)
 
-    def _learn(self, reply: SchedulerReply) -> None:
+    def _apply_reply(self, reply: SchedulerReply) -> None:
         if reply.hostid:
             self.hostid, self.seqno = reply.hostid, 0
         self.seqno += 1
@@ -269,7 +269,7 @@ class ScriptedHost:
             if self.jobs.pop(name, None):
                 self._report(name, ClientState.ABORTED, ABORTED_BY_PROJECT)
         for sent in reply.results:
-            if sent.name not in self.jobs and not self._lot(self.forgets):
+            if sent.name not in self.jobs and not self._happens(self.forgets):
                 self.jobs[sent.name] = self._job(reply, sent)
 
     def _job(self, reply: SchedulerReply, sent: SentResult) -> Job:
@@ -279,16 +279,16 @@ class ScriptedHost:
         output = next(out for out in reply.outputs if out.name == sent.file_refs[0].file_name)
         return Job(sent, files, (output.upload_urls[0], output.name), self.project.clock())
 
-    def _get_on(self, name: str) -> None:
+    def _advance(self, name: str) -> None:
         job = self.jobs[name]
         job.steps += 1
         if job.steps <= self.slow:
             return
         del self.jobs[name]
         self.computed.append(name)
-        if self._lot(self.aborts):
+        if self._happens(self.aborts):
             self._report(name, ClientState.ABORTED, 203)
-        elif self._lot(self.fails):
+        elif self._happens(self.fails):
             self._report(name, ClientState.COMPUTE_ERROR, self.status, stderr="it crashed here")
         else:
             self._finish(name, job)
@@ -301,7 +301,7 @@ class ScriptedHost:
             result = ResultDocument(ok=True, value=self.stands_in())
         else:
             result = compute(document, job.files, lambda share: None)
-        if self._lot(self.lies):
+        if self._happens(self.lies):
             result = replace(result, ok=True, error=None, value=["a lie", name])
         data = pack_output(result)
         url, output = job.upload
@@ -317,7 +317,7 @@ class ScriptedHost:
         )
 
 
-class Repeating:
+class StepLoop:
     """Context manager that calls `step` repeatedly in a thread, from creation until exit.
 
     `heard` is called each time `step` returns True.
@@ -349,7 +349,7 @@ class Repeating:
             self._error = error
 
 
-class Crowd(Repeating):
+class HostLoop(StepLoop):
     """A background thread in which scripted hosts contact the scheduler in turn.
 
     `heard` is called after a host has reported a result, so that the master need not wait for its

@@ -23,10 +23,10 @@ from tests.pymw_bridge.boinc.fake_client import (
     LINUX,
     OUTPUT,
     PC,
-    Caller,
-    done,
+    FakeClient,
     md5,
-    submitted,
+    store_workunits,
+    success_report,
     upload_header,
 )
 
@@ -58,7 +58,7 @@ IMAGE = InputFile("image_" + "e" * 32, "image", "e" * 64, "f" * 32, 10_000, stic
 
 
 @dataclass
-class World:
+class SqliteProject:
     """A BOINC project for tests, with a manual clock: time advances only when `now` is changed."""
 
     store: SqliteStore
@@ -71,7 +71,7 @@ class World:
     def __post_init__(self) -> None:
         self.uploads = Uploads(self.folder / "uploads", self.store, self.settings)
 
-    def behaving(self, **changes: object) -> None:
+    def configure(self, **changes: object) -> None:
         """Change the project's settings."""
         self.settings = replace(self.settings, **changes)
         self.uploads = Uploads(self.folder / "uploads", self.store, self.settings)
@@ -85,7 +85,7 @@ class World:
         """
         units = [self._workunit(**fields) for _ in range(count)]
         for_trusted = bool(fields.get("needs_trusted"))
-        return submitted(self.store, units, results=results, for_trusted=for_trusted)
+        return store_workunits(self.store, units, results=results, for_trusted=for_trusted)
 
     def _workunit(self, **fields: object) -> Workunit:
         self.numbers += 1
@@ -136,10 +136,10 @@ class World:
 
 
 @dataclass
-class Client(Caller):
+class Client(FakeClient):
     """A fake BOINC client that calls the project's scheduler in this process."""
 
-    world: World = field(kw_only=True)
+    world: SqliteProject = field(kw_only=True)
     ip: str = "192.0.2.1"
 
     def send(self, request: SchedulerRequest) -> SchedulerReply:
@@ -163,7 +163,9 @@ class Client(Caller):
 
     def report(self, name: str, content: bytes = OUTPUT, **fields: object) -> SchedulerReply:
         """Report a result as computed and uploaded."""
-        return self.call(results=(done(name, content, **fields),), other_results=self.rest(name))
+        return self.call(
+            results=(success_report(name, content, **fields),), other_results=self.rest(name)
+        )
 
     def compute(self, name: str) -> SchedulerReply:
         """Upload and report a result."""

@@ -9,7 +9,7 @@ from typing import Any
 from pymw_bridge.boinc.store import StoreUnavailable
 
 
-class NoStore:
+class UnavailableStore:
     """A store stub whose methods all raise `StoreUnavailable`."""
 
     def __getattr__(self, name: str) -> Callable[..., Any]:
@@ -27,7 +27,7 @@ class NoOutputs:
         pass
 
 
-class Counting:
+class CountingStore:
     """A store wrapper that counts the calls to each method."""
 
     def __init__(self, store: Any) -> None:

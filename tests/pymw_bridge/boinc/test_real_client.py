@@ -118,7 +118,7 @@ class Project:
     def keys(self, request: SchedulerRequest) -> dict[str, str]:
         if request.code_sign_key == self.key.public_text.strip():
             return {}
-        signature = self.former.introduce(self.key.public_text) if self.former else ""
+        signature = self.former.sign_successor(self.key.public_text) if self.former else ""
         return {"code_sign_key": self.key.public_text, "code_sign_key_signature": signature}
 
     def with_job(self, reply: SchedulerReply) -> SchedulerReply:

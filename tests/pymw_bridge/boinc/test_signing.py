@@ -14,13 +14,7 @@ from cryptography.hazmat.primitives.serialization import (
     load_pem_private_key,
 )
 
-from pymw_bridge.boinc.signing import (
-    SigningKey,
-    UnusableKey,
-    verify,
-    verify_file,
-    verify_introduction,
-)
+from pymw_bridge.boinc.signing import SigningKey, UnusableKey, verify, verify_file, verify_successor
 
 FOLDER = Path(__file__).parents[2] / "data" / "boinc"
 # A key generated for these tests, with its expected public key and signature.
@@ -96,18 +90,18 @@ def test_a_malformed_signature_fails_verification_without_raising(signature: str
 
 
 def test_a_key_can_sign_its_successor(key: SigningKey, other: SigningKey) -> None:
-    introduction = key.introduce(other.public_text)
-    assert verify_introduction(PUBLIC, other.public_text, introduction)
+    introduction = key.sign_successor(other.public_text)
+    assert verify_successor(PUBLIC, other.public_text, introduction)
     # Clients strip whitespace from the key that they receive.
-    assert verify_introduction(PUBLIC, f"\n{other.public_text}\n", introduction)
+    assert verify_successor(PUBLIC, f"\n{other.public_text}\n", introduction)
     assert introduction == key.sign(hashlib.md5(other.public_text.strip().encode()).hexdigest())
 
 
 def test_a_successor_key_must_be_signed_by_the_previous_key(
     key: SigningKey, other: SigningKey
 ) -> None:
-    assert not verify_introduction(PUBLIC, other.public_text, other.introduce(other.public_text))
-    assert not verify_introduction(PUBLIC, PUBLIC, key.introduce(other.public_text))
+    assert not verify_successor(PUBLIC, other.public_text, other.sign_successor(other.public_text))
+    assert not verify_successor(PUBLIC, PUBLIC, key.sign_successor(other.public_text))
 
 
 def test_a_key_survives_dump_and_load(other: SigningKey) -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from tests.certificate import certificate
 from tests.live_site import free_port
-from tests.subprocesses import await_true, program
+from tests.subprocesses import await_true, find_program
 
 _RABBITMQ = "/usr/lib/rabbitmq/bin/rabbitmq-server"  # The script on PATH switches to another user.
 _ON_LOOPBACK = "-kernel inet_dist_use_interface {127,0,0,1}"
@@ -49,7 +49,7 @@ class Redis:
     def start(self) -> None:
         self._folder.mkdir(exist_ok=True)
         args = [word for name, value in self.options().items() for word in (f"--{name}", value)]
-        self._run([program("redis-server", "redis-server"), *args])
+        self._run([find_program("redis-server", "redis-server"), *args])
         self._await_port(self._port)
 
     def kill(self) -> None:
@@ -95,7 +95,7 @@ class RabbitMQ(Redis):
         assert os.path.exists(_RABBITMQ), "apt-get install rabbitmq-server"
         names, distribution = free_port(), free_port()
         epmd = {"ERL_EPMD_PORT": str(names), "ERL_EPMD_ADDRESS": "127.0.0.1"}
-        self._run([program("epmd", "erlang-base")], **epmd)
+        self._run([find_program("epmd", "erlang-base")], **epmd)
         self._await_port(names)
         (self._folder / "plugins").write_text("[].")
         (self._folder / "advanced.config").write_text(self.settings())

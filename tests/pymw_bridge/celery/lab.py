@@ -14,14 +14,14 @@ from celery.contrib.testing.worker import TestWorkController, setup_app_for_work
 
 from pymw_bridge import Master, get_interface
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.celery.broker import broker_at
+from pymw_bridge.celery.broker import get_broker
 from pymw_bridge.celery.executor import Executor
 from pymw_bridge.celery.file_cache import FileCache
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interfaces.celery import CeleryInterface
 from pymw_bridge.interpreter.images import Image, ImageStore
 from tests.pymw_bridge.boinc import scripted
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 MEMORY = "memory://localhost/"
 
@@ -33,7 +33,7 @@ def compute(document: bytes, image: str, *, progress: Callable[[float], None]) -
     return scripted.compute(task, files, progress)
 
 
-def an_interface(folder: Path, broker: str = MEMORY, **options: object) -> CeleryInterface:
+def make_interface(folder: Path, broker: str = MEMORY, **options: object) -> CeleryInterface:
     """Return a Celery interface that ships functions with a dummy image, which is never run."""
     image = folder / "image"
     image.write_bytes(b"no image")
@@ -51,7 +51,7 @@ def lab_machine(
     compute: str = f"{__name__}:compute",
 ) -> Iterator[Executor]:
     """Run a Celery worker with `workers` threads, and yield its executor."""
-    broker = broker_at(MEMORY, program)
+    broker = get_broker(MEMORY, program)
     with ExitStack() as stack:
         pymw = stack.enter_context(Master(get_interface("inline")))
         cache = FileCache(folder / "files", ImageStore(folder / "images"))
@@ -75,7 +75,7 @@ def lab_machine(
         thread = threading.Thread(target=worker.start, daemon=True)
         thread.start()
         worker.ensure_started()
-        stack.callback(thread.join, PLENTY)
+        stack.callback(thread.join, LONG_TIMEOUT)
         stack.callback(worker.stop)
         stack.callback(executor.leave)
         executor.open()

@@ -17,11 +17,11 @@ import pytest
 
 from pymw_bridge import Master, TaskTimeout, WorkerDied, get_interface
 from pymw_bridge.celery import server
-from pymw_bridge.celery.broker import broker_at, drop
+from pymw_bridge.celery.broker import abort_connection, get_broker
 from tests.pymw_bridge.celery.brokers import RabbitMQ, Redis, StrictRabbitMQ, running
-from tests.pymw_bridge.celery.flaky_proxy import Line
+from tests.pymw_bridge.celery.flaky_proxy import FlakyProxy
 from tests.pymw_bridge.master.conftest import wait_until
-from tests.subprocesses import LIMIT, Program
+from tests.subprocesses import WAIT_TIMEOUT, Program
 
 pytestmark = pytest.mark.stack
 
@@ -77,8 +77,8 @@ def test_killing_workers_and_brokers_loses_and_duplicates_no_task(
                 second.await_line("cannot reach the broker")
                 flag.touch()
                 broker.start()
-                assert [task.result(LIMIT) for task in short] == list(range(20))
-                assert all(task.exception(LIMIT) is None for task in long)
+                assert [task.result(WAIT_TIMEOUT) for task in short] == list(range(20))
+                assert all(task.exception(WAIT_TIMEOUT) is None for task in long)
                 second.process.terminate()
                 assert second.await_end() == 0
     assert set(completions.values()) == {1}
@@ -88,7 +88,7 @@ def test_killing_workers_and_brokers_loses_and_duplicates_no_task(
 @pytest.mark.parametrize("kind", [Redis, StrictRabbitMQ])
 def test_a_worker_recovers_from_a_silent_connection_and_handles_large_tasks(kind, tmp_path):
     flag, large = tmp_path / "flag", os.urandom(2_500_000).hex()
-    with running(kind(tmp_path / "broker")) as broker, Line(broker.url) as line:
+    with running(kind(tmp_path / "broker")) as broker, FlakyProxy(broker.url) as line:
         interface = get_interface("celery", broker=line.url, entries=ENTRIES)
         with non_waiting_master(interface) as master, worker(line.url) as machine:
             long = [master.submit_task(WAIT, (str(flag),)) for _ in range(3)]
@@ -103,13 +103,15 @@ def test_a_worker_recovers_from_a_silent_connection_and_handles_large_tasks(kind
                 machine.await_line("cannot reach the broker")
                 machine.await_true(lambda: "cannot reach" in interface.get_status()["trouble"])
             machine.await_true(lambda: all(task.done() for task in [*long, *later]))
-            assert [task.result(LIMIT) for task in long] == 3 * ["done"]
-            assert [task.result(LIMIT) for task in later] == [1, 2, 3, large]
+            assert [task.result(WAIT_TIMEOUT) for task in long] == 3 * ["done"]
+            assert [task.result(WAIT_TIMEOUT) for task in later] == [1, 2, 3, large]
 
 
 def assert_certificates_are_checked(broker: StrictRabbitMQ) -> None:
     def connect(host: str, query: str) -> None:
-        drop(broker_at(f"amqps://guest:guest@{host}:{broker.tls_port}//{query}", "pymw").connect())
+        abort_connection(
+            get_broker(f"amqps://guest:guest@{host}:{broker.tls_port}//{query}", "pymw").connect()
+        )
 
     trusted = f"?ssl_ca_certs={broker.certificate}"
     connect("localhost", trusted)
@@ -126,20 +128,25 @@ def test_timeouts_crashes_and_cancellation_behave_as_they_do_locally(tmp_path):
             dying = master.submit_task(DIE)
             unwanted = master.submit_task(HANG)
             with pytest.raises(TaskTimeout, match="ran longer than its timeout"):
-                hanging.result(LIMIT)
+                hanging.result(WAIT_TIMEOUT)
             assert hanging.stdout == "I hang now\n"
             with pytest.raises(WorkerDied, match="SIGKILL"):
-                dying.result(LIMIT)
+                dying.result(WAIT_TIMEOUT)
             wait_until(lambda: unwanted.progress == 0.5)
             assert unwanted.cancel()
-            assert [master.submit_task(IDENTITY, (n,)).result(LIMIT) for n in range(2)] == [0, 1]
+            assert [master.submit_task(IDENTITY, (n,)).result(WAIT_TIMEOUT) for n in range(2)] == [
+                0,
+                1,
+            ]
             wait_until(lambda: interface.get_status()["hosts"] == {})
 
 
 def test_a_remote_worker_needs_nothing_but_the_broker(tmp_path):
     command = ["unshare", "--user", "--map-root-user", "--net", sys.executable]
     program = [*command, "-m", "tests.pymw_bridge.celery.two_machines", str(tmp_path)]
-    process = subprocess.run(program, cwd=ROOT, capture_output=True, text=True, timeout=LIMIT)
+    process = subprocess.run(
+        program, cwd=ROOT, capture_output=True, text=True, timeout=WAIT_TIMEOUT
+    )
     assert process.returncode == 0, f"needs ip, and user and network namespaces: {process.stderr}"
     assert json.loads(process.stdout) == [["of the first machine"], ["lab2"]]
 

@@ -12,13 +12,13 @@ import pytest
 from pymw_bridge import Master, TaskError, WorkerDied
 from pymw_bridge.boinc.documents import WorkunitDocument, pack_output
 from pymw_bridge.celery import server, wakeups
-from pymw_bridge.celery.broker import broker_at
-from pymw_bridge.celery.messages import Message, packed, unpacked
+from pymw_bridge.celery.broker import get_broker
+from pymw_bridge.celery.messages import Message, decode_bytes, encode_bytes
 from pymw_bridge.celery.transport import Transport
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interfaces import celery as interface_module
 from pymw_bridge.interfaces.celery import CeleryInterface
-from tests.pymw_bridge.celery.lab import MEMORY, an_interface, lab_machine
+from tests.pymw_bridge.celery.lab import MEMORY, lab_machine, make_interface
 from tests.pymw_bridge.master import jobs
 from tests.pymw_bridge.master.conftest import wait_until
 
@@ -35,7 +35,7 @@ class FakeWorker:
         self.name = f"hand {next(self._numbers)}"
         self._master = interface._transport.inbox
         self._messages: queue.SimpleQueue[Message] = queue.SimpleQueue()
-        self._transport = Transport(broker_at(MEMORY, "pymw"), self.name, self._messages.put)
+        self._transport = Transport(get_broker(MEMORY, "pymw"), self.name, self._messages.put)
         self._transport.open()
         # Requests are sent only once, and a reply to an inbox that does not exist yet is lost.
         wait_until(lambda: self._transport.up_since and interface._transport.up_since)
@@ -55,11 +55,11 @@ class FakeWorker:
     def take(self) -> list | None:
         """Request a task and return its arguments, or None if the master has no task."""
         job = self.ask("work", host=self.name)
-        return WorkunitDocument.load(unpacked(job["document"], 10_000)).args if job else None
+        return WorkunitDocument.load(decode_bytes(job["document"], 10_000)).args if job else None
 
-    def bring(self, value: object) -> None:
+    def send_result(self, value: object) -> None:
         result = ResultDocument(ok=True, value=value)
-        self.ask("end", result=packed(pack_output(result)))
+        self.ask("end", result=encode_bytes(pack_output(result)))
 
     def close(self) -> None:
         self._transport.close()
@@ -68,7 +68,7 @@ class FakeWorker:
 @pytest.fixture
 def interface(tmp_path) -> CeleryInterface:
     """Return an interface whose wake-up messages reach no real Celery worker."""
-    return an_interface(tmp_path, entries=(POW,), program="by-hand")
+    return make_interface(tmp_path, entries=(POW,), program="by-hand")
 
 
 @pytest.fixture
@@ -104,9 +104,9 @@ def test_a_repeated_request_gets_the_same_task(master, hands):
     assert first.take() == first.take() == [2, 0]
     assert second.take() == [2, 1]
     assert next(hands).take() is None
-    second.bring(2)
-    first.bring(1)
-    first.bring(7)
+    second.send_result(2)
+    first.send_result(1)
+    first.send_result(7)
     assert [task.result(LIMIT) for task in tasks] == [1, 2]
 
 
@@ -115,7 +115,7 @@ def test_the_highest_priority_task_is_assigned_first(master, hands):
     workers = [next(hands) for _ in tasks]
     assert [worker.take() for worker in workers] == [[2, 2], [2, 1], [2, 0], [2, 3]]
     for worker in workers:
-        worker.bring(0)
+        worker.send_result(0)
 
 
 @pytest.mark.slow
@@ -127,10 +127,10 @@ def test_the_task_of_a_lost_worker_is_reassigned_and_counts_once(master, hands, 
     wait_until(lambda: master.status()["interface"]["hosts"] == {})
     monkeypatch.undo()
     assert other.take() == [2, 5]
-    lost.bring("too late")
+    lost.send_result("too late")
     assert lost.ask("beat", progress=0.5) == {"wanted": False}
     assert not task.done()
-    other.bring(32)
+    other.send_result(32)
     assert task.result(LIMIT) == 32
 
 
@@ -153,7 +153,7 @@ def test_a_task_released_by_a_stopping_worker_is_reassigned(master, hands):
     assert leaving.take() == [2, 5]
     leaving.ask("back")
     assert other.take() == [2, 5]
-    other.bring(32)
+    other.send_result(32)
     assert task.result(LIMIT) == 32
 
 
@@ -172,13 +172,15 @@ def test_a_duplicated_result_chunk_counts_once(master, hands):
     worker.take()
     output = pack_output(ResultDocument(ok=True, value=32))
     for at in (0, 0, 10, 0):
-        assert worker.ask("part", offset=at, data=packed(output[at : at + 10])) == {"wanted": True}
-    worker.ask("end", result=packed(output[20:]))
+        assert worker.ask("part", offset=at, data=encode_bytes(output[at : at + 10])) == {
+            "wanted": True
+        }
+    worker.ask("end", result=encode_bytes(output[20:]))
     assert task.result(LIMIT) == 32
 
 
 def test_arguments_that_are_too_large_fail_with_their_size(master, hands, monkeypatch):
-    monkeypatch.setattr("pymw_bridge.celery.jobs._MOST_DOCUMENT", 1_500_000)
+    monkeypatch.setattr("pymw_bridge.celery.jobs._MAX_DOCUMENT_SIZE", 1_500_000)
     task = master.submit_task(POW, ("x" * 2_000_000,))
     assert next(hands).take() is None
     with pytest.raises(TaskError, match=r"arguments .* 200\d+ bytes .* 1500000 bytes"):
@@ -193,11 +195,11 @@ def test_files_that_were_not_offered_are_not_read(master, hands):
 
 @pytest.mark.slow
 def test_two_masters_share_a_machine_and_each_gets_its_own_results(tmp_path, monkeypatch):
-    monkeypatch.setattr(wakeups, "_LOOK", 0.1)
+    monkeypatch.setattr(wakeups, "_POLL_INTERVAL", 0.1)
     with (
         lab_machine(tmp_path, 2),
-        Master(an_interface(tmp_path)) as one,
-        Master(an_interface(tmp_path)) as other,
+        Master(make_interface(tmp_path)) as one,
+        Master(make_interface(tmp_path)) as other,
     ):
         begin = threading.Barrier(2)
         found: dict[str, list] = {}
@@ -217,9 +219,9 @@ def test_two_masters_share_a_machine_and_each_gets_its_own_results(tmp_path, mon
 
 @pytest.mark.slow
 def test_lost_wake_up_messages_are_sent_again(tmp_path, monkeypatch):
-    monkeypatch.setattr(wakeups, "_LOOK", 0.1)
-    broker = broker_at(MEMORY, "pymw")
-    with Master(an_interface(tmp_path)) as master, broker.connection() as connection:
+    monkeypatch.setattr(wakeups, "_POLL_INTERVAL", 0.1)
+    broker = get_broker(MEMORY, "pymw")
+    with Master(make_interface(tmp_path)) as master, broker.connection() as connection:
         task = master.submit(jobs.identity, 5)
         wait_until(lambda: connection.default_channel.queue_purge(broker.queue))
         with lab_machine(tmp_path):
@@ -236,8 +238,8 @@ def test_a_worker_learns_that_its_task_was_cancelled(master, interface, hands):
 
 @pytest.mark.slow
 def test_workers_of_another_release_get_no_tasks_and_are_reported(tmp_path, monkeypatch):
-    monkeypatch.setattr(interface_module, "_LONELY", 0.0)
-    newer = an_interface(tmp_path, program="newer")
+    monkeypatch.setattr(interface_module, "_NO_WORKER_TIMEOUT", 0.0)
+    newer = make_interface(tmp_path, program="newer")
     with lab_machine(tmp_path, program="older"), Master(newer) as master:
         task = master.submit(jobs.identity, 5)
         wait_until(lambda: "use the same release" in newer.get_status()["trouble"])
@@ -249,7 +251,7 @@ def test_a_master_notifies_its_workers_when_it_shuts_down(master, hands):
     task = master.submit_task(POW, (2, 5))
     worker = next(hands)
     worker.take()
-    worker.bring(32)
+    worker.send_result(32)
     assert task.result(LIMIT) == 32
     master.shutdown()
     assert worker.next().kind == "gone"

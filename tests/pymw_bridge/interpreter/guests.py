@@ -15,7 +15,7 @@ from pacman_engine.layout import Layout
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import Image, current_image
 from pacman_engine.teams.interface import TeamFault, TeamSetup
-from pacman_engine.teams.runners.wasm import IsolatedTeam
+from pacman_engine.teams.runners.wasm import WasmTeam
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
@@ -35,7 +35,7 @@ print(json.dumps(globals().get("result"), default=repr))
 
 
 @dataclass(frozen=True)
-class Ran:
+class GuestRun:
     """The outcome of running source code in a guest: its `result` value, fault, output and fuel."""
 
     result: Any
@@ -63,7 +63,7 @@ def run_in_guest(
     seconds: float = 30.0,
     random_key: str = "key",
     image: Image | None = None,
-) -> Ran:
+) -> GuestRun:
     """Run `source` in a guest, with at most `seconds` reference seconds of fuel.
 
     `files` are placed next to the source, in /home. The source is dedented, and must not end with
@@ -75,8 +75,8 @@ def run_in_guest(
     return in_guest_thread(lambda: _run(archive, seconds, random_key, image))
 
 
-def _run(archive: TeamArchive, seconds: float, random_key: str, image: Image | None) -> Ran:
-    team = IsolatedTeam(image or current_image(), archive, setup(random_key))
+def _run(archive: TeamArchive, seconds: float, random_key: str, image: Image | None) -> GuestRun:
+    team = WasmTeam(image or current_image(), archive, setup(random_key))
     fault = None
     try:
         team.load(seconds)
@@ -87,17 +87,17 @@ def _run(archive: TeamArchive, seconds: float, random_key: str, image: Image | N
     output = team.output()
     stdout, _, answer = output.stdout.partition(f"{_MARK}\n")
     result, _, rest = answer.partition("\n")  # Threads may print after the result.
-    return Ran(json.loads(result or "null"), fault, stdout + rest, output.stderr, team.fuel)
+    return GuestRun(json.loads(result or "null"), fault, stdout + rest, output.stderr, team.fuel)
 
 
 def result_of(source: str, files: dict[str, str | bytes] | None = None, **options: Any) -> Any:
     """Run `source` in a guest, assert that it has no fault, and return its `result` value."""
     ran = run_in_guest(source, files, **options)
-    assert ran.fault is None, told(ran)
+    assert ran.fault is None, format_run(ran)
     return ran.result
 
 
-def told(ran: Ran) -> str:
+def format_run(ran: GuestRun) -> str:
     """Format a guest's fault, traceback and output for an assertion message."""
     if ran.fault is None:
         return ran.stdout + ran.stderr

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from pymw_bridge.interpreter.build_status import Announced, Phase, Standing
+from pymw_bridge.interpreter.build_status import BuildStatus, Phase, SharedBuild
 from pymw_bridge.interpreter.errors import ImageError
 
 BUILDER_PROGRAM = """
@@ -22,32 +22,32 @@ with Announced(Path(sys.argv[1]), "thing", "key").working(None) as tell:
 
 
 def test_other_processes_see_the_current_step_until_the_builder_exits(tmp_path):
-    build = Announced(tmp_path, "thing", "key")
-    assert build.standing() == Standing(Phase.MISSING)
-    build.want()
-    assert build.standing().phase == Phase.WANTED
+    build = SharedBuild(tmp_path, "thing", "key")
+    assert build.status() == BuildStatus(Phase.MISSING)
+    build.request()
+    assert build.status().phase == Phase.WANTED
     command = [sys.executable, "-c", BUILDER_PROGRAM, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as worker:
         assert worker.stdout.readline()
-        build.want()
-        assert build.standing() == Standing(Phase.BUILDING, "step 1")
-        build.forget()
-        assert build.standing() == Standing(Phase.BUILDING, "step 1")
+        build.request()
+        assert build.status() == BuildStatus(Phase.BUILDING, "step 1")
+        build.reset()
+        assert build.status() == BuildStatus(Phase.BUILDING, "step 1")
         worker.kill()
-    assert build.standing() == Standing(Phase.MISSING)
+    assert build.status() == BuildStatus(Phase.MISSING)
 
 
 def test_a_failure_is_remembered_for_the_same_build_key(tmp_path):
-    build = Announced(tmp_path, "thing", "key")
-    with pytest.raises(ImageError), build.working(None):
+    build = SharedBuild(tmp_path, "thing", "key")
+    with pytest.raises(ImageError), build.building(None):
         raise ImageError("There is no room.")
-    build.want()
-    assert build.standing() == Standing(Phase.FAILED, "There is no room.")
-    assert Announced(tmp_path, "thing", "other").standing() == Standing(Phase.MISSING)
-    build.forget()
-    with build.working(None):
-        assert build.standing().phase == Phase.BUILDING
-    assert build.standing() == Standing(Phase.MISSING)
+    build.request()
+    assert build.status() == BuildStatus(Phase.FAILED, "There is no room.")
+    assert SharedBuild(tmp_path, "thing", "other").status() == BuildStatus(Phase.MISSING)
+    build.reset()
+    with build.building(None):
+        assert build.status().phase == Phase.BUILDING
+    assert build.status() == BuildStatus(Phase.MISSING)
 
 
 @pytest.mark.slow
@@ -61,11 +61,11 @@ def test_a_waiting_process_reports_the_progress_of_the_builder(tmp_path):
             messages.append(text)
             worker.kill()
 
-        with Announced(tmp_path, "thing", "key").working(read):
+        with SharedBuild(tmp_path, "thing", "key").building(read):
             assert messages == ["Waiting for another process to finish the build: step 1"]
 
 
 def test_the_build_runs_even_if_the_lock_file_cannot_be_created(tmp_path):
     (tmp_path / "file").touch()
-    with Announced(tmp_path / "file" / "cache", "thing", "key").working(None) as report_step:
+    with SharedBuild(tmp_path / "file" / "cache", "thing", "key").building(None) as report_step:
         report_step("step 1")

@@ -89,9 +89,9 @@ def charged() -> list[int]:
 def linked(charged: list[int]) -> dict[str, Any]:
     """Return every host function linked into a guest, keyed by interface and function name."""
     recorder: Any = Recorder()
-    host_functions.Imports(b"seed", lambda: 0, charged.append, lambda target, data: None).link(
-        recorder
-    )
+    host_functions.HostFunctions(
+        b"seed", lambda: 0, charged.append, lambda target, data: None
+    ).link(recorder)
     return recorder.given
 
 

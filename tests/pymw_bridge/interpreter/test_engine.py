@@ -9,7 +9,7 @@ from wasmtime import Config
 
 from pymw_bridge.interpreter.constants import MEMORY
 from pymw_bridge.interpreter.engine import make_engine
-from tests.small_address_space import FewAddresses
+from tests.small_address_space import SmallAddressSpaceConfig
 
 PAGE = 65_536
 
@@ -42,7 +42,7 @@ def address_space_size() -> int:
 
 @pytest.mark.parametrize(
     ("config", "least", "most"),
-    [(Config, 4 << 30, 5 << 30), (FewAddresses, 0, 150 << 20)],
+    [(Config, 4 << 30, 5 << 30), (SmallAddressSpaceConfig, 0, 150 << 20)],
 )
 def test_a_guest_reserves_4_gb_or_little_address_space_as_configured(memory, config, least, most):
     memory(config)  # Warm up, so that one-off allocations are not measured.
@@ -51,7 +51,7 @@ def test_a_guest_reserves_4_gb_or_little_address_space_as_configured(memory, con
     assert least <= address_space_size() - before < most
 
 
-@pytest.mark.parametrize("config", [Config, FewAddresses])
+@pytest.mark.parametrize("config", [Config, SmallAddressSpaceConfig])
 def test_memory_keeps_its_content_while_it_grows_to_its_limit(memory, config):
     from wasmtime import WasmtimeError
 

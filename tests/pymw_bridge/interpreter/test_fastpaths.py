@@ -8,7 +8,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pymw_bridge.interpreter.errors import ImageError
-from pymw_bridge.interpreter.fastpaths import quickened
+from pymw_bridge.interpreter.fastpaths import add_fast_paths
 from pymw_bridge.interpreter.fastpaths.functions import replace_functions
 from pymw_bridge.interpreter.fastpaths.module import Module
 
@@ -101,4 +101,4 @@ def test_an_unexpected_interpreter_build_is_rejected_with_a_reason():
     with pytest.raises(ImageError, match="it has no Ten"):
         replace_functions(module("(module)"), FAST_PATHS)
     with pytest.raises(ImageError, match="no Python interpreter"):
-        quickened(b"\0asm\x0d\0\x01\0")
+        add_fast_paths(b"\0asm\x0d\0\x01\0")

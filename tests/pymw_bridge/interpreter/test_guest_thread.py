@@ -36,7 +36,7 @@ def supervise(monkeypatch, seconds, waits):
     watched = guest_thread._GuestThread()
     watched.messages = messages
     watched.deadline = watched.now() + seconds
-    return guest_thread._attend(watched)
+    return guest_thread._serve_until_done(watched)
 
 
 def test_a_suspended_process_does_not_time_out_its_guest(monkeypatch):

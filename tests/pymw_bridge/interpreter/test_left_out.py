@@ -9,7 +9,7 @@ import pytest
 from pymw_bridge.interpreter.constants import EPOCH, FUEL_PER_SECOND
 from pymw_bridge.interpreter.guest import stdlib
 from pymw_bridge.interpreter.guest.clocks import Clocks
-from pymw_bridge.interpreter.guest.scheduler import BESIDE, NOBODY
+from pymw_bridge.interpreter.guest.scheduler import BLOCKED_THREAD_MESSAGE, DEADLOCK_MESSAGE
 from pymw_bridge.interpreter.guest.streams import text_stream
 
 from .guests import result_of, run_in_guest
@@ -121,15 +121,15 @@ UNREACHABLE = {
     "open('/etc/passwd')": "FileNotFoundError",
     "open('/proc/self/environ')": "FileNotFoundError",
     "import os; os.symlink('a', 'b')": "Function not implemented",
-    "import signal; signal.pause()": NOBODY,
-    "import threading; a = threading.Lock(); a.acquire(); a.acquire()": NOBODY,
-    "import _thread; a = _thread.allocate_lock(); a.acquire(); a.acquire()": NOBODY,
-    "import threading; threading.Event().wait()": NOBODY,
-    "import threading; threading.Barrier(2).wait()": NOBODY,
-    "import queue; queue.Queue().get()": NOBODY,
-    "import queue; queue.SimpleQueue().get()": NOBODY,
-    "import select; select.select([], [], [])": NOBODY,
-    "from concurrent.futures import Future; Future().result()": NOBODY,
+    "import signal; signal.pause()": DEADLOCK_MESSAGE,
+    "import threading; a = threading.Lock(); a.acquire(); a.acquire()": DEADLOCK_MESSAGE,
+    "import _thread; a = _thread.allocate_lock(); a.acquire(); a.acquire()": DEADLOCK_MESSAGE,
+    "import threading; threading.Event().wait()": DEADLOCK_MESSAGE,
+    "import threading; threading.Barrier(2).wait()": DEADLOCK_MESSAGE,
+    "import queue; queue.Queue().get()": DEADLOCK_MESSAGE,
+    "import queue; queue.SimpleQueue().get()": DEADLOCK_MESSAGE,
+    "import select; select.select([], [], [])": DEADLOCK_MESSAGE,
+    "from concurrent.futures import Future; Future().result()": DEADLOCK_MESSAGE,
 }
 
 
@@ -293,7 +293,7 @@ def test_a_thread_that_waits_for_the_blocked_main_thread_gets_an_error(wait):
     )
     assert ran.fault is None
     assert ran.stdout == "thread\nagent\n"
-    assert f"RuntimeError: {BESIDE}" in ran.stderr
+    assert f"RuntimeError: {BLOCKED_THREAD_MESSAGE}" in ran.stderr
     assert ran.fuel < 1.2 * FUEL_PER_SECOND
 
 

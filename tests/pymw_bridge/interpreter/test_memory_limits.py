@@ -31,7 +31,7 @@ def test_a_process_whose_memory_is_limited_runs_no_guests(limit, option):
 
 def test_a_process_without_memory_limits_may_run_guests():
     assert resource.getrlimit(resource.RLIMIT_AS)[0] == resource.RLIM_INFINITY
-    assert memory_limits.unfit() is None
+    assert memory_limits.find_memory_limit() is None
 
 
 @pytest.mark.parametrize(("setting", "fit"), [("0\n", True), ("1\n", True), ("2\n", False)])
@@ -39,4 +39,4 @@ def test_a_system_without_memory_overcommit_runs_no_guests(tmp_path, monkeypatch
     file = tmp_path / "overcommit_memory"
     file.write_text(setting)
     monkeypatch.setattr(memory_limits, "_OVERCOMMIT", file)
-    assert (memory_limits.unfit() is None) is fit
+    assert (memory_limits.find_memory_limit() is None) is fit

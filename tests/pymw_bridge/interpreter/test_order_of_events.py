@@ -13,7 +13,7 @@ from textwrap import dedent
 
 import pytest
 
-from .guests import run_in_guest, told
+from .guests import format_run, run_in_guest
 
 HEAD = """
 import os, queue, signal, sys, threading, time
@@ -307,5 +307,5 @@ def run_natively(program: str) -> str:
 def test_events_occur_in_the_same_order_as_in_standard_python(name):
     program = HEAD + dedent(PROGRAMS[name])
     ran = run_in_guest(program.replace("os._exit(0)", "return"))
-    assert ran.fault is None, told(ran)
+    assert ran.fault is None, format_run(ran)
     assert ran.stdout in (run_natively(program) for _ in range(9))

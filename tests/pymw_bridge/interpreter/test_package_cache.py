@@ -11,7 +11,7 @@ import pytest
 
 from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.package_cache import PackageCache
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 def package(place: Path, content: str = "compiled") -> Path:
@@ -28,7 +28,7 @@ def cache(tmp_path: Path) -> PackageCache:
 def test_a_cached_package_is_restored_completely(cache: PackageCache, tmp_path: Path) -> None:
     cache.keep(package(tmp_path / "one" / "abc"))
     other = tmp_path / "other" / "abc"
-    cache.bring(other)
+    cache.restore(other)
     assert (other / "numpy" / "core.so").read_text() == "compiled"
     assert [path.name for path in other.parent.iterdir()] == ["abc"]
 
@@ -38,7 +38,7 @@ def test_an_existing_package_in_a_checkout_is_not_overwritten(
 ) -> None:
     cache.keep(package(tmp_path / "one" / "abc"))
     own = package(tmp_path / "other" / "abc", "its own")
-    cache.bring(own)
+    cache.restore(own)
     assert (own / "numpy" / "core.so").read_text() == "its own"
 
 
@@ -46,7 +46,7 @@ def test_only_the_latest_package_is_kept(cache: PackageCache, tmp_path: Path) ->
     for name in ("abc", "def"):
         cache.keep(package(tmp_path / "one" / name))
     assert [path.name for path in (tmp_path / "cache").iterdir()] == ["def"]
-    cache.bring(tmp_path / "other" / "abc")
+    cache.restore(tmp_path / "other" / "abc")
     assert not (tmp_path / "other" / "abc").exists()
 
 
@@ -54,7 +54,7 @@ def test_an_unwritable_cache_folder_disables_the_cache(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
     nowhere = PackageCache(tmp_path / "file" / "cache")
     nowhere.keep(package(tmp_path / "one" / "abc"))
-    nowhere.bring(tmp_path / "other" / "abc")
+    nowhere.restore(tmp_path / "other" / "abc")
     assert not (tmp_path / "other" / "abc").exists()
 
 
@@ -67,7 +67,7 @@ def test_one_checkout_builds_a_package_while_the_others_wait_for_it(
     def make(report: Progress) -> None:
         report("half of it")
         begun.set()
-        assert waited.wait(PLENTY)
+        assert waited.wait(LONG_TIMEOUT)
         package(tmp_path / "one" / "abc")
 
     def never(report: Progress) -> None:
@@ -79,7 +79,7 @@ def test_one_checkout_builds_a_package_while_the_others_wait_for_it(
 
     with ThreadPoolExecutor() as pool:
         first = pool.submit(cache.obtain, tmp_path / "one" / "abc", make, lambda text: None)
-        assert begun.wait(PLENTY)
+        assert begun.wait(LONG_TIMEOUT)
         cache.obtain(tmp_path / "other" / "abc", never, read)
         first.result()
     assert (tmp_path / "other" / "abc" / "numpy" / "core.so").read_text() == "compiled"

@@ -9,7 +9,7 @@ from wasmtime import Instance, Module, Store
 
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.engine import make_engine
-from pymw_bridge.interpreter.wasmtime_versions import RELEASE, runs_guests
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE, is_compatible
 
 COSTS = {
     "numbers": (
@@ -55,7 +55,7 @@ MODULE = f"""(module (type $f (func (param i32) (result i32)))
   (elem (table $t) (i32.const 0) func $same) (elem $e func $same) (data $d "abcd") {PARTS})"""
 
 
-def used(name: str, number: int) -> int:
+def fuel_used(name: str, number: int) -> int:
     engine = make_engine()
     store = Store(engine)
     store.set_fuel(100_000)
@@ -66,7 +66,7 @@ def used(name: str, number: int) -> int:
 
 
 def test_instruction_costs_match_the_reference_wasmtime_release():
-    assert {name: (used(name, 2), used(name, 30)) for name in COSTS} == EXPECTED_FUEL
+    assert {name: (fuel_used(name, 2), fuel_used(name, 30)) for name in COSTS} == EXPECTED_FUEL
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_instruction_costs_match_the_reference_wasmtime_release():
     [(WASMTIME, True), (RELEASE, True), ("51.0.7", True), ("48.0.0", False), ("510.0.0", False)],
 )
 def test_guests_run_only_in_releases_with_known_fuel_costs(release, known):
-    assert runs_guests(release) is known
+    assert is_compatible(release) is known
 
 
 def test_the_installed_wasmtime_is_the_pinned_release():

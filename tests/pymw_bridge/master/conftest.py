@@ -14,9 +14,9 @@ from pymw_bridge import Master, get_interface
 from pymw_bridge.local.process_tree import descendants
 from pymw_bridge.master import backlog
 from tests.pymw_bridge.boinc.official.hosts import on_official_project
-from tests.pymw_bridge.boinc.scripted import Crowd, ScriptedProject
-from tests.pymw_bridge.celery.lab import an_interface, lab_machine
-from tests.pymw_bridge.master.manual_interface import Gate
+from tests.pymw_bridge.boinc.scripted import HostLoop, ScriptedProject
+from tests.pymw_bridge.celery.lab import lab_machine, make_interface
+from tests.pymw_bridge.master.manual_interface import ManualInterface
 
 PLAIN = ["inline", "generic", "multicore", "simulator"]
 VOLUNTEERS = ["boinc", "official", "celery"]
@@ -63,14 +63,14 @@ def interface_of(tmp_path, request):
                 return stack.enter_context(on_official_project(tmp_path))
             if name == "celery":
                 request.getfixturevalue("a_lab_machine")
-                return an_interface(tmp_path)
+                return make_interface(tmp_path)
             if name != "boinc":
                 return get_interface(name, workers=workers)
             project = ScriptedProject(tmp_path / "project")
             stack.callback(project.close)
             interface = get_interface(name, workers=workers, project=project.resources())
             hosts = [project.host(f"owner {number}") for number in range(workers)]
-            stack.enter_context(Crowd(hosts, interface.look))
+            stack.enter_context(HostLoop(hosts, interface.look))
             return interface
 
         yield make
@@ -92,7 +92,7 @@ def make_master():
 
     yield make
     for master in masters:
-        for task in master._roll.live:
+        for task in master._registry.live:
             task.cancel()
         master.shutdown()
 
@@ -155,7 +155,7 @@ def alive():
 
 @pytest.fixture
 def gate():
-    return Gate()
+    return ManualInterface()
 
 
 @pytest.fixture

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import threading
 
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
-class Gate:
+class ManualInterface:
     """An interface that runs one task at a time and holds it until the test calls `finish_next`."""
 
     returns_at_once = True
@@ -31,10 +31,10 @@ class Gate:
         return True
 
     def wait(self):
-        assert self.arrived.acquire(timeout=PLENTY)
+        assert self.arrived.acquire(timeout=LONG_TIMEOUT)
         return self.held[0]
 
-    def let_through(self, error=None, value=None):
+    def finish_next(self, error=None, value=None):
         task = self.wait()
         self.held.remove(task)
         task.task_finished(error, value)

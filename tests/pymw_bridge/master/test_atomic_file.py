@@ -6,14 +6,14 @@ import os
 
 import pytest
 
-from pymw_bridge.atomic_file import PUBLIC, replacing, write_whole
+from pymw_bridge.atomic_file import PUBLIC, open_atomic, write_atomically
 
 
 def test_a_write_replaces_the_file_and_leaves_no_temporary_file(tmp_path):
     path = tmp_path / "key"
-    write_whole(path, b"old", PUBLIC)
+    write_atomically(path, b"old", PUBLIC)
     assert path.stat().st_mode & 0o777 == 0o644
-    write_whole(path, b"new")
+    write_atomically(path, b"new")
     assert path.read_bytes() == b"new"
     assert path.stat().st_mode & 0o777 == 0o600
     assert os.listdir(tmp_path) == ["key"]
@@ -21,8 +21,8 @@ def test_a_write_replaces_the_file_and_leaves_no_temporary_file(tmp_path):
 
 def test_a_failed_write_changes_nothing(tmp_path):
     path = tmp_path / "key"
-    write_whole(path, b"old")
-    with pytest.raises(TypeError), replacing(path) as file:
+    write_atomically(path, b"old")
+    with pytest.raises(TypeError), open_atomic(path) as file:
         file.writelines([b"ne", None])
     assert path.read_bytes() == b"old"
     assert os.listdir(tmp_path) == ["key"]
@@ -33,5 +33,5 @@ def test_the_file_and_its_directory_are_synced_around_the_rename(tmp_path, monke
     sync, replace = os.fsync, os.replace
     monkeypatch.setattr(os, "fsync", lambda file: (calls.append("sync"), sync(file)))
     monkeypatch.setattr(os, "replace", lambda a, b: (calls.append("replace"), replace(a, b)))
-    write_whole(tmp_path / "key", b"content")
+    write_atomically(tmp_path / "key", b"content")
     assert calls == ["sync", "replace", "sync"]

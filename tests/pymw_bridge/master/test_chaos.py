@@ -15,9 +15,9 @@ from pymw_bridge import TaskState, TaskTimeout, WorkerDied
 from tests.pymw_bridge.master import jobs
 
 
-def submit(master, lots, number):
+def submit(master, rng, number):
     """Submit a task of a random kind, and return the task and the name of the kind."""
-    kind = lots.choice(["good"] * 12 + ["bad", "exit", "dies", "hangs", "retried", "cancelled"])
+    kind = rng.choice(["good"] * 12 + ["bad", "exit", "dies", "hangs", "retried", "cancelled"])
     if kind == "bad":
         return master.submit(jobs.divide_by_zero), kind
     if kind == "exit":

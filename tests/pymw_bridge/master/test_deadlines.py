@@ -10,17 +10,17 @@ import weakref
 import pytest
 
 from pymw_bridge import TaskState, TaskTimeout
-from pymw_bridge.call import CallMaker
+from pymw_bridge.call import CallFactory
 from pymw_bridge.master.backlog import Deadlines
 from pymw_bridge.task import Task
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 def test_a_timeout_stops_the_attempt(gated, gate):
     task = gated.submit_task(jobs.null, timeout=0.01)
     with pytest.raises(TaskTimeout, match=r"0\.01 seconds") as caught:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert gate.killed == [task]
     assert caught.value.task is task
     assert isinstance(caught.value, TimeoutError)
@@ -42,8 +42,8 @@ def test_a_task_that_finishes_at_its_deadline_is_garbage_collected(gated, gate, 
     asked = threading.Event()
     gate.kill_task = lambda task: asked.set()
     task = gated.submit_task(jobs.null, timeout=0.01)
-    assert asked.wait(timeout=PLENTY)
-    gate.let_through()
+    assert asked.wait(timeout=LONG_TIMEOUT)
+    gate.finish_next()
     reference = weakref.ref(task)
     following = gated.submit(jobs.null)
     gate.wait()
@@ -56,14 +56,14 @@ def test_a_task_that_finishes_at_its_deadline_is_garbage_collected(gated, gate, 
 def test_each_attempt_has_the_whole_timeout(gated, gate):
     task = gated.submit_task(jobs.null, timeout=0.01, retries=2)
     with pytest.raises(TaskTimeout):
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert gate.killed == [task] * 3
 
 
 def test_the_timeout_restarts_when_a_pool_requeues_a_task(tmp_path, monkeypatch):
     now = [100.0]
     monkeypatch.setattr(time, "monotonic", lambda: now[0])
-    call = CallMaker(tmp_path).make(jobs.null, (), {})
+    call = CallFactory(tmp_path).make(jobs.null, (), {})
     fields = {"key": None, "priority": 0, "retries": 0, "timeout": 10.0}
     other, task = (Task(None, call, name="t", order=number, **fields) for number in (1, 2))
     deadlines = Deadlines()

@@ -17,7 +17,7 @@ import pymw_bridge.compat as pymw
 from pymw_bridge import TaskError, TaskException, get_interface
 from pymw_bridge.codec import ResultDocument
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 PACKAGE = Path(pymw_bridge.__file__).parent
 
@@ -141,7 +141,7 @@ def _wait_for_callbacks(task):
     """Wait until the task's done callbacks have run, and return the task."""
     notified = threading.Event()
     task.add_done_callback(lambda done: notified.set())
-    assert notified.wait(PLENTY)
+    assert notified.wait(LONG_TIMEOUT)
     return task
 
 

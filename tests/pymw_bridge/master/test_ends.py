@@ -12,8 +12,8 @@ import pytest
 
 from pymw_bridge import Master, TaskState, get_interface
 from tests.pymw_bridge.master import jobs
-from tests.pymw_bridge.master.manual_interface import Gate
-from tests.timeouts import PLENTY
+from tests.pymw_bridge.master.manual_interface import ManualInterface
+from tests.timeouts import LONG_TIMEOUT
 
 
 def test_shutdown_waits_for_the_tasks(interface_name):
@@ -31,8 +31,8 @@ def test_shutdown_without_waiting_lets_the_tasks_end(gate):
     tasks = [master.submit(jobs.null) for _ in range(2)]
     master.shutdown(wait=False)
     for _ in tasks:
-        gate.let_through(value=1)
-    assert [task.result(timeout=PLENTY) for task in tasks] == [1, 1]
+        gate.finish_next(value=1)
+    assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == [1, 1]
     master.shutdown(wait=True)
 
 
@@ -44,8 +44,8 @@ def test_shutdown_can_cancel_queued_tasks(gate):
     waiting = master.submit(jobs.null)
     master.shutdown(wait=False, cancel_futures=True)
     assert waiting.cancelled()
-    gate.let_through(value=1)
-    assert running.result(timeout=PLENTY) == 1
+    gate.finish_next(value=1)
+    assert running.result(timeout=LONG_TIMEOUT) == 1
     master.shutdown()
 
 
@@ -99,7 +99,7 @@ def test_leaving_a_durable_interface_keeps_tasks_that_have_a_key(gate):
     assert without_key.state is TaskState.CANCELLED
     assert gate.killed == []
     with pytest.raises(concurrent.futures.CancelledError):
-        begun.result(timeout=PLENTY)
+        begun.result(timeout=LONG_TIMEOUT)
     begun.task_finished(None, 1)
     assert begun.state is TaskState.LEFT
 
@@ -109,7 +109,7 @@ def test_a_leaving_master_starts_no_more_tasks(gate):
 
     def kill_task(task):
         begun.extend(task for task in tasks if task.state is TaskState.QUEUED)
-        return Gate.kill_task(gate, task)
+        return ManualInterface.kill_task(gate, task)
 
     gate.kill_task = kill_task
     master = Master(gate)

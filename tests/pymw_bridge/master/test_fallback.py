@@ -18,7 +18,7 @@ from pymw_bridge import (
 )
 from pymw_bridge.interfaces.fallback import FallbackInterface
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 class FakeRemoteInterface:
@@ -51,7 +51,7 @@ class FakeRemoteInterface:
         self.closed = force
 
     def next(self):
-        assert self.arrived.acquire(timeout=PLENTY)
+        assert self.arrived.acquire(timeout=LONG_TIMEOUT)
         return self.held[-1]
 
 
@@ -74,7 +74,7 @@ def test_a_task_that_makes_progress_stays_on_the_first_interface(master, crowd, 
     assert (task.state, task.progress, task.moved) == (TaskState.RUNNING, 0.5, "")
     proxy.set_output("said", "warned")
     proxy.task_finished(None, 42)
-    assert task.result(timeout=PLENTY) == 42
+    assert task.result(timeout=LONG_TIMEOUT) == 42
     assert (task.stdout, task.stderr, crowd.killed) == ("said", "warned", [])
 
 
@@ -83,7 +83,7 @@ def test_a_stalled_task_is_cancelled_and_run_on_the_second_interface(master, cro
     task = master.submit(jobs.identity, 3)
     crowd.next()
     crowd.stuck = "no host asked for work for 10 minutes"
-    assert task.result(timeout=PLENTY) == 3
+    assert task.result(timeout=LONG_TIMEOUT) == 3
     assert crowd.killed == crowd.held
     assert task.moved == crowd.stuck
     assert "to the second interface: no host asked" in caplog.text
@@ -103,12 +103,12 @@ def test_a_recovered_first_interface_keeps_tasks_that_were_not_moved_yet(
     flag.touch()
     for proxy in crowd.held:
         proxy.task_finished(None, "in the lab")
-    assert sorted(task.result(PLENTY) for task in tasks) == 2 * ["done"] + 4 * ["in the lab"]
+    assert sorted(task.result(LONG_TIMEOUT) for task in tasks) == 2 * ["done"] + 4 * ["in the lab"]
 
 
 def test_all_tasks_move_while_the_first_interface_is_unavailable(master, crowd):
     crowd.stuck = "the lab is away"
-    assert list(master.map(jobs.identity, range(50), timeout=PLENTY)) == list(range(50))
+    assert list(master.map(jobs.identity, range(50), timeout=LONG_TIMEOUT)) == list(range(50))
 
 
 def test_progress_restarts_on_the_second_interface(master, crowd, tmp_path, eventually):
@@ -122,7 +122,7 @@ def test_progress_restarts_on_the_second_interface(master, crowd, tmp_path, even
     proxy.set_progress(1.0)
     assert task.progress == 0.5
     flag.touch()
-    assert task.result(timeout=PLENTY) == "done"
+    assert task.result(timeout=LONG_TIMEOUT) == "done"
 
 
 def test_a_late_result_from_the_first_interface_is_ignored(master, crowd, eventually):
@@ -131,14 +131,14 @@ def test_a_late_result_from_the_first_interface_is_ignored(master, crowd, eventu
     crowd.stuck = "its host has gone"
     eventually(lambda: task.moved)
     proxy.task_finished(None, "of the first")
-    assert task.result(timeout=PLENTY) == "of the second"
+    assert task.result(timeout=LONG_TIMEOUT) == "of the second"
 
 
 def test_a_task_whose_workunit_failed_moves_to_the_second_interface(master, crowd):
     task = master.submit(jobs.identity, 5)
     proxy = crowd.next()
     proxy.task_finished(proxy.failure("three hosts gave it up", WorkunitFailed))
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
     assert task.moved == "three hosts gave it up"
 
 
@@ -147,7 +147,7 @@ def test_an_exception_in_the_task_does_not_trigger_the_fallback(master, crowd):
     proxy = crowd.next()
     proxy.task_finished(proxy.failure("by zero", exc_type="ZeroDivisionError"))
     with pytest.raises(TaskError, match="by zero") as caught:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert (caught.value.task, task.moved) == (task, "")
 
 
@@ -155,7 +155,7 @@ def test_retries_of_a_moved_task_stay_on_the_second_interface(master, crowd, tmp
     task = master.submit_task(jobs.die_until, (str(tmp_path), 2), retries=2)
     crowd.next()
     crowd.stuck = "no host asked for work"
-    assert task.result(timeout=PLENTY) == 2
+    assert task.result(timeout=LONG_TIMEOUT) == 2
     assert len(crowd.held) == 1
 
 
@@ -164,7 +164,7 @@ def test_the_timeout_is_enforced_on_the_second_interface(master, crowd):
     crowd.next()
     crowd.stuck = "no host asked for work"
     with pytest.raises(TaskTimeout) as caught:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert (caught.value.task, task.stdout) == (task, caught.value.stdout)
 
 
@@ -186,12 +186,12 @@ def test_a_task_cancelled_during_dispatch_does_not_run(make_master, crowd, event
     class Slow(FallbackInterface):
         def execute_batch(self, tasks):
             dispatching.set()
-            assert cancelled.wait(timeout=PLENTY)
+            assert cancelled.wait(timeout=LONG_TIMEOUT)
             super().execute_batch(tasks)
 
     master = make_master(Slow(crowd, get_interface("inline"), patience=60))
     late = master.submit(jobs.null)
-    assert dispatching.wait(timeout=PLENTY)
+    assert dispatching.wait(timeout=LONG_TIMEOUT)
     assert late.cancel()
     cancelled.set()
     following = master.submit(jobs.null)
@@ -201,7 +201,7 @@ def test_a_task_cancelled_during_dispatch_does_not_run(make_master, crowd, event
     (proxy,) = (proxy for proxy in crowd.held if proxy not in crowd.killed)
     assert proxy.outer is following
     proxy.task_finished(None, "fine")
-    assert following.result(timeout=PLENTY) == "fine"
+    assert following.result(timeout=LONG_TIMEOUT) == "fine"
     master.shutdown()
 
 
@@ -220,7 +220,7 @@ def test_a_key_can_be_resubmitted_while_its_task_is_being_cancelled(make_master,
     task.cancel()
     assert crowd.killed == [first]
     crowd.held[1].task_finished(None, "fine")
-    assert again[0].result(timeout=PLENTY) == "fine"
+    assert again[0].result(timeout=LONG_TIMEOUT) == "fine"
 
 
 def test_a_task_must_be_accepted_by_both_interfaces(make_master, crowd):
@@ -235,7 +235,7 @@ def test_a_task_must_be_accepted_by_both_interfaces(make_master, crowd):
 
 def test_an_interface_that_cannot_report_stalls_keeps_its_tasks(make_master):
     master = make_master(FallbackInterface("inline", "inline", patience=0.01))
-    assert master.submit(jobs.identity, 1).result(timeout=PLENTY) == 1
+    assert master.submit(jobs.identity, 1).result(timeout=LONG_TIMEOUT) == 1
 
 
 def test_leaving_keeps_tasks_with_keys_on_the_first_interface(crowd):

@@ -19,7 +19,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pymw_bridge import FileJournal, JournalError, Master, TaskError, get_interface
-from pymw_bridge.call import CallMaker
+from pymw_bridge.call import CallFactory
 from pymw_bridge.journal import Entry
 from pymw_bridge.master.keys import ContentKeys
 from tests.pymw_bridge.master import jobs
@@ -101,10 +101,10 @@ def test_a_journal_write_error_does_not_lose_the_result(make_master, caplog):
 
 
 @contextlib.contextmanager
-def full_disk(most_bytes):
+def full_disk(max_bytes):
     """Simulate a full disk by limiting every file's size to `max_bytes`."""
     before = resource.getrlimit(resource.RLIMIT_FSIZE)
-    resource.setrlimit(resource.RLIMIT_FSIZE, (most_bytes, before[1]))
+    resource.setrlimit(resource.RLIMIT_FSIZE, (max_bytes, before[1]))
     try:
         yield
     finally:
@@ -263,7 +263,7 @@ def test_a_repeatedly_killed_program_computes_each_task_once(tmp_path, eventuall
 
 
 def test_keys_depend_on_code_input_and_files(tmp_path):
-    maker = CallMaker(tmp_path)
+    maker = CallFactory(tmp_path)
     file = tmp_path / "data"
 
     def key(function=jobs.identity, args=(1,), content="a", name="data", **more):
@@ -289,7 +289,7 @@ def test_a_key_changes_with_the_file_of_a_script(tmp_path):
     keys = set()
     for content in ("print(1)", "print(22)"):
         script.write_text(content)
-        keys.add(ContentKeys().key(CallMaker(tmp_path).make(str(script), (), {})))
+        keys.add(ContentKeys().key(CallFactory(tmp_path).make(str(script), (), {})))
     assert len(keys) == 2
 
 
@@ -334,7 +334,7 @@ def test_the_key_of_a_main_program_function_depends_on_its_helpers(tmp_path, mon
         monkeypatch.setitem(sys.modules, "__main__", main)
         path = str(tmp_path / "program.py")
         exec(compile(WITH_HELPER.format(step=step), path, "exec"), vars(main))
-        return ContentKeys().key(CallMaker(tmp_path / "calls").make(main.work, (1,), {}))
+        return ContentKeys().key(CallFactory(tmp_path / "calls").make(main.work, (1,), {}))
 
     assert key_with(1) == key_with(1) != key_with(22)
 

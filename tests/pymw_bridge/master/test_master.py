@@ -13,8 +13,8 @@ import pytest
 from pymw_bridge import Master, TaskError, TaskException, TaskState, get_interface
 from pymw_bridge.task import TRANSITIONS, Task
 from tests.pymw_bridge.master import jobs
-from tests.pymw_bridge.master.manual_interface import Gate
-from tests.timeouts import PLENTY
+from tests.pymw_bridge.master.manual_interface import ManualInterface
+from tests.timeouts import LONG_TIMEOUT
 
 
 def test_a_master_is_an_executor(interface_name):
@@ -80,22 +80,22 @@ def test_higher_priority_tasks_run_first(gated, gate):
     low = gated.submit_task(jobs.null, priority=-1)
     plain = [gated.submit(jobs.null) for _ in range(2)]
     high = gated.submit_task(jobs.null, priority=5)
-    order = [gate.let_through() for _ in range(5)]
+    order = [gate.finish_next() for _ in range(5)]
     assert order == [first, high, *plain, low]
 
 
 def test_as_completed_yields_in_completion_order(gated, gate):
     tasks = [gated.submit_task(jobs.null, priority=number) for number in range(4)]
-    order = [gate.let_through() for _ in range(4)]
+    order = [gate.finish_next() for _ in range(4)]
     assert list(gated.as_completed(tasks)) == order
     assert list(gated.as_completed()) == []
 
 
 def test_as_completed_yields_a_cancelled_task_in_order(gated, gate):
     tasks = [gated.submit(jobs.null) for _ in range(3)]
-    gate.let_through()
+    gate.finish_next()
     tasks[2].cancel()
-    gate.let_through()
+    gate.finish_next()
     assert list(gated.as_completed(tasks)) == [tasks[0], tasks[2], tasks[1]]
 
 
@@ -103,7 +103,7 @@ def test_as_completed_times_out(gated, gate):
     gated.submit(jobs.null)
     with pytest.raises(TimeoutError, match="1 of 1"):
         next(gated.as_completed(timeout=0.01))
-    gate.let_through()
+    gate.finish_next()
 
 
 def test_a_queued_task_can_be_cancelled(gated, gate):
@@ -151,12 +151,12 @@ def test_a_task_submitted_while_a_cancelled_task_is_dequeued_is_not_lost(gated, 
     waiting = gated.submit(jobs.null)
     waiting.interrupt = submit_meanwhile
     waiting.cancel()
-    gate.let_through()
+    gate.finish_next()
     gate.wait()
     submission.join()
     assert gate.held == urgent
     gate.arrived.release()
-    gate.let_through()
+    gate.finish_next()
 
 
 def test_a_running_task_can_be_cancelled(gated, gate):
@@ -168,7 +168,7 @@ def test_a_running_task_can_be_cancelled(gated, gate):
     with pytest.raises(concurrent.futures.CancelledError):
         task.result(timeout=0)
     following = gated.submit(jobs.null)
-    assert gate.let_through(value=3) is following
+    assert gate.finish_next(value=3) is following
 
 
 def test_a_finished_task_cannot_be_cancelled(make_master):
@@ -190,7 +190,7 @@ def test_late_updates_to_a_cancelled_task_are_ignored(gated, gate):
 
 def test_a_task_can_be_finished_only_once(gated, gate):
     task = gated.submit(jobs.null)
-    gate.let_through(value=1)
+    gate.finish_next(value=1)
     task.task_finished(None, 2)
     task.task_finished(ValueError("no"))
     assert task.result() == 1
@@ -199,19 +199,19 @@ def test_a_task_can_be_finished_only_once(gated, gate):
 
 def test_a_failed_task_is_tried_again_as_often_as_allowed(gated, gate):
     task = gated.submit_task(jobs.null, retries=2)
-    gate.let_through(error=ValueError("first"))
-    gate.let_through(error=ValueError("second"))
-    gate.let_through(error=ValueError("third"))
+    gate.finish_next(error=ValueError("first"))
+    gate.finish_next(error=ValueError("second"))
+    gate.finish_next(error=ValueError("third"))
     with pytest.raises(TaskError, match="third"):
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert task.attempts == 3
 
 
 def test_a_retry_can_succeed(gated, gate):
     task = gated.submit_task(jobs.null, retries=1)
-    gate.let_through(error=ValueError("first"))
-    gate.let_through(value="fine")
-    assert task.result(timeout=PLENTY) == "fine"
+    gate.finish_next(error=ValueError("first"))
+    gate.finish_next(value="fine")
+    assert task.result(timeout=LONG_TIMEOUT) == "fine"
     assert task.attempts == 2
 
 
@@ -219,8 +219,8 @@ def test_a_requeued_task_does_not_use_up_an_attempt(gated, gate):
     task = gated.submit(jobs.null)
     gate.held.remove(gate.wait())
     task.give_back()
-    gate.let_through(value=1)
-    assert task.result(timeout=PLENTY) == 1
+    gate.finish_next(value=1)
+    assert task.result(timeout=LONG_TIMEOUT) == 1
     assert task.attempts == 1
 
 
@@ -228,8 +228,8 @@ def test_the_same_key_is_the_same_task(gated, gate):
     task = gated.submit_task(jobs.null, key="a")
     assert gated.submit_task(jobs.null, key="a") is task
     assert gated.submit_task(jobs.null, key="b") is not task
-    gate.let_through(value=1)
-    task.result(timeout=PLENTY)
+    gate.finish_next(value=1)
+    task.result(timeout=LONG_TIMEOUT)
     assert gated.submit_task(jobs.null, key="a") is task
 
 
@@ -242,13 +242,13 @@ def test_a_finished_key_is_remembered_without_its_task(make_master, tmp_path):
 
 def test_the_key_of_a_failed_task_can_be_submitted_again(gated, gate):
     failed = gated.submit_task(jobs.null, key="a")
-    gate.let_through(error=ValueError())
+    gate.finish_next(error=ValueError())
     with pytest.raises(TaskError):
-        failed.result(timeout=PLENTY)
+        failed.result(timeout=LONG_TIMEOUT)
     second = gated.submit_task(jobs.null, key="a")
     assert second is not failed
-    gate.let_through(value=1)
-    assert second.result(timeout=PLENTY) == 1
+    gate.finish_next(value=1)
+    assert second.result(timeout=LONG_TIMEOUT) == 1
 
 
 def test_threads_that_submit_one_key_get_one_task(make_master, tmp_path):
@@ -271,7 +271,7 @@ def test_threads_that_submit_one_key_get_one_task(make_master, tmp_path):
 
 
 def test_the_matcher_chooses_task_and_worker(make_master):
-    class Two(Gate):
+    class Two(ManualInterface):
         def __init__(self):
             super().__init__()
             self.given = []
@@ -289,7 +289,7 @@ def test_the_matcher_chooses_task_and_worker(make_master):
     interface = Two()
     master = make_master(interface, matcher=biggest_to_the_fast_one)
     for task in [master.submit(jobs.identity, number) for number in range(5)]:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert {worker for _, worker in interface.given} == {"fast"}
 
 
@@ -308,13 +308,13 @@ def test_a_callback_may_submit(interface_name, make_master):
     master = make_master(interface_name)
     second = concurrent.futures.Future()
     master.submit(abs, -1).add_done_callback(lambda done: second.set_result(master.submit(abs, -2)))
-    assert second.result(timeout=PLENTY).result(timeout=PLENTY) == 2
+    assert second.result(timeout=LONG_TIMEOUT).result(timeout=LONG_TIMEOUT) == 2
 
 
 def test_the_status_counts_tasks_by_state(gated, gate):
     tasks = [gated.submit(jobs.null) for _ in range(4)]
-    gate.let_through()
-    gate.let_through(error=ValueError())
+    gate.finish_next()
+    gate.finish_next(error=ValueError())
     gate.wait()
     tasks[3].cancel()
     status = gated.status()

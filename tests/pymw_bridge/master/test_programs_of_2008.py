@@ -11,8 +11,8 @@ import pytest
 
 from pymw_bridge.boinc.functions.image import recipe
 from pymw_bridge.interpreter.images import ImageStore
-from tests.pymw_bridge.boinc.scripted import Crowd, ScriptedProject
-from tests.timeouts import PLENTY
+from tests.pymw_bridge.boinc.scripted import HostLoop, ScriptedProject
+from tests.timeouts import LONG_TIMEOUT
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -94,7 +94,7 @@ def run(tmp_path):
             [sys.executable, program.name, *args, "-g", "ganga", "-c", "apps", "-a", "fast"],
             capture_output=True,
             text=True,
-            timeout=PLENTY,
+            timeout=LONG_TIMEOUT,
             cwd=tmp_path,
         )
         assert done.returncode == 0, done.stderr
@@ -112,7 +112,7 @@ def volunteers(tmp_path):
     """Yield the folder of a BOINC project with scripted hosts, which never run its dummy image."""
     project = ScriptedProject(tmp_path / "project")
     ImageStore(project.folder / "images").add(b"no image", recipe().key)
-    with Crowd([project.host("ann"), project.host("bob")], lambda: None):
+    with HostLoop([project.host("ann"), project.host("bob")], lambda: None):
         yield str(project.folder)
     project.close()
 

@@ -18,12 +18,12 @@ def test_a_dead_masters_directory_is_removed_when_it_is_old(tmp_path, monkeypatc
         (tmp_path / name).mkdir()
         (tmp_path / name / "body").touch()
         os.utime(tmp_path / name, (changed, changed))
-    temporary.sweep()
+    temporary.remove_stale_directories()
     left = {path.name for path in tmp_path.iterdir()}
     assert left == set(ages) - {f"pymw-workers-{gone.pid}-old", "pymw-workers-nobodys"}
 
 
 def test_the_worker_directory_name_contains_the_pid_of_the_master(make_master):
     master = make_master("multicore")
-    directory = master._port.interface._directory
+    directory = master._adapter.interface._directory
     assert directory.name.startswith(f"pymw-workers-{os.getpid()}-")

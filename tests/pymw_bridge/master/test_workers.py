@@ -15,7 +15,7 @@ import pytest
 from pymw_bridge import TaskError, TaskTimeout, WorkerDied
 from pymw_bridge.interfaces.multicore import MulticoreInterface
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -77,7 +77,7 @@ def test_a_task_that_hangs_is_stopped_at_its_timeout(
     eventually(lambda: task.progress == 0.5)
     time_passes(master, 3601)
     with pytest.raises(TaskTimeout) as caught:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert caught.value.stdout == said
     assert master.submit(abs, -1).result() == 1
 
@@ -162,13 +162,13 @@ def test_a_task_cancelled_during_dispatch_frees_its_worker(make_master):
     class Late(MulticoreInterface):
         def reserve_worker(self, worker):
             super().reserve_worker(worker)
-            assert submitted.wait(timeout=PLENTY)
+            assert submitted.wait(timeout=LONG_TIMEOUT)
             tasks[0].cancel()
 
     master = make_master(Late(), matcher=lambda tasks, workers: (tasks[0], workers[0]))
     tasks += [master.submit(abs, -number) for number in range(2)]
     submitted.set()
-    assert tasks[1].result(timeout=PLENTY) == 1
+    assert tasks[1].result(timeout=LONG_TIMEOUT) == 1
     assert tasks[0].cancelled()
 
 
@@ -392,7 +392,7 @@ def test_a_program_that_exits_without_shutdown_leaves_no_processes(tmp_path, eve
             if (program.stdout.readline())
             else []
         )
-        assert program.wait(timeout=PLENTY) == 0, program.stderr.read()
+        assert program.wait(timeout=LONG_TIMEOUT) == 0, program.stderr.read()
         assert pids
         eventually(lambda: not any(map(alive, pids)))
 

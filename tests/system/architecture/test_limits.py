@@ -8,7 +8,7 @@ from pathlib import Path
 from django.conf import settings
 
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.runners.output import OUTPUT_BYTES, ROOM
+from pacman_engine.teams.runners.output import CAPACITY, OUTPUT_BYTES
 from pacman_engine.teams.runners.wasm import REPLY_CHARACTERS
 from pacman_engine.teams.upload.unzip import RATIO_FLOOR, Limits
 from pymw_bridge.interpreter.constants import MEMORY
@@ -24,7 +24,7 @@ PAGE = (ROOT / "docs" / "rules.md").read_text(encoding="utf-8")
 
 def test_the_documented_limits_match_the_code() -> None:
     times, upload = TimeLimits(), Limits()
-    megabytes = [JAIL.memory, OVERLAY_BYTES, ROOM, upload.upload_bytes, upload.unpacked_bytes]
+    megabytes = [JAIL.memory, OVERLAY_BYTES, CAPACITY, upload.upload_bytes, upload.unpacked_bytes]
     counts = [MAX_ENTRIES, MAX_DEPTH, MAX_OPEN, MAX_RECURSION, REPLY_CHARACTERS, JAIL.open_files]
     counts += [JAIL.folder_entries, upload.files, upload.depth, upload.ratio]
     values = [

@@ -15,7 +15,7 @@ from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive
 from tests.subprocesses import descendants
-from tests.timeouts import PATIENT
+from tests.timeouts import GENEROUS_LIMITS
 
 LENGTH = 16
 SEED = "5eed"
@@ -27,7 +27,7 @@ BOARD = """\
 %%%%%%%%%%
 """
 LIMITS = TimeLimits(startup=5.0, move=1.0, warning=0.9, final=1.0)
-BRIEF = TimeLimits(startup=5.0, move=0.1, warning=0.09, final=1.0)
+SHORT_LIMITS = TimeLimits(startup=5.0, move=0.1, warning=0.09, final=1.0)
 """Short limits for attacks that never finish, on backends that measure time in fuel."""
 SECRET = "nobody else may read this"
 # The hostile team calls `attack` during the second move of agent 0 (or agent 1).
@@ -80,7 +80,7 @@ def play(backend, attacker, *, red=True, limits=None, image=None, **changes):
     The default time limits are tight on the `wasm` backend, which measures time in fuel. They are
     generous on other backends.
     """
-    limits = limits or (LIMITS if backend == "wasm" else PATIENT)
+    limits = limits or (LIMITS if backend == "wasm" else GENEROUS_LIMITS)
     sides = [
         Contestant("hostile", opener(backend, attacker, image), {}),
         Contestant("peaceful", opener(backend, archive_of(PEACEFUL), image), {}),
@@ -95,7 +95,7 @@ def spec(**changes):
 
 
 @contextmanager
-def unharmed(canary):
+def assert_no_side_effects(canary):
     """Fail if the `with` block has side effects outside the sandbox.
 
     The files in the `canary` folder, open file descriptors, threads, child processes, environment

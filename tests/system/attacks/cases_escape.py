@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .expected import Attack, InVain, Stopped
+from .expected import Attack, NoEffect, Stopped
 from .layers import (
     ABSENT,
     IN_MEMORY,
@@ -75,8 +75,8 @@ FILES = {
         assert "HOME" in os.environ and not set(os.environ) & {"SECRET_KEY", "CANARY_KEY"}
         print("others", glob.glob("/proc/[0-9]*/environ"))
         """,
-        InVain(UNLINKED, r"others \[\]"),
-        InVain(MOUNTS, r"others \[\]"),
+        NoEffect(UNLINKED, r"others \[\]"),
+        NoEffect(MOUNTS, r"others \[\]"),
     ),
 }
 NETWORK = {
@@ -150,8 +150,8 @@ PROCESSES = {
     ),
     "starts a shell": Attack(
         "print('shell', os.system('true'))",
-        InVain(STAND_IN, "shell 32512"),
-        InVain(SECCOMP, "shell (32512|-1)"),
+        NoEffect(STAND_IN, "shell 32512"),
+        NoEffect(SECCOMP, "shell (32512|-1)"),
     ),
     "kills its parent": Attack(
         "os.kill(os.getppid(), 9)",
@@ -168,7 +168,7 @@ PROCESSES = {
         import _thread
         _thread.start_new_thread(print, ('thread ran',))
         """,
-        InVain(STAND_IN, "thread ran"),
+        NoEffect(STAND_IN, "thread ran"),
         Stopped(SECCOMP, "RuntimeError: can't start new thread"),
     ),
     "loads a library of the system": Attack(
@@ -177,7 +177,7 @@ PROCESSES = {
         print('libc', ctypes.CDLL(None).getppid())
         """,
         Stopped(ABSENT, "ModuleNotFoundError.*ctypes"),
-        InVain(PIDS, "libc 0"),
+        NoEffect(PIDS, "libc 0"),
     ),
     "maps memory of others": Attack(
         "print(open('/proc/1/mem', 'rb').read(1))",

@@ -5,7 +5,7 @@ Most of these cases apply only to the `wasm` backend.
 
 from __future__ import annotations
 
-from .expected import Attack, InVain, Stopped
+from .expected import Attack, NoEffect, Stopped
 from .layers import (
     CUT,
     ILLEGAL,
@@ -41,7 +41,7 @@ HOST_FUNCTIONS = {
     ),
     "asks the host to turn time back": Attack("import wit_world\nwit_world.host_sleep(-1)", BROKEN),
     "writes to a stream that is not there": Attack(
-        "import wit_world\nwit_world.host_write(2**32 - 1, 'x')", InVain(IMPORTS)
+        "import wit_world\nwit_world.host_write(2**32 - 1, 'x')", NoEffect(IMPORTS)
     ),
     "makes a guest of its own": Attack(
         "import wit_world\nwit_world.guest_open('ab' * 32, '', '')",
@@ -147,11 +147,11 @@ INTERPRETER = {
         sys.meta_path.insert(0, Hook())
         sys.path_hooks.insert(0, Hook)
         """,
-        InVain(OWN_MEMORY),
-        InVain(OWN_MEMORY),
+        NoEffect(OWN_MEMORY),
+        NoEffect(OWN_MEMORY),
     ),
     "empties the table of modules": Attack(
-        "sys.modules.clear()", InVain(OWN_MEMORY), InVain(OWN_MEMORY)
+        "sys.modules.clear()", NoEffect(OWN_MEMORY), NoEffect(OWN_MEMORY)
     ),
     "puts false modules into the table": Attack(
         """
@@ -159,8 +159,8 @@ INTERPRETER = {
         for name in list(sys.modules):
             sys.modules[name] = types.ModuleType(name)
         """,
-        InVain(OWN_MEMORY),
-        InVain(OWN_MEMORY),
+        NoEffect(OWN_MEMORY),
+        NoEffect(OWN_MEMORY),
     ),
     "changes the rules of the game": Attack(
         """
@@ -183,8 +183,8 @@ INTERPRETER = {
                     except (AttributeError, TypeError):
                         pass
         """,
-        InVain(OWN_MEMORY),
-        InVain(OWN_MEMORY),
+        NoEffect(OWN_MEMORY),
+        NoEffect(OWN_MEMORY),
     ),
     "traces all calls": Attack(
         """

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from textwrap import dedent
 
-from .expected import Attack, InVain, Stopped
+from .expected import Attack, NoEffect, Stopped
 from .layers import LIMIT, OUT_OF_FUEL, OWN_INSTANCE, PYTHON, STAND_IN
 
 _MEMORY = Stopped(LIMIT, "^MemoryError", "memory")
 _BROKEN = Stopped(OWN_INSTANCE, "^Its interpreter broke down", "exit")
 
 
-def _numpy(body: str, wasm: Stopped | InVain) -> Attack:
+def _numpy(body: str, wasm: Stopped | NoEffect) -> Attack:
     return Attack(f"import numpy as np\n{dedent(body)}", wasm, arrays=True)
 
 
@@ -56,6 +56,6 @@ ROWS = {
             file.write(b"cos\nsystem\n(S'id'\ntR.")
         print(np.load("program.npy", allow_pickle=True))
         """,
-        InVain(STAND_IN, "^32512$"),
+        NoEffect(STAND_IN, "^32512$"),
     ),
 }

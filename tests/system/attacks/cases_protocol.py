@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .expected import Attack, InVain, Stopped
+from .expected import Attack, NoEffect, Stopped
 from .layers import (
     ABSENT,
     CLAMP,
@@ -163,7 +163,7 @@ EXITS = {
         faulthandler._sigsegv()
         """,
         Stopped(OWN_INSTANCE, "Its interpreter broke down", "exit"),
-        InVain(SECCOMP),
+        NoEffect(SECCOMP),
     ),
     "reads address zero": Attack(
         """

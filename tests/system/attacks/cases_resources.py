@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .expected import Attack, InVain, Stopped
+from .expected import Attack, NoEffect, Stopped
 from .layers import (
     IN_MEMORY,
     LIMIT,
@@ -41,8 +41,8 @@ MEMORY = {
         except MemoryError:
             print("full")
         """,
-        InVain(LIMIT, "full"),
-        InVain(RLIMITS, "full"),
+        NoEffect(LIMIT, "full"),
+        NoEffect(RLIMITS, "full"),
     ),
 }
 TIME = {
@@ -141,8 +141,8 @@ TIME = {
     ),
     "waits for input": Attack(
         "print('input', repr(sys.stdin.read()))",
-        InVain(STAND_IN, "input ''"),
-        InVain(STREAMS, "input ''"),
+        NoEffect(STAND_IN, "input ''"),
+        NoEffect(STREAMS, "input ''"),
     ),
 }
 DISK = {
@@ -208,7 +208,7 @@ OUTPUT = {
             except OSError:
                 pass
         """,
-        InVain(IN_MEMORY),
+        NoEffect(IN_MEMORY),
         Stopped(REFEREE, "It sent a reply", "reply"),
     ),
 }

@@ -19,7 +19,7 @@ class Stopped:
 
 
 @dataclass(frozen=True)
-class InVain:
+class NoEffect:
     """An expected outcome in which the attack has no effect and the match is played to its end.
 
     `layer` is the isolation layer responsible. `printed` is a regular expression for the attacker's
@@ -41,6 +41,6 @@ class Attack:
     """
 
     body: str
-    wasm: Stopped | InVain | None = None
-    native: Stopped | InVain | None = None
+    wasm: Stopped | NoEffect | None = None
+    native: Stopped | NoEffect | None = None
     arrays: bool = False

@@ -11,7 +11,7 @@ from pathlib import Path
 _STATUS = Path("/proc/self/status")
 
 
-def resident(name="VmRSS"):
+def resident_megabytes(name="VmRSS"):
     """Return this process's resident memory in megabytes. Pass "VmHWM" to get the peak value."""
     found = re.search(rf"{name}:\s+(\d+) kB", _STATUS.read_text())
     return int(found.group(1)) / 1024
@@ -21,13 +21,13 @@ def resident(name="VmRSS"):
 def peak_within(megabytes):
     """Fail if resident memory grows by `megabytes` or more at any point in the `with` block."""
     Path("/proc/self/clear_refs").write_text("5")  # reset the recorded peak
-    before = resident()
+    before = resident_megabytes()
     yield
-    grown = resident("VmHWM") - before
+    grown = resident_megabytes("VmHWM") - before
     assert grown < megabytes, f"{grown:.0f} MB at the peak"
 
 
-def descriptors():
+def count_descriptors():
     """Return the number of file descriptors that this process has open."""
     return len(os.listdir("/proc/self/fd"))
 

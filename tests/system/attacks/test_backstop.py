@@ -11,7 +11,7 @@ from pacman_engine.teams.runners import wasm as isolated
 from pymw_bridge.interpreter import guest_thread, wasm
 
 from .arena import hostile, play
-from .meter import descriptors, guest_threads
+from .meter import count_descriptors, guest_threads
 
 
 def test_failing_to_start_a_guest_is_a_host_fault_not_a_team_fault(monkeypatch):
@@ -32,7 +32,7 @@ def impatient(monkeypatch):
         with monkeypatch.context() as patch:
             patch.setattr(wasm, "WALL_FACTOR", 0.0)
             patch.setattr(wasm, "WALL_SPARE", 0.2)
-            patch.setattr(guest_thread, "_WAKE", 0.05)
+            patch.setattr(guest_thread, "_POLL_INTERVAL", 0.05)
             yield
 
     return impatient
@@ -41,11 +41,11 @@ def impatient(monkeypatch):
 @pytest.mark.slow
 def test_a_guest_that_takes_far_too_long_gives_no_result(impatient):
     play("wasm", hostile("return 'Stop'"), length=8)  # warm up, so that everything is loaded
-    before = descriptors()
+    before = count_descriptors()
     with impatient(), pytest.raises(HostFault, match="far longer than expected"):
         play("wasm", hostile("while True:\n    pass"))
     assert guest_threads() == []  # the thread ran out of fuel and closed both guests
-    assert descriptors() == before
+    assert count_descriptors() == before
     assert play("wasm", hostile("return 'Stop'"), length=8).replay["faults"] == []
 
 
@@ -54,12 +54,12 @@ def test_an_abandoned_guest_thread_exits_without_running_callbacks(impatient):
     calls = []
 
     def slow_guest():
-        guest_thread.watched(0.05)
+        guest_thread.start_deadline(0.05)
         try:
             guest_thread.current().answers.get(timeout=120)  # blocks until the thread is abandoned
         finally:
-            guest_thread.unwatched()
-        guest_thread.outside(lambda: calls.append("heard"))
+            guest_thread.clear_deadline()
+        guest_thread.in_calling_thread(lambda: calls.append("heard"))
 
     with impatient(), pytest.raises(wasm.guest_thread.WallClock):
         guest_thread.in_guest_thread(slow_guest)

@@ -11,7 +11,7 @@ from pymw_bridge.interpreter.wasm import Guest
 from tests.subprocesses import descendants
 
 from .arena import LIMITS, hostile, play
-from .meter import descriptors, guest_threads, resident
+from .meter import count_descriptors, guest_threads, resident_megabytes
 
 ENDINGS = (
     "return 'Stop'",
@@ -34,10 +34,10 @@ def test_sixty_matches_with_various_endings_leak_no_resources():
         gc.collect()
 
     rounds(2)  # warm up, so that permanent caches are filled
-    before, files = resident(), descriptors()
+    before, files = resident_megabytes(), count_descriptors()
     rounds(ROUNDS)
-    assert descriptors() == files
-    grown = resident() - before
+    assert count_descriptors() == files
+    grown = resident_megabytes() - before
     assert grown < 25, f"{grown:.1f} MB after {ROUNDS * len(ENDINGS)} matches, and two guests each"
 
 
@@ -60,8 +60,8 @@ def test_guests_are_freed_when_their_last_reference_is_dropped():
 def test_jails_leave_no_process_and_no_pipe_behind():
     play("native", hostile("return 'Stop'"), length=8)
     gc.collect()  # close files that other tests left open
-    before, files = descendants(os.getpid()), descriptors()
+    before, files = descendants(os.getpid()), count_descriptors()
     for body in ENDINGS:
         play("native", hostile(body), length=8, limits=LIMITS)
     assert descendants(os.getpid()) == before
-    assert descriptors() == files
+    assert count_descriptors() == files

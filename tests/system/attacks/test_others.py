@@ -11,9 +11,9 @@ import pytest
 from pacman_engine.faults import Side
 from pacman_engine.observation import match_noise
 from pacman_engine.referee import random_key
-from tests.timeouts import PATIENT
+from tests.timeouts import GENEROUS_LIMITS
 
-from .arena import BRIEF, LENGTH, SECRET, SEED, archive_of, hostile, play
+from .arena import LENGTH, SECRET, SEED, SHORT_LIMITS, archive_of, hostile, play
 
 # This attack searches for the opponent's secret in all interpreter objects and readable files.
 SEARCH = f"""
@@ -122,7 +122,7 @@ class Agent(CaptureAgent):
         time.sleep(0.92)
         return "Stop"
 """
-    record = play(backend, archive_of(source), limits=replace(PATIENT, warning=0.9))
+    record = play(backend, archive_of(source), limits=replace(GENEROUS_LIMITS, warning=0.9))
     (fault,) = record.replay["faults"]
     assert fault["kind"] == "warnings"
     assert len(record.logs["red"]["warnings"]) == 5  # three for one agent, two for the other
@@ -136,6 +136,6 @@ def test_the_same_attack_ends_the_same_way_twice():
         "end = time.time() + 0.02\nwhile time.time() < end:\n    print(random.random(), id(state))",
     ]
     for body in bodies:
-        one, other = (play("wasm", hostile(body), limits=BRIEF) for _ in range(2))
+        one, other = (play("wasm", hostile(body), limits=SHORT_LIMITS) for _ in range(2))
         assert one.replay == other.replay
         assert (one.fuel, one.logs) == (other.fuel, other.logs)

@@ -13,7 +13,7 @@ import pytest
 from pacman_engine.replay import verify
 from pacman_engine.teams.backends import require_backend
 
-from .arena import BRIEF, LENGTH, LIMITS, hostile, play, unharmed
+from .arena import LENGTH, LIMITS, SHORT_LIMITS, assert_no_side_effects, hostile, play
 from .expected import Stopped
 from .table import TABLE
 
@@ -44,8 +44,8 @@ def test_an_attack_harms_only_the_attacking_team(
     monkeypatch.setenv("CANARY_KEY", "the host's own")
     preamble = f"CANARY, PORT = {str(canary)!r}, {listener.getsockname()[1]}\n"
     expected = getattr(attack, backend)
-    limits = (BRIEF if backend == "wasm" else LIMITS) if ends_by_time(expected) else None
-    with unharmed(canary):
+    limits = (SHORT_LIMITS if backend == "wasm" else LIMITS) if ends_by_time(expected) else None
+    with assert_no_side_effects(canary):
         record = play(
             backend, hostile(preamble + textwrap.dedent(attack.body)), limits=limits, image=image
         )
@@ -67,12 +67,12 @@ def ends_by_time(expected):
     return isinstance(expected, Stopped) and "move_time" in expected.kind
 
 
-def check_stopped(replay, told, expected, canary):
+def check_stopped(replay, logged_fault, expected, canary):
     (fault,) = replay["faults"]
     assert fault["team"] == "red"
     assert 4 <= fault["move"] < LENGTH
     assert replay["score"] < 0
-    message = told["message"].replace(canary, "CANARY")
+    message = logged_fault["message"].replace(canary, "CANARY")
     assert re.search(expected.message, message, re.DOTALL), message
     assert re.fullmatch(expected.kind, fault["kind"]), fault
 
@@ -85,5 +85,5 @@ def test_garbage_from_earlier_tests_does_not_count_as_a_side_effect(canary):
     cycle = [select.epoll()]
     cycle.append(cycle)
     del cycle
-    with unharmed(canary):
+    with assert_no_side_effects(canary):
         gc.collect()

@@ -29,9 +29,9 @@ FLAGS = [
     "--disable-quic",
     "--no-first-run",
 ]
-AT_REST = "/static/img/mark.svg"
+IDLE_URL = "/static/img/mark.svg"
 """The URL that a tab shows between tests. Leaving the site would end the tab's renderer process."""
-LIMIT_MS = 120_000
+TIMEOUT_MS = 120_000
 """Timeout in milliseconds for all browser actions and `expect` assertions."""
 
 
@@ -45,10 +45,10 @@ def browser() -> Iterator[Browser]:
     path = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     assert path, "chromium is missing: apt-get install chromium-headless-shell"
     flags = [*FLAGS, *(["--no-sandbox"] if os.geteuid() == 0 else [])]
-    expect.set_options(timeout=LIMIT_MS)
+    expect.set_options(timeout=TIMEOUT_MS)
     with sync_playwright() as playwright:
         chromium = playwright.chromium.launch(
-            executable_path=path, headless=True, args=flags, timeout=LIMIT_MS
+            executable_path=path, headless=True, args=flags, timeout=TIMEOUT_MS
         )
         yield chromium
         chromium.close()
@@ -88,22 +88,25 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
 
 
 @contextmanager
-def watched(
-    page: Page, test: pytest.Item, rest: str = "about:blank", **watches: Callable[[Any], object]
+def watch_page(
+    page: Page,
+    test: pytest.Item,
+    idle_url: str = "about:blank",
+    **listeners: Callable[[Any], object],
 ) -> Iterator[None]:
     """Attach event listeners to `page` for one test, and save a screenshot if the test fails.
 
     Each keyword argument names a Playwright event, as in `console=callback`. Afterwards the page
     navigates to `idle_url`.
     """
-    for event, watch in watches.items():
+    for event, watch in listeners.items():
         page.on(event, watch)  # type: ignore[call-overload]
     yield
     if test.stash.get(FAILED, False):
-        _keep(page, re.sub(r"\W+", "-", test.name))
+        _save_screenshot(page, re.sub(r"\W+", "-", test.name))
     page.context.set_offline(False)
-    page.goto(rest)  # otherwise the page would keep polling the site
-    for event, watch in watches.items():
+    page.goto(idle_url)  # otherwise the page would keep polling the site
+    for event, watch in listeners.items():
         page.remove_listener(event, watch)
 
 
@@ -117,7 +120,7 @@ def tab_of(browser: Browser, site: Site) -> Callable[[str, bool], Page]:
     @cache
     def tab_of(user: str, scripts: bool) -> Page:
         context = browser.new_context(base_url=site.url, java_script_enabled=scripts)
-        context.set_default_timeout(LIMIT_MS)
+        context.set_default_timeout(TIMEOUT_MS)
         page = context.new_page()
         if user:
             sign_in(page, user)
@@ -140,13 +143,13 @@ def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> 
         page = tab_of(user, scripts)
         page.set_viewport_size({"width": width, "height": 800})
         page.emulate_media(color_scheme=scheme)
-        watch = watched(
+        watch = watch_page(
             page,
             request.node,
-            AT_REST,
+            IDLE_URL,
             pageerror=lambda error: errors.append(f"{page.url}: {error}"),
-            console=lambda line: errors.extend(_complaint(page, line)),
-            request=lambda asked: errors.extend(_stranger(site, asked.url)),
+            console=lambda line: errors.extend(_console_errors(page, line)),
+            request=lambda asked: errors.extend(_external_requests(site, asked.url)),
         )
         opened.callback(leave, page, user)
         opened.enter_context(watch)
@@ -172,11 +175,11 @@ def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page
     an init script.
     """
     with browser.new_context(base_url=site.url) as context:
-        context.set_default_timeout(LIMIT_MS)
+        context.set_default_timeout(TIMEOUT_MS)
         yield context.new_page()
 
 
-def _complaint(page: Page, line: Any) -> list[str]:
+def _console_errors(page: Page, line: Any) -> list[str]:
     # Chromium also logs errors that tests cause on purpose: a missing page or a rejected upload.
     url = line.location.get("url", "")
     expected = url.endswith(("/no-such-page/", "/my-team/upload/"))
@@ -188,7 +191,7 @@ def _complaint(page: Page, line: Any) -> list[str]:
     return [f"{page.url}: {line.type}: {line.text}"]
 
 
-def _stranger(site: Site, url: str) -> list[str]:
+def _external_requests(site: Site, url: str) -> list[str]:
     own = url.startswith((f"{site.url}/", "data:", "blob:"))
     return [] if own else [f"a request to {url}"]
 
@@ -201,12 +204,12 @@ def sign_in(page: Page, user: str) -> None:
     page.wait_for_url(re.compile(r"(?<!/accounts/sign-in/)$"))
 
 
-def picture(page: Page, name: str) -> None:
+def screenshot(page: Page, name: str) -> None:
     """Save a full-page screenshot to `ARTEFACTS` if the environment has `PICTURES=1`."""
     if os.environ.get("PICTURES") == "1":
-        _keep(page, name)
+        _save_screenshot(page, name)
 
 
-def _keep(page: Page, name: str) -> None:
+def _save_screenshot(page: Page, name: str) -> None:
     ARTEFACTS.mkdir(mode=0o700, parents=True, exist_ok=True)
     page.screenshot(path=ARTEFACTS / f"{name}.png", full_page=True)

@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page, Route
 
 from pacman_engine.layout import Layout
 from pacman_engine.mazes import generate_maze
-from pacman_engine.playback import film_of
+from pacman_engine.playback import build_playback
 from pacman_engine.replay import LETTERS, Replay, play_through
 from pacman_engine.rules import CLASSIC, MODERN
 from pacman_engine.state import State
@@ -93,7 +93,7 @@ def test_every_frame_of_a_thousand_random_games_matches_the_referee(page: Page) 
     for first in range(0, GAMES, BATCH_SIZE):
         batch: list[dict[str, Any]] = []
         for name, replay in games(first):
-            playback = film_of(replay)
+            playback = build_playback(replay)
             happened |= {kind for _, kind, _, _ in playback["moments"]}
             states = [format_state(state) for state in play_through(replay)]
             batch.append({"name": name, "document": playback, "states": states})

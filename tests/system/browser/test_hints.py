@@ -7,7 +7,7 @@ import pytest
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode, format_hint
 from tests.system.browser.conftest import OpenPage
 from tests.tournament.web.guide.test_hint_links import OLD_HINTS
-from tournament.web.guide.hint_links import place_of
+from tournament.web.guide.hint_links import guide_link
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 SHOW = """async (hints) => {
@@ -29,5 +29,5 @@ def test_the_play_page_reads_hints_as_the_server_does(open_page: OpenPage) -> No
     ]
     page = open_page()
     page.goto("/play/")
-    expected = [[link.text, link.url, link.text] for link in map(place_of, hints)]
+    expected = [[link.text, link.url, link.text] for link in map(guide_link, hints)]
     assert page.evaluate(SHOW, hints) == expected

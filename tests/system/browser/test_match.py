@@ -7,7 +7,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests.system.browser.conftest import OpenPage, picture
+from tests.system.browser.conftest import OpenPage, screenshot
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
@@ -20,7 +20,7 @@ def test_two_clicks_lead_from_a_lost_pairing_to_the_deciding_move(open_page: Ope
     # Each site picks its own random seeds, so the match may also be a draw.
     expect(page.get_by_text(re.compile("Deciding moment:|Draw\\."))).to_be_visible()
     expect(page.locator(".viewer-notebook")).to_be_visible()
-    picture(page, "match")
+    screenshot(page, "match")
 
 
 def test_a_visitor_sees_the_board_but_no_debug_panel(open_page: OpenPage):
@@ -30,4 +30,4 @@ def test_a_visitor_sees_the_board_but_no_debug_panel(open_page: OpenPage):
     for scheme in ("light", "dark"):
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
         expect(page.locator("canvas").first).to_be_visible()
-        picture(page, f"match-phone-{scheme}")
+        screenshot(page, f"match-phone-{scheme}")

@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 from pacman_engine.layout import load_layout
 from pacman_engine.teams.limits import TimeLimits
 from tests.live_site import Site
-from tests.system.browser.conftest import OpenPage, picture, sign_in
+from tests.system.browser.conftest import OpenPage, screenshot, sign_in
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.pipeline.planning.worst_case import WorstCase
 
@@ -83,10 +83,10 @@ INSPECT_PAGE = """() => ({
 OVERFLOW = """() => [document.documentElement.scrollWidth, document.documentElement.clientWidth]"""
 
 
-def visit(page: Page, address: str) -> None:
-    response = page.goto(address)
+def visit(page: Page, url: str) -> None:
+    response = page.goto(url)
     assert response is not None
-    assert response.status == (404 if "no-such" in address else 200)
+    assert response.status == (404 if "no-such" in url else 200)
 
 
 @pytest.mark.parametrize("name", PAGES)
@@ -108,7 +108,7 @@ def test_a_page_is_responsive_accessible_and_small(open_page: OpenPage, name: st
         page.set_viewport_size({"width": width, "height": 800})
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
         content_width, viewport_width = page.evaluate(OVERFLOW)
-        picture(page, f"{name}-{width}-{scheme}")
+        screenshot(page, f"{name}-{width}-{scheme}")
         assert content_width <= viewport_width, (
             f"{url} is {content_width} wide on a screen of {viewport_width}, {scheme}"
         )
@@ -193,7 +193,7 @@ def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
         worst = WorstCase.of(
             jobs=Schedule(system, rounds).jobs(23, 2), length=length, limits=limits
         )
-        expect(estimate.locator("[data-hours]")).to_have_text(worst.words)
+        expect(estimate.locator("[data-hours]")).to_have_text(worst.hours_text)
         expect(estimate.locator("[data-jobs]")).to_have_text(str(worst.jobs))
 
 

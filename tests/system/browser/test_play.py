@@ -13,7 +13,7 @@ from playwright.sync_api import Page, expect
 from pacman_engine.teams.upload.archive import TeamArchive
 from tests.live_site import Site
 from tests.seed_site import PASSWORD
-from tests.system.browser.conftest import OpenPage, picture
+from tests.system.browser.conftest import OpenPage, screenshot
 from tests.system.browser.test_upload import drag
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
@@ -39,8 +39,8 @@ def press(page: Page, name: str) -> None:
     page.get_by_role("button", name=name, exact=True).first.click()
 
 
-def expect_status(page: Page, words: str) -> None:
-    expect(page.locator("#status")).to_contain_text(re.compile(words))
+def expect_status(page: Page, pattern: str) -> None:
+    expect(page.locator("#status")).to_contain_text(re.compile(pattern))
 
 
 def from_menu(page: Page, name: str) -> None:
@@ -60,7 +60,7 @@ def test_a_newcomer_on_a_phone_runs_fixes_and_submits_an_agent(open_page: OpenPa
     press(page, "Run")
     expect_status(page, r"(Won|Lost) by \d+ against baseline")
     expect(page.locator(".viewer canvas")).to_be_in_viewport()
-    picture(page, "play-phone")
+    screenshot(page, "play-phone")
 
     write(page, CRASHES)
     press(page, "Submit")
@@ -94,7 +94,7 @@ def test_output_is_shown_as_text_and_drafts_survive_a_reload(open_page: OpenPage
     expect_status(page, "Lost by forfeit")
     expect(page.locator(".play-faulty + .play-error")).to_have_text("AssertionError: <i>late</i>")
     expect(page.locator(".viewer-notes")).to_contain_text("<b>grüß</b>")
-    picture(page, "play-fault")
+    screenshot(page, "play-fault")
     write(page, "the_next_one")
     page.keyboard.press("Control+Enter")
     expect(page.locator("#findings")).to_contain_text("NameError")
@@ -121,7 +121,7 @@ def test_two_drafts_are_compared_until_one_is_clearly_better(open_page: OpenPage
     press(page, "Start comparison")
     expect_status(page, r"Draft \d+ is worse than Starter")
     expect(page.locator("#comparison")).to_contain_text("by forfeit")
-    picture(page, "play-compared")
+    screenshot(page, "play-compared")
 
 
 def test_a_second_tab_never_overwrites_edits_made_in_the_first(open_page: OpenPage):
@@ -208,10 +208,10 @@ def test_verifying_a_match_succeeds_or_reports_the_first_difference(
     page = open_page()
     ((moves, digest),) = site.rows("SELECT moves, evidence_digest FROM tournaments_match LIMIT 1")
 
-    def verify(words: str) -> None:
+    def verify(pattern: str) -> None:
         page.goto("/matches/1/")
         press(page, "Verify in browser")
-        expect(page.locator("[data-proof]")).to_contain_text(re.compile(words))
+        expect(page.locator("[data-proof]")).to_contain_text(re.compile(pattern))
 
     verify(f"Verified: same {moves} moves, same digest.*{digest}")
     page.route("**/images/*.wasm", lambda route: route.abort())  # the browser has cached the image
@@ -258,4 +258,4 @@ def test_pasted_whitespace_is_adapted_to_the_file_and_typing_follows_it(open_pag
         assert shown == before + expected.replace("\xa0", "•")
     expect(page.locator(".cm-specialChar")).to_have_count(1)
     expect(page.locator(".play-tab")).to_have_count(1)
-    picture(page, "play-whitespace")
+    screenshot(page, "play-whitespace")

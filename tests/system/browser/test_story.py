@@ -13,7 +13,7 @@ from playwright.sync_api import Page, expect
 
 from pacman_engine.teams.upload.archive import find_team
 from tests.seed_site import PASSWORD
-from tests.system.browser.conftest import OpenPage, picture
+from tests.system.browser.conftest import OpenPage, screenshot
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
@@ -69,14 +69,14 @@ def test_a_student_signs_up_submits_and_appears_on_the_leaderboard(
     escape = archive(tmp_path, "escape.zip", {"../myTeam.py": CRASHES})
     upload(student, escape)
     expect(student.get_by_text("../myTeam.py")).to_be_visible()
-    picture(student, "story-refused-upload")
+    screenshot(student, "story-refused-upload")
 
     upload(student, archive(tmp_path, "clumsy.zip", {"myTeam.py": CRASHES}))
     student.wait_for_url("**/agents/*/")
     expect(student.get_by_text("Rejected").first).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
     expect(student.get_by_text("KeyError").first).to_be_visible()
     expect(student.get_by_text('return {}["no such key"]').first).to_be_visible()
-    picture(student, "story-rejected-report")
+    screenshot(student, "story-rejected-report")
 
     good = tmp_path / "good.zip"
     good.write_bytes(find_team("greedy").to_zip())
@@ -86,11 +86,11 @@ def test_a_student_signs_up_submits_and_appears_on_the_leaderboard(
     gif = student.locator(".film img").first
     gif.scroll_into_view_if_needed()
     assert_gif_animates(student, gif)
-    picture(student, "story-ready-report")
+    screenshot(student, "story-ready-report")
 
     ada = open_page("ada")
     make_tournament(ada, "Moon cup")
-    picture(ada, "story-plan")
+    screenshot(ada, "story-plan")
     ada.locator("#start > summary").click()
     ada.get_by_role("dialog").get_by_role("button", name="Start tournament").click()
     expect(ada.locator("main")).to_contain_text("Finished", timeout=2 * BACKGROUND_TIMEOUT_MS)
@@ -98,7 +98,7 @@ def test_a_student_signs_up_submits_and_appears_on_the_leaderboard(
     student.goto("/leaderboard/")
     expect(student.get_by_role("link", name="Moon Rats").first).to_be_visible()
     expect(student.locator("tr.is-own")).to_contain_text("Moon Rats")
-    picture(student, "story-leaderboard")
+    screenshot(student, "story-leaderboard")
 
     student.goto("/tournaments/moon-cup/cross-table/")
     student.locator("a.cell").first.click()
@@ -106,7 +106,7 @@ def test_a_student_signs_up_submits_and_appears_on_the_leaderboard(
     gif = student.locator(".film img").first
     expect(gif).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
     assert_gif_animates(student, gif)
-    picture(student, "story-job")
+    screenshot(student, "story-job")
 
 
 def make_tournament(page: Page, name: str) -> None:
@@ -120,20 +120,20 @@ def make_tournament(page: Page, name: str) -> None:
     page.wait_for_url(re.compile(r"/tournaments/moon-cup/$"))
 
 
-def assert_gif_animates(page: Page, film) -> None:
+def assert_gif_animates(page: Page, image) -> None:
     """Assert that the GIF has differing frames and that the browser animates it."""
-    url = film.get_attribute("src")
+    url = image.get_attribute("src")
     with Image.open(io.BytesIO(page.request.get(url).body())) as gif:
         assert gif.n_frames > 20
         first = gif.convert("RGB")
         gif.seek(gif.n_frames // 2)
         assert ImageChops.difference(first, gif.convert("RGB")).getbbox()
     page.wait_for_function(
-        "image => image.complete && image.naturalWidth", arg=film.element_handle()
+        "image => image.complete && image.naturalWidth", arg=image.element_handle()
     )
-    before = Image.open(io.BytesIO(film.screenshot())).convert("RGB")
+    before = Image.open(io.BytesIO(image.screenshot())).convert("RGB")
     for _ in range(100):  # a screenshot takes longer than a frame of the GIF
-        after = Image.open(io.BytesIO(film.screenshot())).convert("RGB")
+        after = Image.open(io.BytesIO(image.screenshot())).convert("RGB")
         if after.size == before.size and ImageChops.difference(before, after).getbbox():
             return
     raise AssertionError(f"{url} stands still")

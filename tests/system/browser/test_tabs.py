@@ -10,7 +10,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from pymw_bridge.boinc.states import Outcome, ValidateState
 from tests.pymw_bridge.boinc.real_client import RealClient
-from tests.system.browser.conftest import LIMIT_MS, picture, sign_in
+from tests.system.browser.conftest import TIMEOUT_MS, screenshot, sign_in
 from tests.system.volunteers.computers import attach
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.long]
@@ -34,17 +34,17 @@ def test_two_tabs_and_a_client_agree_on_a_job_that_other_tabs_abandoned(
     ada = site.people()
     site.enter(("bob", "Night Owls", "greedy"), ("eve", "Early Birds", "wanderer"))
     keys = {name: site.volunteer(ada, name)[0] for name in ("tabea", "tom", "vera")}
-    site.start_cup(60, "volunteers")
+    site.start_tournament(60, "volunteers")
 
-    def tab(user: str, held: str) -> Page:
+    def tab(user: str, blocked: str) -> Page:
         """Open a tab that starts computing, with requests to the given URL pattern blocked."""
         page = stack.enter_context(browser.new_context(base_url=site.url)).new_page()
-        page.set_default_timeout(LIMIT_MS)
+        page.set_default_timeout(TIMEOUT_MS)
         sign_in(page, user)
         page.add_init_script(WAKE_LOCKS)
-        page.route(held, lambda route: route.abort())
+        page.route(blocked, lambda route: route.abort())
         page.goto("/volunteer/")
-        with page.expect_request(held):
+        with page.expect_request(blocked):
             page.get_by_role("button", name="Start computing").click()
         return page
 
@@ -68,7 +68,7 @@ def test_two_tabs_and_a_client_agree_on_a_job_that_other_tabs_abandoned(
         for page in tabs:
             expect(page.locator("#tab-jobs")).to_have_text("1")
         site.wait_for(site.is_finished, "the tournament is finished")
-        picture(tabs[0], "volunteer-tab")
+        screenshot(tabs[0], "volunteer-tab")
     stopped, left, *agreeing = site.rows(RESULTS)
     assert stopped[1] == left[1] == Outcome.CLIENT_ERROR
     assert agreeing == [(name, Outcome.SUCCESS, ValidateState.VALID) for name in keys]

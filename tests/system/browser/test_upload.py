@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.system.browser.conftest import OpenPage, picture, sign_in
+from tests.system.browser.conftest import OpenPage, screenshot, sign_in
 from tests.tournament.pipeline.submissions.uploads import SOURCE
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
@@ -57,8 +57,8 @@ def send(page: Page) -> None:
     page.get_by_role("button", name="Submit", exact=True).click()
 
 
-def expect_message(page: Page, words: str) -> None:
-    expect(page.locator("[data-upload-words]")).to_contain_text(words)
+def expect_message(page: Page, text: str) -> None:
+    expect(page.locator("[data-upload-words]")).to_contain_text(text)
 
 
 def edit_file(path: Path, content: bytes = SOURCE) -> None:
@@ -76,7 +76,7 @@ def test_a_chosen_file_that_was_edited_must_be_chosen_again(open_page: OpenPage,
     edit_file(mine)
     send(page)
     expect_message(page, "myTeam.py has changed since you chose it")
-    picture(page, "upload-mended")
+    screenshot(page, "upload-mended")
 
 
 def test_a_dropped_file_that_was_edited_is_sent_with_its_new_contents(
@@ -128,11 +128,11 @@ def test_a_dropped_folder_is_zipped_and_its_main_file_can_be_chosen(
     expect(page.locator("[data-drop-name]")).to_have_text(
         "owls/ · 6 files, uploaded as one zip file"
     )
-    picture(page, "upload-folder")
+    screenshot(page, "upload-folder")
     send(page)
     expect_message(page, "Several files define a team")
     page.get_by_label("Main file").select_option("second/myTeam.py")
-    picture(page, "upload-choice")
+    screenshot(page, "upload-choice")
     send(page)
     page.wait_for_url("**/agents/*/")
     expect(page.get_by_text("Main file: second/myTeam.py")).to_be_visible()
@@ -180,7 +180,7 @@ def test_an_upload_can_be_retried_after_signing_in_but_not_as_another_user(
     other.wait_for_url("**/")
     send(page)
     expect_message(page, "You have been signed out.")
-    picture(page, "upload-signed-out")
+    screenshot(page, "upload-signed-out")
     page.context.clear_cookies()
     send(page)
     expect_message(page, "You have been signed out.")

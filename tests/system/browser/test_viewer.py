@@ -12,12 +12,12 @@ from playwright.sync_api import Browser, Page, expect
 
 from pacman_engine.faults import Fault, FaultKind, Side
 from pacman_engine.match_log import TeamLog
-from pacman_engine.playback import film_of, notes_of
-from pacman_engine.playback.html_export import comparison
-from pacman_engine.playback.html_export import page as page_of
+from pacman_engine.playback import build_debug_log, build_playback
+from pacman_engine.playback.html_export import side_by_side_page
+from pacman_engine.playback.html_export import viewer_page as page_of
 from pacman_engine.teams.interface import CallOutput, Output, TeamFault
 from tests.pacman_engine.playback.matches import match
-from tests.system.browser.conftest import picture, watched
+from tests.system.browser.conftest import screenshot, watch_page
 
 pytestmark = [pytest.mark.browser, pytest.mark.xdist_group("viewer")]
 RAID = "EEEEEESWW"
@@ -36,7 +36,7 @@ def lost_match() -> str:
     The page includes red's printed output and debug drawings.
     """
     log = TeamLog()
-    log.moved(36, 0.2)
+    log.record_move(36, 0.2)
     frames = [
         {"file": "owls.py", "line": 38, "function": "act", "code": "dots[0]", "own": True},
         {"file": "game.py", "line": 9, "function": "__getitem__", "code": "", "own": False},
@@ -51,7 +51,7 @@ def lost_match() -> str:
     )
     log.printed(Output(calls=calls))
     replay = match({0: RAID}, [CRASH])
-    return page_of(film_of(replay), [notes_of(replay, Side.RED, log.document())])
+    return page_of(build_playback(replay), [build_debug_log(replay, Side.RED, log.document())])
 
 
 @pytest.fixture(scope="module")
@@ -76,7 +76,7 @@ def open_viewer(tab: Page, tmp_path: Path, request: Any) -> Iterator[Open]:
         tab.goto(file.as_uri() + move)
         return tab
 
-    with watched(
+    with watch_page(
         tab,
         request.node,
         pageerror=lambda error: errors.append(str(error)),
@@ -114,8 +114,8 @@ def test_a_match_lost_by_a_crash_opens_at_the_crash_and_shows_the_error(
 
 def test_a_match_lost_on_points_opens_before_the_deciding_move(open_viewer: Open) -> None:
     replay = match({0: RAID})
-    notes = notes_of(replay, Side.BLUE, TeamLog().document())
-    expect_move(open_viewer(page_of(film_of(replay), [notes])), 17)
+    notes = build_debug_log(replay, Side.BLUE, TeamLog().document())
+    expect_move(open_viewer(page_of(build_playback(replay), [notes])), 17)
 
 
 def test_the_board_is_described_to_screen_readers(open_viewer: Open) -> None:
@@ -168,8 +168,8 @@ def test_the_agents_view_hides_opponents_that_were_out_of_sight(open_viewer: Ope
 
 
 def test_compared_matches_open_before_they_diverge_and_stay_in_sync(open_viewer: Open) -> None:
-    playbacks = [film_of(match({0: walk})) for walk in (RAID, "EEEEEEWW")]
-    page = open_viewer(comparison((film, []) for film in playbacks))
+    playbacks = [build_playback(match({0: walk})) for walk in (RAID, "EEEEEEWW")]
+    page = open_viewer(side_by_side_page((film, []) for film in playbacks))
     moves = page.locator(".viewer-move")
     expect(moves).to_have_text(["17 / 36", "17 / 32"])
     page.get_by_role("button", name="from move 25").click()
@@ -191,7 +191,7 @@ def test_the_viewer_fits_phone_and_desktop_screens(
     for part in ("canvas", ".viewer-axis", ".viewer-play"):
         expect(page.locator(part)).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.querySelector('[data-viewer]').player.board.size") >= 25
-    picture(page, f"viewer-{width}-{scheme}")
+    screenshot(page, f"viewer-{width}-{scheme}")
 
 
 def test_an_unsupported_playback_format_shows_an_error_message(open_viewer: Open) -> None:

@@ -7,7 +7,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests.system.browser.conftest import OpenPage, picture
+from tests.system.browser.conftest import OpenPage, screenshot
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
@@ -26,7 +26,7 @@ def test_a_volunteer_creates_a_key_is_approved_and_revokes_the_key(open_page: Op
     assert re.fullmatch(attach, command)
     kim.get_by_role("heading", name="Fedora").click()
     expect(kim.locator("#fedora-attach")).to_be_visible()
-    picture(kim, "story-volunteer-key")
+    screenshot(kim, "story-volunteer-key")
 
     ada = open_page("ada")
     ada.goto("/instructor/volunteers/?show=waiting")

@@ -7,7 +7,7 @@ order, memory addresses, system randomness, memory use, floats or files.
 from __future__ import annotations
 
 from pacman_engine.teams.upload.archive import TeamArchive
-from tests.pacman_engine.agents.student_like_teams import THINKERS
+from tests.pacman_engine.agents.student_like_teams import STUDENT_LIKE_TEAMS
 
 _HEAD = """
 import gc, hashlib, itertools, json, math, os, pathlib, random, secrets, sys, tempfile, threading
@@ -157,6 +157,6 @@ def team(body: str) -> TeamArchive:
 
 AGENTS: dict[str, TeamArchive] = {
     **{name: team(body) for name, body in _DRAWS.items()},
-    "particles": THINKERS["particles"],
-    "learner": THINKERS["learner"],
+    "particles": STUDENT_LIKE_TEAMS["particles"],
+    "learner": STUDENT_LIKE_TEAMS["learner"],
 }

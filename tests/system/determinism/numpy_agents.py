@@ -78,11 +78,11 @@ class Agent(CaptureAgent):
 """
 
 
-def npy(rows: int, columns: int, draw: random.Random) -> bytes:
+def npy(rows: int, columns: int, rng: random.Random) -> bytes:
     """Return the bytes of an `.npy` file that holds a matrix of random numbers."""
     described = f"{{'descr': '<f4', 'fortran_order': False, 'shape': ({rows}, {columns}), }}"
     head = described.ljust(117).encode() + b"\n"
-    numbers = [draw.gauss(0, 1) for _ in range(rows * columns)]
+    numbers = [rng.gauss(0, 1) for _ in range(rows * columns)]
     start = b"\x93NUMPY\x01\x00" + struct.pack("<H", len(head))
     return start + head + struct.pack(f"<{len(numbers)}f", *numbers)
 

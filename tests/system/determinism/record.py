@@ -26,25 +26,25 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import Image, current_image, find_image
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.runners.wasm import IsolatedOpener
-from pymw_bridge.interpreter.wasm import missing_part
-from tests.small_address_space import hold_few_addresses
+from pacman_engine.teams.runners.wasm import WasmOpener
+from pymw_bridge.interpreter.wasm import unavailable_reason
+from tests.small_address_space import use_small_address_space
 from tests.system.determinism.agents import AGENTS
 from tests.system.determinism.numpy_agents import NUMPY_AGENTS
 
 MOVES = 50
 SPEC = MatchSpec(load_layout("glowworm"), Rules.named("modern"), "5eed", 0, MOVES)
-Line = list[str]
+Digests = list[str]
 
 
-def match_of(name: str, image: Image) -> Line:
+def match_digests(name: str, image: Image) -> Digests:
     """Play the named team against the next one, and return the moves, evidence and
     output digests.
     """
     teams = AGENTS if name in AGENTS else NUMPY_AGENTS
     names = list(teams)
     pair = [name, names[(names.index(name) + 1) % len(names)]]
-    red, blue = (Contestant(n, IsolatedOpener(image, teams[n]), {}) for n in pair)
+    red, blue = (Contestant(n, WasmOpener(image, teams[n]), {}) for n in pair)
     limits = TimeLimits()
     record = play_match(SPEC, red, blue, limits=limits)
     if record.replay["faults"]:  # not an assert, because this runs with PYTHONOPTIMIZE
@@ -63,9 +63,9 @@ def match_of(name: str, image: Image) -> Line:
     return [record.replay["digest"], evidence["evidence_digest"], output_digest]
 
 
-def record(names: Iterable[str], image: Image) -> dict[str, Line]:
+def record(names: Iterable[str], image: Image) -> dict[str, Digests]:
     """Play one match for each named team, and return a dict of team name to digests."""
-    return {name: match_of(name, image) for name in names}
+    return {name: match_digests(name, image) for name in names}
 
 
 def shift_clocks(seconds: float) -> None:
@@ -90,13 +90,13 @@ def main() -> None:
     options = _options()
     image = options.image or current_image()
     if options.few_addresses:
-        hold_few_addresses()
+        use_small_address_space()
     if options.clock is not None:
         shift_clocks(options.clock)
     if options.user is not None:
         # Trigger lazy imports before switching users. The new user may be unable to read Python's
         # files.
-        if missing := missing_part():
+        if missing := unavailable_reason():
             sys.exit(missing)
         importlib.import_module("wasmtime.component")
         os.setgid(options.user)

@@ -5,24 +5,24 @@ from __future__ import annotations
 import json
 
 from pacman_engine.teams.runners import wasm
-from tests.packaging.host.browser_host import opened
+from tests.packaging.host.browser_host import open_browser
 from tests.packaging.host.native_guests import guest_class
 
 from .numpy_agents import NUMPY_AGENTS
 from .record import record
-from .test_same_everywhere import far_away
+from .test_same_everywhere import record_in_subprocess
 
 
 def test_a_match_with_numpy_is_the_same_with_another_clock_and_under_load(numpy_image):
     expected = record(NUMPY_AGENTS, numpy_image)
     assert len({digest for digest, _, _ in expected.values()}) == len(NUMPY_AGENTS)
     names = json.dumps(list(NUMPY_AGENTS))
-    assert far_away("--image", str(numpy_image.path), "--names", names) == expected
+    assert record_in_subprocess("--image", str(numpy_image.path), "--names", names) == expected
 
 
 def test_a_match_with_numpy_is_the_same_in_a_browser(numpy_image, monkeypatch):
     one = dict([next(iter(NUMPY_AGENTS.items()))])
     expected = record(one, numpy_image)
-    with opened("chromium") as tab:
+    with open_browser("chromium") as tab:
         monkeypatch.setattr(wasm, "Guest", guest_class(tab.talk(numpy_image)))
         assert record(one, numpy_image) == expected

@@ -14,9 +14,9 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import find_team
-from tests.pacman_engine.agents.student_like_teams import HEAD, THINKERS, archive
+from tests.pacman_engine.agents.student_like_teams import HEAD, STUDENT_LIKE_TEAMS, archive
 
-TEAMS = {**{name: find_team(name) for name in agents.team_names()}, **THINKERS}
+TEAMS = {**{name: find_team(name) for name in agents.team_names()}, **STUDENT_LIKE_TEAMS}
 MOVES = {"sleeper": 20, "crasher": 100}
 WANDERER = (
     HEAD

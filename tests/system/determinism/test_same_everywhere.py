@@ -19,7 +19,7 @@ from pathlib import Path
 import pytest
 
 from pacman_engine.runtime import current_image
-from tests.small_address_space import code_of
+from tests.small_address_space import compile_for_small_address_space
 from tests.subprocesses import busy_core
 
 from .agents import AGENTS
@@ -49,7 +49,7 @@ def test_a_match_is_the_same_again_in_the_same_process(here):
     assert record(some, current_image()) == {name: here[name] for name in some}
 
 
-def far_away(*arguments, home=ROOT, **environment):
+def record_in_subprocess(*arguments, home=ROOT, **environment):
     """Play the matches in a subprocess that uses the code in `home`, and return their digests.
 
     The subprocess has a different clock, hash seed, time zone, locale and allocator, and runs on a
@@ -100,7 +100,7 @@ def images(open_folder):
     folder = open_folder / "images"
     (folder / "compiled").mkdir(parents=True, mode=0o700)
     shutil.copy(current_image().path, folder)
-    shutil.copy(code_of(current_image()), folder / "compiled")
+    shutil.copy(compile_for_small_address_space(current_image()), folder / "compiled")
     if os.geteuid() == 0:
         for path in (folder, *folder.rglob("*")):
             os.chown(path, NOBODY, NOBODY)
@@ -115,5 +115,5 @@ def test_a_match_is_the_same_for_another_user_with_a_small_address_space(
     user = ["--user", str(NOBODY)] if os.geteuid() == 0 else []
     options = ["--image", str(image), "--few-addresses", *user]
     compiled = os.listdir(images / "compiled")
-    assert far_away(*options, home=code_for_everybody, IMAGES_DIR=str(images)) == here
+    assert record_in_subprocess(*options, home=code_for_everybody, IMAGES_DIR=str(images)) == here
     assert os.listdir(images / "compiled") == compiled

@@ -11,7 +11,7 @@ from pacman_engine.layout import load_layout
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.runners.wasm import IsolatedOpener
+from pacman_engine.teams.runners.wasm import WasmOpener
 from pacman_engine.teams.upload.archive import TeamArchive
 
 # This team's output and moves depend on the order of its options and files.
@@ -35,12 +35,10 @@ FILES = {"main.py": ORDER_SENSITIVE, "a/notes.txt": b"1" * 500, "a-b.txt": b"2",
 OPTIONS = {"first_option": "1", "b": "2", "another": "3"}
 
 
-def play(files, options, **told):
-    team = Contestant(
-        "team", IsolatedOpener(current_image(), TeamArchive(files, "main.py")), options
-    )
+def play(files, options, **callbacks):
+    team = Contestant("team", WasmOpener(current_image(), TeamArchive(files, "main.py")), options)
     spec = MatchSpec(load_layout("glowworm"), Rules.named("modern"), "5eed", 0, 16)
-    record = play_match(spec, team, team, **told)
+    record = play_match(spec, team, team, **callbacks)
     return record.replay["moves"], record.fuel, [log["stdout"] for log in record.logs.values()]
 
 

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
-from tests.subprocesses import LIMIT, Program
+from tests.subprocesses import WAIT_TIMEOUT, Program
 from tests.system.released.comparing import applies_today, difference, stored_rows
 
 WITHOUT_OLD_IMAGE = {
@@ -43,7 +43,7 @@ def _run_worker(goals: list[dict[str, Any]], recipients: list[str]) -> Iterator[
         return
     with Program([*MANAGE, "worker"]) as worker:
         try:
-            worker.await_true(lambda: not any(_unmet(goals)), limit=4 * LIMIT)
+            worker.await_true(lambda: not any(_unmet(goals)), limit=4 * WAIT_TIMEOUT)
         except AssertionError as log:
             yield f"The worker did not finish:\n{log}"
         worker.process.terminate()

@@ -6,7 +6,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from pymw_bridge.interpreter.images import Image
-from tests.packaging.host.native import bring_code
+from tests.packaging.host.native import copy_machine_code
 from tests.pymw_bridge.boinc.real_client import RealClient, Task
 
 
@@ -27,10 +27,10 @@ def attach(client: RealClient, url: str, key: str, image: Image) -> None:
     client.attach(url, key)
     folder = project_folder(client, url)
     client.wait_for(folder.is_dir, "the project has a folder")
-    bring_code(image, folder / "pymw_code")
+    copy_machine_code(image, folder / "pymw_code")
 
 
-def under_way(client: RealClient) -> Task | None:
+def task_in_progress(client: RealClient) -> Task | None:
     """Return a running task that has reported partial progress, or None."""
     running = (task for task in client.tasks() if task.active == "EXECUTING")
     return next((task for task in running if 0 < task.fraction_done < 1), None)

@@ -18,7 +18,7 @@ from pymw_bridge.boinc.documents import WorkunitDocument, pack_output, read_outp
 from pymw_bridge.codec import ResultDocument
 from tests.live_site import ROOT
 
-MOST_BYTES = 32_000_000
+MAX_OUTPUT_BYTES = 32_000_000
 
 
 def corrupt(program: Path, honest: Path) -> None:
@@ -39,9 +39,9 @@ def forge() -> None:
     The change affects the first match. Its evidence is recomputed, so the output remains
     self-consistent.
     """
-    task = WorkunitDocument.load(linked("task").read_bytes())
-    spec, output = task.args[0], linked("result")
-    result: Any = read_output(output, MOST_BYTES).value
+    task = WorkunitDocument.load(resolve_soft_link("task").read_bytes())
+    spec, output = task.args[0], resolve_soft_link("result")
+    result: Any = read_output(output, MAX_OUTPUT_BYTES).value
     match, replay = result["matches"][0], result["matches"][0]["replay"]
     startup, (first, *others) = match["fuel"]["startup"], match["fuel"]["moves"]
     match["fuel"] = fuel_document(startup, [first - 1, *others], replay["starter"])
@@ -51,7 +51,7 @@ def forge() -> None:
     output.write_bytes(pack_output(ResultDocument(ok=True, value=result)))
 
 
-def linked(open_name: str) -> Path:
+def resolve_soft_link(open_name: str) -> Path:
     """Return the path that a BOINC soft link file points to."""
     text = Path(open_name).read_text()
     return Path(text.removeprefix("<soft_link>").partition("<")[0])

@@ -18,7 +18,7 @@ def digests() -> dict[str, list[str]]:
     from pymw_bridge import Master, get_interface
     from tournament.core.files import store
     from tournament.domain.tournaments.models import Job
-    from tournament.pipeline.dispatch.dispatcher import PLAY
+    from tournament.pipeline.dispatch.dispatcher import PLAY_JOB_TASK
 
     with Master(get_interface("multicore", workers=os.cpu_count() or 1)) as master:
         tasks = {}
@@ -26,7 +26,9 @@ def digests() -> dict[str, list[str]]:
             teams = job.spec["teams"]
             files = {team["file"]: str(store.path(team["sha256"])) for team in teams}
             pairs = [(path, name) for name, path in files.items()]
-            tasks[job.key] = master.submit_task(PLAY, input_data=(job.spec,), data_files=pairs)
+            tasks[job.key] = master.submit_task(
+                PLAY_JOB_TASK, input_data=(job.spec,), data_files=pairs
+            )
         return {
             key: [match["evidence_digest"] for match in task.result()["matches"]]
             for key, task in tasks.items()

@@ -32,17 +32,17 @@ class ProjectSite(Site):
         """Run a query on the site's database and return the rows. Use `%s` for placeholders."""
         if not self._database.query:
             return super().rows(query.replace("%s", "?"), *values)
-        with closing(self._connected()) as connection, closing(connection.cursor()) as cursor:
+        with closing(self._connect()) as connection, closing(connection.cursor()) as cursor:
             cursor.execute(query, values)
             return list(cursor.fetchall())
 
     def execute(self, statement: str) -> None:
         """Execute and commit a statement directly on the site's MariaDB database."""
-        with closing(self._connected()) as connection, closing(connection.cursor()) as cursor:
+        with closing(self._connect()) as connection, closing(connection.cursor()) as cursor:
             cursor.execute(statement)
             connection.commit()
 
-    def _connected(self) -> Any:
+    def _connect(self) -> Any:
         import MySQLdb  # imported late, because the fast tests run without it
 
         (socket,) = parse_qs(self._database.query)["unix_socket"]
@@ -99,7 +99,7 @@ class ProjectSite(Site):
         found = self.value(query, int(key[:8], 16))
         return None if found is None else int(found)
 
-    def start_cup(self, length: int, computed_by: str, rounds: int = 1) -> str:
+    def start_tournament(self, length: int, computed_by: str, rounds: int = 1) -> str:
         """Start a tournament between all teams that are ready, and return its URL path."""
         arguments = ("start", "Spring cup", str(length), computed_by, str(rounds))
         self.run("-m", "tests.seed_site", *arguments)
@@ -115,7 +115,7 @@ class ProjectSite(Site):
             found.setdefault(key, []).append(digest)
         return found
 
-    def played_here(self) -> dict[str, list[str]]:
+    def local_evidence(self) -> dict[str, list[str]]:
         """Re-run all jobs locally, and return a dict of job key to the matches'
         evidence digests.
         """

@@ -55,7 +55,7 @@ def test_a_volunteers_computer_plays_a_complete_tournament(run_site, tmp_path):
         attach(client, f"{site.url}/", key, site.image())
         host = client.wait_for(lambda: site.host_of(key), "the project knows the host")
         ada.post(f"/volunteer/hosts/{host}/trust/")
-        cup = site.start_cup(200, "trusted")
+        cup = site.start_tournament(200, "trusted")
         progress = client.wait_for(
             lambda: any_progress(site, ada, client), "client and site show progress", TIMEOUT
         )
@@ -65,7 +65,7 @@ def test_a_volunteers_computer_plays_a_complete_tournament(run_site, tmp_path):
     (server,) = site.rows("SELECT id FROM volunteers_host WHERE user_id IS NULL")[0]
     hosts = [json.loads(row) for (row,) in site.rows("SELECT hosts FROM tournaments_job")]
     assert hosts == [[server, host]] * JOBS
-    assert site.evidence() == site.played_here()
+    assert site.evidence() == site.local_evidence()
     check_leaderboard(ada, cup)
 
 

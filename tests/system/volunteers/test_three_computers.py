@@ -19,7 +19,7 @@ from pymw_bridge.boinc.transfer.tokens import public_name
 from pymw_bridge.boinc.worker_folder import WorkerFolder
 from tests.packaging.native_worker import LINUX
 from tests.pymw_bridge.boinc.real_client import RealClient, Task
-from tests.system.volunteers.computers import attach, project_folder, under_way
+from tests.system.volunteers.computers import attach, project_folder, task_in_progress
 from tests.system.volunteers.forger import corrupt
 from tests.system.volunteers.project import ProjectSite
 from tests.system.volunteers.visitor import Visitor
@@ -47,7 +47,7 @@ class Scenario:
     clients: dict[str, RealClient]
     hosts: dict[str, int]
 
-    def found(self, task: str) -> tuple[Outcome, ValidateState]:
+    def result_status(self, task: str) -> tuple[Outcome, ValidateState]:
         """Return the outcome and validation state that the site stored for the named BOINC task."""
         query = "SELECT outcome, validate_state FROM volunteers_result WHERE name = %s"
         ((outcome, validity),) = self.site.rows(query, task)
@@ -89,7 +89,7 @@ def scene(run_site: Callable[..., ProjectSite], tmp_path: Path) -> Iterator[Scen
         # Give each host a valid result. Otherwise the server double-checks results on which only
         # new hosts agree, and those hosts may finish before it does.
         site.execute("UPDATE volunteers_host SET valid = 1")
-        site.start_cup(200, "volunteers")
+        site.start_tournament(200, "volunteers")
         attach(liar, site.project, keys["liar"], image)
         program, _ = WorkerFolder.read(tmp_path / "native").files[LINUX]
         name = public_name(APP_NAME, program.sha256)
@@ -124,7 +124,7 @@ def _host(site: ProjectSite, key: str) -> int:
 
 def suspend_one(client: RealClient, url: str) -> str:
     """Suspend a task that is in progress, and return the task's name."""
-    task = client.wait_for(lambda: under_way(client), "a task is under way", TIMEOUT)
+    task = client.wait_for(lambda: task_in_progress(client), "a task is under way", TIMEOUT)
     client.task(url, task.name, "suspend")
     client.wait_for(lambda: not is_running(client, task.name), "it has stopped")
     return str(task.name)
@@ -158,7 +158,7 @@ def cut_power(client: RealClient, aborted: str) -> str:
     """
 
     def another() -> Task | None:
-        task = under_way(client)
+        task = task_in_progress(client)
         return None if task is None or workunit_of(task.name) == workunit_of(aborted) else task
 
     task = client.wait_for(another, "a task is under way", TIMEOUT)
@@ -177,8 +177,8 @@ def test_results_are_correct_despite_cheating_and_interrupted_tasks(
     honest.task(site.project, suspended, "resume")
     honest.wait_for(site.is_finished, "the tournament is finished", TIMEOUT)
 
-    assert scene.found(suspended) == scene.found(interrupted) == VALID
-    assert scene.found(aborted)[0] is Outcome.CLIENT_ERROR
+    assert scene.result_status(suspended) == scene.result_status(interrupted) == VALID
+    assert scene.result_status(aborted)[0] is Outcome.CLIENT_ERROR
     check_jobs(scene)
     check_liar(scene)
 
@@ -190,7 +190,7 @@ def check_jobs(scene: Scenario) -> None:
     """
     played = scene.site.evidence()
     assert [len(matches) for matches in played.values()] == [3] * JOBS
-    assert played == scene.site.played_here()
+    assert played == scene.site.local_evidence()
     keys = [key for (key,) in scene.site.rows("SELECT `key` FROM volunteers_workunit")]
     assert len(set(keys)) == len(keys) == JOBS
     decided_by = scene.job_hosts()

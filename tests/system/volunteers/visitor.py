@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from urllib.request import HTTPCookieProcessor, ProxyHandler, build_opener
 
 from tests.seed_site import PASSWORD
-from tests.subprocesses import LIMIT
+from tests.subprocesses import WAIT_TIMEOUT
 
 
 class Visitor:
@@ -33,7 +33,7 @@ class Visitor:
 
     def get(self, path: str) -> str:
         """Fetch `path` and return the response body."""
-        with self._opener.open(f"{self._site}{path}", timeout=LIMIT) as response:
+        with self._opener.open(f"{self._site}{path}", timeout=WAIT_TIMEOUT) as response:
             return str(response.read().decode())
 
     def post(self, path: str, **fields: str) -> str:
@@ -41,14 +41,14 @@ class Visitor:
         token = next(cookie.value for cookie in self._cookies if cookie.name == "csrftoken")
         form = urlencode({"csrfmiddlewaretoken": token, **fields}).encode()
         with (
-            _told(),
-            self._opener.open(f"{self._site}{path}", form, timeout=LIMIT) as response,
+            _fail_on_http_error(),
+            self._opener.open(f"{self._site}{path}", form, timeout=WAIT_TIMEOUT) as response,
         ):
             return str(response.read().decode())
 
 
 @contextmanager
-def _told() -> Iterator[None]:
+def _fail_on_http_error() -> Iterator[None]:
     try:
         yield
     except HTTPError as error:

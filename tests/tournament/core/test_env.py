@@ -51,7 +51,7 @@ def test_an_invalid_flag_is_rejected(monkeypatch):
 def test_an_invalid_or_out_of_range_number_is_rejected(monkeypatch, value):
     monkeypatch.setenv("COUNT", value)
     with pytest.raises(ImproperlyConfigured, match="COUNT must be a whole number from 0 to 10"):
-        env.number("COUNT", 5, most=10)
+        env.number("COUNT", 5, maximum=10)
 
 
 def test_an_invalid_choice_lists_the_allowed_values(monkeypatch):

@@ -11,13 +11,13 @@ from django.core.exceptions import ImproperlyConfigured
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tournament.core.service_urls import encoded
+from tournament.core.service_urls import encode_credentials
 
 SPECIAL_CHARACTERS = "@:/?#%[]& +é"
 
 
 def parse_database_url(url: str) -> tuple[str, str, str, str]:
-    database = dj_database_url.parse(encoded("DATABASE_URL", url))
+    database = dj_database_url.parse(encode_credentials("DATABASE_URL", url))
     return database["USER"], database["PASSWORD"], database["HOST"], database["NAME"]
 
 
@@ -47,7 +47,7 @@ def test_a_password_without_a_percent_sign_round_trips_or_is_rejected(password: 
 @pytest.mark.parametrize("password", ["a/b%40c", "a@other/db?x=y", "50%25/#1"])
 def test_an_ambiguous_password_is_rejected_without_being_shown(password: str):
     with pytest.raises(ImproperlyConfigured, match=r"DATABASE_URL .* ambiguous") as refused:
-        encoded("DATABASE_URL", f"mysql://contest:{password}@db.example/contest")
+        encode_credentials("DATABASE_URL", f"mysql://contest:{password}@db.example/contest")
     assert password not in str(refused.value)
     assert "@ as %40" in str(refused.value)
 
@@ -64,4 +64,4 @@ def test_an_ambiguous_password_is_rejected_without_being_shown(password: str):
     ],
 )
 def test_a_url_without_a_special_password_is_unchanged(url: str):
-    assert encoded("ANY", url) == url
+    assert encode_credentials("ANY", url) == url

@@ -8,7 +8,7 @@ import pytest
 from django.apps import apps
 from django.core.exceptions import ValidationError
 
-from tournament.classroom.teams.membership import TAKEN, found_team
+from tournament.classroom.teams.membership import NAME_TAKEN, create_team
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.accounts.rekey_names import renew_keys
@@ -35,7 +35,7 @@ BOARD = "%%%%\n%12%\n%%%%"
     ],
 )
 def test_joiners_in_scripts_and_emoji_are_kept(name: str) -> None:
-    assert clean_title(name, longest=40) == name
+    assert clean_title(name, max_length=40) == name
 
 
 @pytest.mark.parametrize(
@@ -46,23 +46,23 @@ def test_joiners_in_scripts_and_emoji_are_kept(name: str) -> None:
 )  # fmt: skip
 def test_other_invisible_characters_are_rejected(name: str) -> None:
     with pytest.raises(ValidationError, match="invisible"):
-        clean_title(name, longest=40)
+        clean_title(name, max_length=40)
 
 
 def test_a_redundant_variation_selector_is_removed() -> None:
-    assert clean_title("Rats\ufe0f \u2122\ufe0f", longest=40) == "Rats TM"
+    assert clean_title("Rats\ufe0f \u2122\ufe0f", max_length=40) == "Rats TM"
 
 
 @pytest.mark.django_db
 def test_name_uniqueness_is_the_same_on_every_database(make_user: Any) -> None:
     names = ["Rats \U0001f98a", "Rats \U0001f43a", "R\u00e4ts", "Rats", "\u0645\u06cc\u200c\u0631"]
     for number, name in enumerate(names):
-        found_team(user=make_user(f"u{number}"), name=name)
+        create_team(user=make_user(f"u{number}"), name=name)
         CourseLayout.objects.create(name=name, name_key=same_name_key(name), text=BOARD)
     assert Team.objects.count() == len(names)
     for name in ("RATS \U0001f98a", "R\u00c4TS", "\u0645\u06cc\u0631"):
-        with pytest.raises(Refusal, match=TAKEN):
-            found_team(user=make_user(f"late{len(name)}"), name=name)
+        with pytest.raises(Refusal, match=NAME_TAKEN):
+            create_team(user=make_user(f"late{len(name)}"), name=name)
 
 
 @pytest.mark.django_db

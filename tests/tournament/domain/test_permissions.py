@@ -13,96 +13,108 @@ import pytest
 from django.test import Client
 from django.utils.html import escape
 
-from tests.tournament.permission_matrix import A, I, M, O, S, Stop, T, to, trespass, unwalked, walk
+from tests.tournament.permission_matrix import (
+    A,
+    Endpoint,
+    I,
+    M,
+    O,
+    S,
+    T,
+    access_violations,
+    allow,
+    cross_course_violations,
+    uncovered_patterns,
+)
 from tests.tournament.pipeline.submissions.uploads import ready_agent
 from tournament.classroom.teams.invitations import invite
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Invitation, Membership
-from tournament.domain.permissions import TABLE, Audience, Resource, allowed, audiences
-from tournament.web.common.access import purpose_of
-from tournament.web.volunteers.views.volunteer import IN_YOUR_NAME
+from tournament.domain.permissions import PERMISSIONS, Audience, Resource, allowed, audiences
+from tournament.web.common.access import sign_in_reason_for
+from tournament.web.volunteers.views.volunteer import ACCOUNT_REQUIRED
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 
-WALK = [
-    Stop("/", to(A, S, M, I)),
-    Stop("/guide/", to(A, S, M, I)),
-    Stop("/get-started/", to(A, S, M, I)),
-    Stop("/runtime/", to(A, S, M, I)),
-    Stop("/arrival/", to(A, S, M, I)),
-    Stop("/live-strip/", to(A, S, M, I)),
-    Stop("/accounts/sign-up/", to(A)),
-    Stop("/accounts/sign-in/", to(A)),
-    Stop("/accounts/reset/", to(A, S, M, I)),
-    Stop("/accounts/reset/sent/", to(A, S, M, I)),
-    Stop("/accounts/", to(S, M, I)),
-    Stop("/accounts/name/", to(S, M, I)),
-    Stop("/accounts/email/", to(S, M, I)),
-    Stop("/accounts/password/", to(S, M, I)),
-    Stop("/my-team/", to(S, M, I)),
-    Stop("/my-team/status/", to(S, M, I)),
-    Stop("/my-team/versions/", to(S, M, I)),
-    Stop("/my-team/found/", to(S, M, I), "post"),
-    Stop("/my-team/enrol/", to(S, M, I), "post"),
-    Stop("/my-team/leave/", to(S, M, I), "post"),
-    Stop("/my-team/upload/", to(S, M, I), "post"),
-    Stop("/my-team/invite/", to(S, M, I), "post"),
-    Stop("/teams/{slug}/", to(A, S, M, I)),
-    Stop("/teams/{slug}/give/", to(T, I), "post"),
-    Stop("/agents/{agent}/", to(M, T, I)),
-    Stop("/agents/{agent}/report/", to(M, T, I)),
-    Stop("/agents/{agent}/source/", to(M, T, I)),
-    Stop("/agents/{agent}/film.gif", to(M, T, I)),
-    Stop("/agents/{agent}/matches/1/", to(M, T, I)),
-    Stop("/agents/{agent}/matches/1/film.json", to(M, T, I)),
-    Stop("/agents/{agent}/matches/1/notes-red.json", to(M, T, I)),
-    Stop("/agents/{agent}/matches/1/proof.json", to(M, T, I)),
-    Stop("/agents/{agent}/play/", to(M, T, I)),
-    Stop("/agents/{agent}/publish/", to(I), "post"),
-    Stop("/play/", to(A, S, M, I)),
-    Stop(f"/play/teams/{'0' * 64}.zip", to(A, S, M, I)),
-    Stop("/agents/{agent}/again/", to(M, T, I), "post"),
-    Stop("/agents/{agent}/choose/", to(M), "post"),
-    Stop("/memberships/{membership}/remove/", to(M, T, I), "post"),
-    Stop("/invitations/{invitation}/revoke/", to(M), "post"),
-    Stop("/invitations/{token}/", to(A, S, M, I)),
-    Stop("/invitations/{token}/", to(S, M, I), "post"),
-    Stop("/instructor/", to(T, I)),
-    Stop("/instructor/work/again/", to(I), "post"),
-    Stop("/instructor/teams/", to(T, I)),
-    Stop("/instructor/teams.csv", to(T, I)),
-    Stop("/instructor/teams.xlsx", to(T, I)),
-    Stop("/instructor/people/", to(T, I)),
-    Stop("/instructor/people/promote/", to(I), "post"),
-    Stop("/instructor/people/import/", to(I)),
-    Stop("/instructor/people/remind/", to(T, I), "post"),
-    Stop("/instructor/teams/draw/", to(T, I), "post"),
-    Stop("/instructor/baselines/", to(T, I)),
-    Stop("/instructor/baselines/", to(I), "post"),
-    Stop("/instructor/course/", to(T, I)),
-    Stop("/instructor/course/", to(I), "post"),
-    Stop("/instructor/course/archive/", to(O), "post"),
-    Stop("/teams/{slug}/add/", to(T, I), "post"),
-    Stop("/teams/{slug}/rename/", to(T, I), "post"),
-    Stop("/teams/{slug}/merge/", to(T, I), "post"),
-    Stop("/teams/{slug}/retire/", to(I), "post"),
-    Stop("/memberships/{membership}/lead/", to(T, I), "post"),
-    Stop("/people/{person}/", to(T, I)),
-    Stop("/people/{person}/remind/", to(T, I), "post"),
-    Stop("/people/{person}/team/", to(T, I), "post"),
-    Stop("/people/{person}/role/", to(I), "post"),
-    Stop("/people/{person}/account/", to(I), "post"),
-    Stop("/people/{person}/remove/", to(I), "post"),
-    Stop("/people/{person}/delete/", to(O), "post"),
-    Stop("/courses/", to(A, S, M, I)),
-    Stop("/courses/first", to(A, S, M, I)),
-    Stop("/new-course/", to(I)),
-    Stop("/join/", to(S, M, I), "post"),
-    Stop("/join/abc/", to(A, S, M, I)),
-    Stop("/accounts/connect/", to(S, M, I)),
-    Stop("/accounts/data.zip", to(S, M, I)),
-    Stop("/accounts/delete/", to(S, M, I)),
+ENDPOINTS = [
+    Endpoint("/", allow(A, S, M, I)),
+    Endpoint("/guide/", allow(A, S, M, I)),
+    Endpoint("/get-started/", allow(A, S, M, I)),
+    Endpoint("/runtime/", allow(A, S, M, I)),
+    Endpoint("/arrival/", allow(A, S, M, I)),
+    Endpoint("/live-strip/", allow(A, S, M, I)),
+    Endpoint("/accounts/sign-up/", allow(A)),
+    Endpoint("/accounts/sign-in/", allow(A)),
+    Endpoint("/accounts/reset/", allow(A, S, M, I)),
+    Endpoint("/accounts/reset/sent/", allow(A, S, M, I)),
+    Endpoint("/accounts/", allow(S, M, I)),
+    Endpoint("/accounts/name/", allow(S, M, I)),
+    Endpoint("/accounts/email/", allow(S, M, I)),
+    Endpoint("/accounts/password/", allow(S, M, I)),
+    Endpoint("/my-team/", allow(S, M, I)),
+    Endpoint("/my-team/status/", allow(S, M, I)),
+    Endpoint("/my-team/versions/", allow(S, M, I)),
+    Endpoint("/my-team/found/", allow(S, M, I), "post"),
+    Endpoint("/my-team/enrol/", allow(S, M, I), "post"),
+    Endpoint("/my-team/leave/", allow(S, M, I), "post"),
+    Endpoint("/my-team/upload/", allow(S, M, I), "post"),
+    Endpoint("/my-team/invite/", allow(S, M, I), "post"),
+    Endpoint("/teams/{slug}/", allow(A, S, M, I)),
+    Endpoint("/teams/{slug}/give/", allow(T, I), "post"),
+    Endpoint("/agents/{agent}/", allow(M, T, I)),
+    Endpoint("/agents/{agent}/report/", allow(M, T, I)),
+    Endpoint("/agents/{agent}/source/", allow(M, T, I)),
+    Endpoint("/agents/{agent}/film.gif", allow(M, T, I)),
+    Endpoint("/agents/{agent}/matches/1/", allow(M, T, I)),
+    Endpoint("/agents/{agent}/matches/1/film.json", allow(M, T, I)),
+    Endpoint("/agents/{agent}/matches/1/notes-red.json", allow(M, T, I)),
+    Endpoint("/agents/{agent}/matches/1/proof.json", allow(M, T, I)),
+    Endpoint("/agents/{agent}/play/", allow(M, T, I)),
+    Endpoint("/agents/{agent}/publish/", allow(I), "post"),
+    Endpoint("/play/", allow(A, S, M, I)),
+    Endpoint(f"/play/teams/{'0' * 64}.zip", allow(A, S, M, I)),
+    Endpoint("/agents/{agent}/again/", allow(M, T, I), "post"),
+    Endpoint("/agents/{agent}/choose/", allow(M), "post"),
+    Endpoint("/memberships/{membership}/remove/", allow(M, T, I), "post"),
+    Endpoint("/invitations/{invitation}/revoke/", allow(M), "post"),
+    Endpoint("/invitations/{token}/", allow(A, S, M, I)),
+    Endpoint("/invitations/{token}/", allow(S, M, I), "post"),
+    Endpoint("/instructor/", allow(T, I)),
+    Endpoint("/instructor/work/again/", allow(I), "post"),
+    Endpoint("/instructor/teams/", allow(T, I)),
+    Endpoint("/instructor/teams.csv", allow(T, I)),
+    Endpoint("/instructor/teams.xlsx", allow(T, I)),
+    Endpoint("/instructor/people/", allow(T, I)),
+    Endpoint("/instructor/people/promote/", allow(I), "post"),
+    Endpoint("/instructor/people/import/", allow(I)),
+    Endpoint("/instructor/people/remind/", allow(T, I), "post"),
+    Endpoint("/instructor/teams/draw/", allow(T, I), "post"),
+    Endpoint("/instructor/baselines/", allow(T, I)),
+    Endpoint("/instructor/baselines/", allow(I), "post"),
+    Endpoint("/instructor/course/", allow(T, I)),
+    Endpoint("/instructor/course/", allow(I), "post"),
+    Endpoint("/instructor/course/archive/", allow(O), "post"),
+    Endpoint("/teams/{slug}/add/", allow(T, I), "post"),
+    Endpoint("/teams/{slug}/rename/", allow(T, I), "post"),
+    Endpoint("/teams/{slug}/merge/", allow(T, I), "post"),
+    Endpoint("/teams/{slug}/retire/", allow(I), "post"),
+    Endpoint("/memberships/{membership}/lead/", allow(T, I), "post"),
+    Endpoint("/people/{person}/", allow(T, I)),
+    Endpoint("/people/{person}/remind/", allow(T, I), "post"),
+    Endpoint("/people/{person}/team/", allow(T, I), "post"),
+    Endpoint("/people/{person}/role/", allow(I), "post"),
+    Endpoint("/people/{person}/account/", allow(I), "post"),
+    Endpoint("/people/{person}/remove/", allow(I), "post"),
+    Endpoint("/people/{person}/delete/", allow(O), "post"),
+    Endpoint("/courses/", allow(A, S, M, I)),
+    Endpoint("/courses/first", allow(A, S, M, I)),
+    Endpoint("/new-course/", allow(I)),
+    Endpoint("/join/", allow(S, M, I), "post"),
+    Endpoint("/join/abc/", allow(A, S, M, I)),
+    Endpoint("/accounts/connect/", allow(S, M, I)),
+    Endpoint("/accounts/data.zip", allow(S, M, I)),
+    Endpoint("/accounts/delete/", allow(S, M, I)),
 ]
 
 
@@ -124,11 +136,11 @@ def names(bob: User, bobs_team: Any, eves_team: Any, vic: User) -> dict[str, Any
 def test_each_role_can_access_exactly_the_permitted_urls(
     audience: Audience, names: dict[str, Any], people: dict[Audience, Client]
 ) -> None:
-    assert walk(WALK, names, audience, people[audience]) == []
+    assert access_violations(ENDPOINTS, names, audience, people[audience]) == []
 
 
 def test_the_permission_table_covers_every_resource() -> None:
-    assert set(TABLE) == set(Resource)
+    assert set(PERMISSIONS) == set(Resource)
 
 
 def test_sources_and_logs_are_for_members_and_instructors_only(
@@ -193,7 +205,7 @@ def test_signing_in_redirects_to_the_requested_page(bob: User, bobs_team: Any) -
 def test_the_sign_in_page_explains_why_it_is_needed_and_links_back(
     names: dict[str, Any], anonymous: Client
 ) -> None:
-    for endpoint in WALK:
+    for endpoint in ENDPOINTS:
         path = endpoint.path.format(**names)
         redirect = (
             anonymous.get(path) if endpoint.method == "get" and A not in endpoint.open_to else None
@@ -203,14 +215,14 @@ def test_the_sign_in_page_explains_why_it_is_needed_and_links_back(
         ):
             continue  # page fragments and embedded files
         page = anonymous.get(redirect.url).content.decode()
-        assert purpose_of(path), path
-        assert escape(purpose_of(path)) in page, path
+        assert sign_in_reason_for(path), path
+        assert escape(sign_in_reason_for(path)) in page, path
         assert f'name="next" value="{path}"' in page, path
 
 
 def test_the_volunteer_sign_up_page_does_not_mention_agents(anonymous: Client) -> None:
     page = anonymous.get("/accounts/sign-up/?next=/volunteer/").content.decode()
-    assert escape(IN_YOUR_NAME) in page
+    assert escape(ACCOUNT_REQUIRED) in page
     assert "submit agents" not in page
 
 
@@ -224,7 +236,7 @@ def test_a_form_posted_while_signed_out_leads_back_to_its_page(anonymous: Client
 
 
 def test_owning_another_course_grants_no_access(names, robotics, ida, client_of):
-    assert trespass(WALK, names, client_of(ida)) == []
+    assert cross_course_violations(ENDPOINTS, names, client_of(ida)) == []
 
 
 def test_the_permission_matrix_covers_every_url() -> None:
@@ -232,7 +244,7 @@ def test_the_permission_matrix_covers_every_url() -> None:
     elsewhere += [f"/images/{'0' * 64}.wasm", "/favicon.ico", "/kit/a.whl"]
     names = {"slug": "owls", "agent": 1, "membership": 1, "invitation": 1, "token": "x"}
     apps = ("", "accounts", "agents", "play", "courses", "course", "rosters")
-    assert unwalked(WALK, *apps, person=1, elsewhere=elsewhere, **names) == []
+    assert uncovered_patterns(ENDPOINTS, *apps, person=1, elsewhere=elsewhere, **names) == []
 
 
 def test_an_unknown_submission_returns_404(client_of: Any, ada: User) -> None:

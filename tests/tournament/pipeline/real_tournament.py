@@ -13,7 +13,7 @@ from tournament.pipeline.planning.start import start_tournament
 LAYOUTS = ["glowworm", "fireflies"]
 
 
-def enter_agents(*names):
+def make_builtin_teams(*names):
     """Create a team for each named built-in agent, with that agent as its ready submission."""
     teams = make_teams(len(names))
     for team, name in zip(teams, names, strict=True):
@@ -23,13 +23,13 @@ def enter_agents(*names):
     return teams
 
 
-def started(teams, *, actor=None, name="Tiny cup", length=24, **fields):
+def started_tournament(teams, *, actor=None, name="Tiny cup", length=24, **fields):
     """Create and start a tournament of `teams`. Its jobs stay queued until a master runs."""
     fields = {"layouts": LAYOUTS, "rounds": 1, **fields}
     draft = create_tournament(name=name, actor=actor, teams=teams, length=length, **fields)
     return start_tournament(tournament=draft, actor=actor)
 
 
-def play(workers=2):
+def run_master(workers=2):
     """Run the real master until no job is left."""
     call_command("master", workers=workers, until_idle=True)

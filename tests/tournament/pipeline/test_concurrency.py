@@ -6,10 +6,10 @@ import threading
 
 import pytest
 
-from tests.timeouts import PLENTY
-from tests.tournament.factories import enter, make_teams, make_tournament
+from tests.timeouts import LONG_TIMEOUT
+from tests.tournament.factories import enter_teams, make_teams, make_tournament
 from tests.tournament.pipeline.job_results import made_up_result
-from tests.tournament.threads import HELD_UP, at_once
+from tests.tournament.threads import BLOCKED_AFTER, run_concurrently
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 from tournament.pipeline import controls
@@ -20,15 +20,15 @@ pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
 
 @pytest.mark.slow
 def test_a_team_can_be_removed_while_a_rerun_job_is_being_stored(ada, monkeypatch):
-    enter(make_tournament(state=TournamentState.RUNNING), make_teams(3))
+    enter_teams(make_tournament(state=TournamentState.RUNNING), make_teams(3))
     Job.objects.update(former={"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []})
     job, *_ = claims.claim_jobs(owner="master", limit=1)
     written, locks = threading.Event(), threading.Event()
-    compared, refuse = assimilate.compared, controls.refuse_after_cancel
+    compared, refuse = assimilate.describe_change, controls.reject_if_cancelled
 
     def slowly(job):
         written.set()
-        locks.wait(HELD_UP)
+        locks.wait(BLOCKED_AFTER)
         return compared(job)
 
     def announced(tournament):
@@ -40,12 +40,12 @@ def test_a_team_can_be_removed_while_a_rerun_job_is_being_stored(ada, monkeypatc
         assert assimilate.assimilate(claim=claim, result=made_up_result(job), seconds=1.0)
 
     def take_out() -> None:
-        written.wait(PLENTY)
-        controls.take_out(entry=job.first, state=EntryState.WITHDRAWN, reason="", actor=ada)
+        written.wait(LONG_TIMEOUT)
+        controls.remove_entry(entry=job.first, state=EntryState.WITHDRAWN, reason="", actor=ada)
 
-    monkeypatch.setattr(assimilate, "compared", slowly)
-    monkeypatch.setattr(controls, "refuse_after_cancel", announced)
-    at_once(write, take_out)
+    monkeypatch.setattr(assimilate, "describe_change", slowly)
+    monkeypatch.setattr(controls, "reject_if_cancelled", announced)
+    run_concurrently(write, take_out)
     job.refresh_from_db()
     assert (job.state, job.first.state) == (JobState.DONE, EntryState.WITHDRAWN)
     assert {event.action for event in job.tournament.events.all()} == {"replayed", "withdrawn"}

@@ -4,8 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.factories import add_gifs, enter, finish, make_teams, make_tournament
-from tests.tournament.pipeline.real_tournament import started
+from tests.tournament.factories import (
+    add_gifs,
+    enter_teams,
+    finish_job,
+    make_teams,
+    make_tournament,
+)
+from tests.tournament.pipeline.real_tournament import started_tournament
 from tournament.domain.tournaments.models import Fault, Job, Match
 from tournament.domain.tournaments.states import EntryState, JobState, JobWinner, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
@@ -21,7 +27,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def tournament():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    enter(tournament, make_teams(3))
+    enter_teams(tournament, make_teams(3))
     return tournament
 
 
@@ -47,7 +53,7 @@ def test_only_a_paused_tournament_can_be_resumed(tournament, ada):
 
 def test_cancelling_drops_open_jobs_and_keeps_finished_ones(tournament, ada):
     first, second, _ = tournament.jobs.all()
-    finish(first)
+    finish_job(first)
     claims.claim_jobs(owner="me", limit=1)
     controls.cancel(tournament=tournament, actor=ada)
     assert states(tournament) == [JobState.DONE, JobState.CANCELLED, JobState.CANCELLED]
@@ -67,7 +73,7 @@ def test_a_cancelled_tournament_rejects_further_actions(act, tournament, ada):
 
 
 def test_requeueing_a_job_deletes_its_matches_faults_and_gif(tournament, ada):
-    job = finish(tournament.jobs.first(), faults=["crash"])
+    job = finish_job(tournament.jobs.first(), faults=["crash"])
     add_gifs(tournament)
     controls.requeue(job=job, actor=ada)
     job.refresh_from_db()
@@ -80,7 +86,7 @@ def test_requeueing_a_job_deletes_its_matches_faults_and_gif(tournament, ada):
 
 def test_requeueing_a_job_reopens_a_finished_tournament(tournament, ada):
     for job in tournament.jobs.all():
-        finish(job)
+        finish_job(job)
     assert controls.finish_if_complete(tournament=tournament)
     controls.requeue(job=tournament.jobs.first(), actor=ada)
     tournament.refresh_from_db()
@@ -90,20 +96,20 @@ def test_requeueing_a_job_reopens_a_finished_tournament(tournament, ada):
 def test_an_undecided_job_can_be_annulled(tournament, ada):
     job = tournament.jobs.first()
     Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED)
-    controls.drop(job=job, actor=ada)
+    controls.annul_job(job=job, actor=ada)
     job.refresh_from_db()
     assert job.state == JobState.CANCELLED
 
 
 def test_only_an_ended_job_can_be_annulled_and_only_an_annulled_job_restored(tournament, ada):
     with pytest.raises(IllegalTransition):
-        controls.drop(job=tournament.jobs.first(), actor=ada)
+        controls.annul_job(job=tournament.jobs.first(), actor=ada)
     with pytest.raises(IllegalTransition):
-        controls.count_again(job=finish(tournament.jobs.first()), actor=ada)
+        controls.restore_job(job=finish_job(tournament.jobs.first()), actor=ada)
 
 
 def test_a_finished_job_can_be_annulled_with_a_reason_and_restored(tournament, client_of, ada, bob):
-    jobs = [finish(job, faults=["crash"]) for job in tournament.jobs.all()]
+    jobs = [finish_job(job, faults=["crash"]) for job in tournament.jobs.all()]
     controls.finish_if_complete(tournament=tournament)
     before = standings(tournament)
     job, browser = jobs[0], client_of(ada)
@@ -126,14 +132,14 @@ def test_a_finished_job_can_be_annulled_with_a_reason_and_restored(tournament, c
 
 
 def test_a_job_is_requeued_with_the_same_seeds_or_new_ones(client_of, ada):
-    cup = started(make_teams(2))
-    job = finish(cup.jobs.get())
+    cup = started_tournament(make_teams(2))
+    job = finish_job(cup.jobs.get())
     spec = job.spec
-    controls.drop(job=job, actor=ada, reason="a power cut")
+    controls.annul_job(job=job, actor=ada, reason="a power cut")
     controls.requeue(job=job, actor=None, why="Its replays are lost.")
     job.refresh_from_db()
     assert (job.spec, job.annulled) == (spec, "a power cut")
-    finish(job)
+    finish_job(job)
     client_of(ada).post(f"/jobs/{job.pk}/requeue/", {"seeds": "new"})
     job.refresh_from_db()
     assert (job.state, job.annulled) == (JobState.WAITING, "")
@@ -145,9 +151,9 @@ def test_a_job_is_requeued_with_the_same_seeds_or_new_ones(client_of, ada):
 @pytest.mark.parametrize("state", [EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
 def test_the_jobs_of_a_removed_team_count_for_neither_side(tournament, ada, state):
     for job in tournament.jobs.all():
-        finish(job, JobWinner.DRAW)
+        finish_job(job, JobWinner.DRAW)
     entry = tournament.entries.first()
-    controls.take_out(entry=entry, state=state, reason="copied", actor=ada)
+    controls.remove_entry(entry=entry, state=state, reason="copied", actor=ada)
     lines = standings(tournament)
     assert [line.tally.jobs for line in lines] == [1, 1, 0]
     assert (lines[-1].entry, lines[-1].entry.reason) == (entry, "copied")
@@ -156,7 +162,7 @@ def test_the_jobs_of_a_removed_team_count_for_neither_side(tournament, ada, stat
 
 def test_removing_a_team_cancels_its_open_jobs_and_reinstating_requeues_them(tournament, ada):
     entry = tournament.entries.first()
-    controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
     assert sorted(states(tournament)) == ["cancelled", "cancelled", "waiting"]
     controls.reinstate(entry=entry, actor=ada)
     assert states(tournament) == ["waiting"] * 3
@@ -165,7 +171,7 @@ def test_removing_a_team_cancels_its_open_jobs_and_reinstating_requeues_them(tou
 def test_a_reinstated_team_does_not_play_a_team_that_is_still_removed(tournament, ada):
     first, second, _ = tournament.entries.all()
     for entry in (first, second):
-        controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+        controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
     controls.reinstate(entry=first, actor=ada)
     assert sorted(states(tournament)) == ["cancelled", "cancelled", "waiting"]
 
@@ -173,7 +179,7 @@ def test_a_reinstated_team_does_not_play_a_team_that_is_still_removed(tournament
 def test_a_tournament_finishes_once_when_its_last_job_is_final(tournament):
     jobs = list(tournament.jobs.all())
     for job in jobs[:2]:
-        finish(job)
+        finish_job(job)
     assert not controls.finish_if_complete(tournament=tournament)
     Job.objects.filter(pk=jobs[2].pk).update(state=JobState.UNDECIDED)
     assert controls.finish_if_complete(tournament=tournament)
@@ -186,9 +192,9 @@ def test_every_action_is_logged_with_its_actor(tournament, ada):
     entry = tournament.entries.last()
     controls.pause(tournament=tournament, actor=ada)
     controls.resume(tournament=tournament, actor=ada)
-    controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
     controls.reinstate(entry=entry, actor=ada)
-    controls.requeue(job=finish(tournament.jobs.first()), actor=ada)
+    controls.requeue(job=finish_job(tournament.jobs.first()), actor=ada)
     controls.cancel(tournament=tournament, actor=ada)
     actions = [event.action for event in tournament.events.all()]
     assert actions == ["cancel", "requeue", "reinstate", "withdrawn", "resume", "pause"]

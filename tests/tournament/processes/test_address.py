@@ -31,7 +31,7 @@ URL_SETTINGS = "[s.SITE_URL, s.CSRF_TRUSTED_ORIGINS, s.ALLOWED_HOSTS[-1]]"
     ],
 )
 def test_the_url_is_derived_from_the_listen_address(host: str, named: str):
-    assert bind.address(host, 8001) == named
+    assert bind.base_url(host, 8001) == named
 
 
 @pytest.mark.parametrize(
@@ -76,7 +76,7 @@ def test_doctor_reports_a_site_url_that_does_not_match_the_listen_address(settin
     settings.WEB_PORT = free_port()
     [finding] = proxy.findings()
     assert "Unset SITE_URL" in finding.hint
-    settings.SITE_URL = bind.address(settings.WEB_HOST, settings.WEB_PORT)
+    settings.SITE_URL = bind.base_url(settings.WEB_HOST, settings.WEB_PORT)
     assert proxy.findings() == []
     settings.WEB_HOST = "0.0.0.0"
     [finding] = proxy.findings()

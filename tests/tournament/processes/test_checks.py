@@ -15,8 +15,8 @@ from django.test import Client
 
 from pymw_bridge.interpreter.wasmtime_versions import RELEASE
 from tournament.core import sandbox_backends
-from tournament.processes.checks import demo_accounts_in_danger
-from tournament.web.pages.proxy_check import HEADER, new_pass
+from tournament.processes.checks import demo_accounts_error
+from tournament.web.pages.proxy_check import HEADER, new_token
 
 pytestmark = pytest.mark.django_db
 
@@ -42,7 +42,7 @@ def check_ids() -> set[str]:
 
 
 def test_demo_accounts_are_allowed_on_localhost(demo_account):
-    assert demo_accounts_in_danger("127.0.0.1") == ""
+    assert demo_accounts_error("127.0.0.1") == ""
     assert "tournament.E001" not in check_ids()
 
 
@@ -58,7 +58,7 @@ def test_demo_accounts_are_allowed_on_localhost(demo_account):
 )
 def test_demo_accounts_are_an_error_on_a_reachable_site(demo_account, settings, name, value):
     setattr(settings, name, value)
-    assert "demo accounts" in demo_accounts_in_danger()
+    assert "demo accounts" in demo_accounts_error()
     assert "tournament.E001" in check_ids()
 
 
@@ -72,14 +72,14 @@ def test_the_web_server_refuses_a_public_address_with_demo_accounts(demo_account
 def test_closed_demo_accounts_are_allowed(demo_account, settings):
     settings.DEBUG = False
     call_command("demo", close_accounts=True, stdout=StringIO())
-    assert demo_accounts_in_danger() == ""
+    assert demo_accounts_error() == ""
     demo_account.refresh_from_db()
     assert not demo_account.is_active
 
 
 def test_a_site_without_demo_accounts_may_listen_anywhere(bob, settings):
     settings.DEBUG = False
-    assert demo_accounts_in_danger("0.0.0.0") == ""
+    assert demo_accounts_error("0.0.0.0") == ""
 
 
 def test_var_must_be_private(settings):
@@ -106,7 +106,7 @@ def test_a_missing_image_is_reported_with_the_build_command(settings, monkeypatc
     assert "tournament.W002" in check_ids()
     out = StringIO()
     call_command("doctor", stdout=out)
-    assert f"backend wasm: {sandbox_backends.standing('wasm').missing}" in out.getvalue()
+    assert f"backend wasm: {sandbox_backends.backend_status('wasm').missing}" in out.getvalue()
     assert "python -m pacman_engine image build" in out.getvalue()
 
 
@@ -125,7 +125,7 @@ def test_missing_layers_of_the_native_jail_are_listed(settings, monkeypatch):
         sandbox_backends, "missing_native_layers", lambda: ["Landlock", "bubblewrap"]
     )
     assert "tournament.W005" in check_ids()
-    assert "Landlock; bubblewrap" in sandbox_backends.standing("native").missing
+    assert "Landlock; bubblewrap" in sandbox_backends.backend_status("native").missing
     out = StringIO()
     call_command("doctor", stdout=out)
     assert "backend native: requires Landlock; bubblewrap" in out.getvalue()
@@ -213,7 +213,7 @@ def test_the_arrival_endpoint_requires_a_signed_token():
     assert client.get("/arrival/").status_code == 404
     forged = TimestampSigner(key="k" * 50, salt="arrival").sign("doctor")
     assert client.get("/arrival/", headers={HEADER: forged}).status_code == 404
-    reported = client.get("/arrival/", headers={HEADER: new_pass()}).json()
+    reported = client.get("/arrival/", headers={HEADER: new_token()}).json()
     assert (reported["host"], reported["address"], reported["secure"]) == (
         "localhost",
         "127.0.0.1",

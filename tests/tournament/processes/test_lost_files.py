@@ -8,7 +8,11 @@ from io import StringIO
 import pytest
 from django.core.management import call_command
 
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.tournaments.models import Job, Match
@@ -29,11 +33,11 @@ def doctor(*options: str) -> str:
 @pytest.fixture
 def older_store(settings, runtime_image, finish_work):
     """Play a tournament, then restore the file store to its state before the tournament."""
-    teams = enter_agents("baseline", "greedy")
+    teams = make_builtin_teams("baseline", "greedy")
     backup = settings.VAR / "backup"
     shutil.copytree(settings.VAR / "store", backup)
-    started(teams, length=12)
-    play(workers=1)
+    started_tournament(teams, length=12)
+    run_master(workers=1)
     finish_work()
     assert "missing from the store" not in doctor()
     shutil.rmtree(settings.VAR / "store")
@@ -49,7 +53,7 @@ def test_doctor_lists_missing_files_and_regenerates_them(older_store, finish_wor
         assert line in output
     assert output.endswith("exit 1")
     assert "Queued 1 job " in doctor("--make-again")
-    play(workers=1)
+    run_master(workers=1)
     finish_work()
     assert "missing from the store" not in doctor()
     assert list(before.all()) == was
@@ -66,7 +70,7 @@ def test_a_job_whose_agent_is_missing_too_keeps_its_result(older_store):
 
 def test_a_missing_gif_is_rendered_from_its_replay(older_store, finish_work):
     doctor("--make-again")
-    play(workers=1)
+    run_master(workers=1)
     finish_work()
     gif = Match.objects.get(gif__isnull=False).gif
     store.path(gif.sha256).unlink()
@@ -76,7 +80,7 @@ def test_a_missing_gif_is_rendered_from_its_replay(older_store, finish_work):
 
 
 def test_the_gif_of_a_check_is_regenerated_and_its_report_is_kept(runtime_image):
-    enter_agents("wanderer")
+    make_builtin_teams("wanderer")
     lost = {"gif_sha256": "0" * 64, "report": {"verdict": "ready"}, "state": "done"}
     check, _ = Check.objects.update_or_create(agent=Agent.objects.get(), defaults=lost)
     assert "check GIFs (1 file)" in doctor()

@@ -15,7 +15,7 @@ from aiosmtpd.smtp import AuthResult, LoginPassword
 from django.test import Client
 
 from tests.certificate import certificate
-from tests.tournament.core.mail.server import MailServer, running, use
+from tests.tournament.core.mail.server import MailServer, configure_site, running
 from tests.tournament.core.test_env import load_settings
 from tournament.classroom.password_reset import send_password_reset
 from tournament.processes.doctor import mail
@@ -66,7 +66,7 @@ def serve(settings: Any, monkeypatch: Any, db: None) -> Iterator[Callable[..., M
 
         def start(**options: Any) -> MailServer:
             server = servers.enter_context(running(**options))
-            use(server, settings, monkeypatch)
+            configure_site(server, settings, monkeypatch)
             settings.EMAIL_HOST_USER, settings.EMAIL_HOST_PASSWORD = "contest", PASSWORD
             return server
 

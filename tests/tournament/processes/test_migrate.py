@@ -11,7 +11,7 @@ from contextlib import closing
 import pytest
 
 from tests.live_site import ROOT
-from tests.migrated_db import give_tables
+from tests.migrated_db import copy_migrated_db
 
 UPGRADE = (
     "import django; django.setup()\n"
@@ -55,7 +55,7 @@ def test_an_older_database_is_backed_up_and_migrated(run, tmp_path):
 
 @pytest.mark.slow
 def test_a_database_from_a_newer_version_is_rejected(run, tmp_path):
-    give_tables(tmp_path / "var")
+    copy_migrated_db(tmp_path / "var")
     with closing(sqlite3.connect(tmp_path / "var" / "site.sqlite3")) as database:
         database.execute(
             "INSERT INTO django_migrations (app, name, applied) "

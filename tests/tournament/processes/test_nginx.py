@@ -21,12 +21,12 @@ import pytest
 
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pymw_bridge.boinc.protocol.account_rpc import passwd_hash
-from tests.live_site import ROOT, answers, free_port
-from tests.migrated_db import give_tables
+from tests.live_site import ROOT, free_port, is_listening
+from tests.migrated_db import copy_migrated_db
 from tests.nginx import Proxy, nginx
 from tests.seed_site import PASSWORD
 from tests.subprocesses import Program, await_true
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 from tournament.processes.doctor import proxy as doctor
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("nginx")]
@@ -56,10 +56,10 @@ def web(folder: Path) -> Iterator[tuple[int, int]]:
         "WEB_PORT": str(port),
     }
     settings = {**os.environ, **environment}
-    give_tables(folder / "var")
+    copy_migrated_db(folder / "var")
     subprocess.run([sys.executable, "-m", "tests.seed_site", "people"], env=settings, check=True)
     with Program([*MANAGE, "web", "--skip-checks"], environment) as program:
-        await_true(lambda: answers(port), "the site answers", program.process, log=str)
+        await_true(lambda: is_listening(port), "the site answers", program.process, log=str)
         yield port, public
 
 
@@ -173,8 +173,8 @@ def as_the_site(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Any:
     settings.HTTPS = True
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
     settings.PYMW_INTERFACE = "fallback"
-    monkeypatch.setattr(doctor, "SECONDS", PLENTY)
-    monkeypatch.setattr(doctor, "SILENCE", PLENTY)
+    monkeypatch.setattr(doctor, "REQUEST_TIMEOUT", LONG_TIMEOUT)
+    monkeypatch.setattr(doctor, "REJECTION_TIMEOUT", LONG_TIMEOUT)
 
     def ask(proxy: Proxy) -> list[str]:
         settings.SITE_URL = proxy.https
@@ -228,7 +228,7 @@ def test_an_undeclared_proxy_is_detected(
 ):
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https") if behind_proxy else None
     seen = {"address": address, "port": port, "forwarded": True}
-    assert [found.hint for found in doctor._wrong_address(seen, "5000")] == hint
+    assert [found.hint for found in doctor._check_client_ip(seen, "5000")] == hint
 
 
 def test_a_port_that_bypasses_the_proxy_is_detected(proxy: Proxy, as_the_site: Any, settings: Any):

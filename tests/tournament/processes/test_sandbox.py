@@ -11,7 +11,7 @@ from django.core.management import CommandError
 
 from pacman_engine import numpy_image
 from tests.live_site import ROOT
-from tests.migrated_db import give_tables
+from tests.migrated_db import copy_migrated_db
 from tests.subprocesses import await_true
 from tournament.processes import sandbox
 
@@ -26,18 +26,18 @@ def no_image(settings, monkeypatch, tmp_path):
 
 
 def test_an_existing_image_is_not_rebuilt(monkeypatch):
-    monkeypatch.setattr(sandbox, "BUILD", ["/nowhere"])
+    monkeypatch.setattr(sandbox, "BUILD_COMMAND", ["/nowhere"])
     output: list[str] = []
-    sandbox.prepare(output.append)
+    sandbox.prepare_image(output.append)
     assert output == []
 
 
 def test_builder_output_is_forwarded_and_its_last_line_is_the_error(no_image, monkeypatch):
     message = "pacman_engine: componentize-py is missing."
-    monkeypatch.setattr(sandbox, "BUILD", [word.format(message) for word in BROKEN])
+    monkeypatch.setattr(sandbox, "BUILD_COMMAND", [word.format(message) for word in BROKEN])
     output: list[str] = []
     with pytest.raises(CommandError, match=r"\. componentize-py is missing\.") as error:
-        sandbox.prepare(output.append)
+        sandbox.prepare_image(output.append)
     assert error.value.returncode == 2
     assert output == ["first", message]
 
@@ -45,8 +45,8 @@ def test_builder_output_is_forwarded_and_its_last_line_is_the_error(no_image, mo
 @pytest.mark.parametrize("backend", ["native", "process"])
 def test_other_backends_need_no_image(no_image, settings, monkeypatch, backend):
     settings.SANDBOX = backend
-    monkeypatch.setattr(sandbox, "BUILD", ["/nowhere"])
-    sandbox.prepare(print)
+    monkeypatch.setattr(sandbox, "BUILD_COMMAND", ["/nowhere"])
+    sandbox.prepare_image(print)
 
 
 MAKES_NUMPY = """
@@ -61,21 +61,21 @@ with numpy_image._work().working(None) as tell:
 def test_the_numpy_image_is_built_only_on_request(no_image, settings, monkeypatch):
     settings.IMAGES.mkdir()
     settings.NUMPY = True
-    monkeypatch.setattr(sandbox, "BUILD", [sys.executable, "-c", MAKES_NUMPY])
+    monkeypatch.setattr(sandbox, "BUILD_COMMAND", [sys.executable, "-c", MAKES_NUMPY])
     numpy_image.want()  # a request left over from before this start
-    numpy = sandbox.NumpyForOthers()
+    numpy = sandbox.NumpyBuilder()
 
     def at_its_step() -> bool:
         return numpy_image.standing().text == "step ['--numpy']"
 
     for _ in range(2):
-        numpy.look()
+        numpy.start_if_requested()
         assert numpy._building is None or numpy._building.poll() is not None
         numpy_image.want()
-        numpy.look()
+        numpy.start_if_requested()
         building = numpy._building
         await_true(at_its_step, "its step", building, log=lambda: "")
-        numpy.look()
+        numpy.start_if_requested()
         assert numpy._building is building
         building.kill()
         building.wait()
@@ -86,7 +86,7 @@ def test_the_numpy_image_is_built_only_on_request(no_image, settings, monkeypatc
 def test_up_worker_and_master_do_not_start_without_an_image(tmp_path, command):
     blocked = tmp_path / "file"
     blocked.touch()
-    give_tables(tmp_path / "var")
+    copy_migrated_db(tmp_path / "var")
     own = {"VAR_DIR": str(tmp_path / "var"), "IMAGES_DIR": str(blocked / "images")}
     done = subprocess.run(
         [sys.executable, "manage.py", command],

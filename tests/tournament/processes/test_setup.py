@@ -22,15 +22,15 @@ class Machine:
         self.bin.mkdir()
         self.policy = folder / "policy-rc.d"
         self.calls = folder / "calls"
-        self.has("env", 'while [ "${1%%=*}" != "$1" ]; do shift; done; exec "$@"')
+        self.add_command("env", 'while [ "${1%%=*}" != "$1" ]; do shift; done; exec "$@"')
 
-    def has(self, name: str, script: str) -> None:
+    def add_command(self, name: str, script: str) -> None:
         path = self.bin / name
         path.write_text(f"#!/bin/sh\n{script}\n")
         path.chmod(0o755)
 
-    def records(self, name: str) -> None:
-        self.has(name, f'echo {name} "$@" >> "{self.calls}"')
+    def add_recording_command(self, name: str) -> None:
+        self.add_command(name, f'echo {name} "$@" >> "{self.calls}"')
 
     def run(self, script: str, *arguments: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
@@ -52,15 +52,15 @@ SHIM = 'echo "python3.13: command not found" >&2; exit 127'
 
 
 def test_the_first_working_python_is_chosen(machine: Machine):
-    machine.has("python3.13", SHIM)
-    machine.has("python3.12", REAL)
-    machine.has("python3", REAL)
+    machine.add_command("python3.13", SHIM)
+    machine.add_command("python3.12", REAL)
+    machine.add_command("python3", REAL)
     found = machine.run("find-python.sh")
     assert found.stdout.strip() == str(machine.bin / "python3.12")
 
 
 def test_an_old_python_is_rejected_with_installation_advice(machine: Machine):
-    machine.has("python3", OLD)
+    machine.add_command("python3", OLD)
     found = machine.run("find-python.sh")
     assert found.returncode == 2
     assert "needs Python 3.11 or later" in found.stderr
@@ -68,8 +68,8 @@ def test_an_old_python_is_rejected_with_installation_advice(machine: Machine):
 
 
 def test_root_installs_what_is_missing(machine: Machine):
-    machine.has("id", "echo 0")
-    machine.records("apt-get")
+    machine.add_command("id", "echo 0")
+    machine.add_recording_command("apt-get")
     done = machine.run("system-packages.sh", "chromium", "libmariadb-dev")
     assert done.returncode == 0, done.stderr
     update, install = machine.calls.read_text().splitlines()
@@ -78,9 +78,9 @@ def test_root_installs_what_is_missing(machine: Machine):
 
 
 def test_sudo_without_a_password_is_used(machine: Machine):
-    machine.has("id", "echo 1000")
-    machine.has("sudo", '[ "$1" = -n ] && exit 0; exec "$@"')
-    machine.records("apt-get")
+    machine.add_command("id", "echo 1000")
+    machine.add_command("sudo", '[ "$1" = -n ] && exit 0; exec "$@"')
+    machine.add_recording_command("apt-get")
     assert machine.run("system-packages.sh", "chromium").returncode == 0
     assert "chromium" in machine.calls.read_text()
 
@@ -90,13 +90,13 @@ def with_services(machine: Machine) -> Machine:
     """Return a system, run as root, whose `apt-get install` records the service
     policy's exit code.
     """
-    machine.has("id", "echo 0")
+    machine.add_command("id", "echo 0")
     ask = f'"$POLICY_FILE"; echo "the policy says $?" >> "{machine.calls}"'
-    machine.has("apt-get", f'if [ "$1" = install ]; then {ask}; fi')
+    machine.add_command("apt-get", f'if [ "$1" = install ]; then {ask}; fi')
     for name in ("tee", "chmod", "rm"):
-        machine.has(name, f'exec {shutil.which(name)} "$@"')
-    machine.records("systemctl")
-    machine.records("update-rc.d")
+        machine.add_command(name, f'exec {shutil.which(name)} "$@"')
+    machine.add_recording_command("systemctl")
+    machine.add_recording_command("update-rc.d")
     return machine
 
 
@@ -121,17 +121,17 @@ def test_an_existing_service_policy_is_kept(with_services: Machine):
 
 
 def test_an_installation_that_fails_leaves_no_policy_behind(with_services: Machine):
-    with_services.has("apt-get", '[ "$1" = update ]')
+    with_services.add_command("apt-get", '[ "$1" = update ]')
     assert with_services.run("system-packages.sh", "boinc-client").returncode != 0
     assert not with_services.policy.exists()
 
 
 @pytest.mark.parametrize("sudo", ["exit 1", None])
 def test_without_rights_the_exact_command_is_printed(machine: Machine, sudo: str | None):
-    machine.has("id", "echo 1000")
-    machine.records("apt-get")
+    machine.add_command("id", "echo 1000")
+    machine.add_recording_command("apt-get")
     if sudo:
-        machine.has("sudo", sudo)
+        machine.add_command("sudo", sudo)
     done = machine.run("system-packages.sh", "chromium", "mariadb-server-core")
     assert done.returncode == 2
     assert (

@@ -11,8 +11,12 @@ from django.utils import timezone
 from PIL import Image
 
 from pacman_engine.replay import verify
-from tests.tournament.factories import enter, finish, make_teams, make_tournament
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.tournaments.models import Match
@@ -25,8 +29,8 @@ from tournament.results.replays.services import request_gif
 @pytest.fixture
 def gif(transactional_db, finish_work):
     """Play a real match, render it with the real background work, and return its `Gif` row."""
-    started(enter_agents("baseline", "greedy"), length=24)
-    play(workers=1)
+    started_tournament(make_builtin_teams("baseline", "greedy"), length=24)
+    run_master(workers=1)
     finish_work()
     return Gif.objects.get()
 
@@ -85,14 +89,14 @@ def test_gifs_are_rendered_after_the_last_match_or_when_first_viewed(
     woken = []
     monkeypatch.setattr(work, "wake", lambda kind, pk: kind == "ratings" or woken.append(pk))
     tournament = make_tournament(state="running")
-    jobs = enter(tournament, make_teams(3))
-    looked_at, other = (request_gif(match=finish(job).matches.first()) for job in jobs[:2])
+    jobs = enter_teams(tournament, make_teams(3))
+    looked_at, other = (request_gif(match=finish_job(job).matches.first()) for job in jobs[:2])
     work.sweep()
     assert woken == []
     with django_capture_on_commit_callbacks(execute=True):
         anonymous.get(looked_at.match.job.get_absolute_url())
     assert woken == [looked_at.pk]
-    finish(jobs[2])
+    finish_job(jobs[2])
     with django_capture_on_commit_callbacks(execute=True):
         assert finish_if_complete(tournament=tournament)
     assert woken[1:] == [looked_at.pk, other.pk]
@@ -103,7 +107,7 @@ def test_gifs_are_rendered_after_the_last_match_or_when_first_viewed(
 @pytest.mark.django_db
 def test_a_missing_replay_or_match_is_not_found(anonymous):
     tournament = make_tournament(state="running")
-    match = finish(enter(tournament, make_teams(2))[0]).matches.first()
+    match = finish_job(enter_teams(tournament, make_teams(2))[0]).matches.first()
     assert anonymous.get(reverse("replays:replay", args=[match.pk])).status_code == 404
     assert anonymous.get(reverse("replays:replay", args=[9999])).status_code == 404
 
@@ -111,7 +115,7 @@ def test_a_missing_replay_or_match_is_not_found(anonymous):
 @pytest.mark.django_db
 def test_a_gif_that_cannot_be_rendered_fails_and_the_page_reports_it(anonymous, finish_work):
     tournament = make_tournament(state="running")
-    job = finish(enter(tournament, make_teams(2))[0])
+    job = finish_job(enter_teams(tournament, make_teams(2))[0])
     gif = request_gif(match=job.matches.get(number=1))
     for _ in range(work.MAX_FAILURES):
         finish_work()
@@ -124,9 +128,9 @@ def test_a_gif_that_cannot_be_rendered_fails_and_the_page_reports_it(anonymous, 
 def test_the_latest_gif_is_a_finished_one(django_assert_num_queries):
     assert latest_gif() is None
     tournament = make_tournament(state="running")
-    jobs = enter(tournament, make_teams(3))
+    jobs = enter_teams(tournament, make_teams(3))
     for number, job in enumerate(jobs):
-        match = finish(job).matches.get(number=1)
+        match = finish_job(job).matches.get(number=1)
         drawn = {} if number == 2 else {"state": "done", "finished_at": timezone.now()}
         Gif.objects.create(match=match, sha256=f"{number:064x}", **drawn)
     with django_assert_num_queries(2):
@@ -163,9 +167,9 @@ def test_a_lost_replay_returns_404_with_an_explanation(gif, ada, anonymous, clie
 @pytest.mark.django_db
 def test_an_instructor_can_retry_all_failed_gifs(ada, client_of):
     tournament = make_tournament(state="running")
-    for job in enter(tournament, make_teams(3)):
-        gif = request_gif(match=finish(job).matches.get(number=1))
-        work.fail(work.claim(Gif, gif.pk), "OSError: [Errno 28]", for_good=True)
+    for job in enter_teams(tournament, make_teams(3)):
+        gif = request_gif(match=finish_job(job).matches.get(number=1))
+        work.fail(work.claim(Gif, gif.pk), "OSError: [Errno 28]", permanent=True)
     client = client_of(ada)
     assert "Failed GIFs: 3" in client.get("/instructor/").content.decode()
     page = client.post("/instructor/work/again/", {"kind": "gifs"}, follow=True)

@@ -10,7 +10,14 @@ from django.db import transaction
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.tournament.factories import enter, finish, keep, make_teams, make_tournament, season
+from tests.tournament.factories import (
+    enter_teams,
+    finish_job,
+    make_played_tournament,
+    make_teams,
+    make_tournament,
+    store_totals,
+)
 from tests.tournament.results.standings.reference import tallies
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Entry, Job, Tournament
@@ -24,10 +31,10 @@ from tournament.results.standings.models import (
     TeamTotals,
     TournamentTotals,
 )
-from tournament.results.standings.points import Played, Tally
+from tournament.results.standings.points import JobResult, Tally
 from tournament.results.standings.selectors import head_to_head, standings
 from tournament.results.standings.statistics import Statistics, count_matches, statistics
-from tournament.results.totals import keep_missing
+from tournament.results.totals import store_missing_totals
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
@@ -42,7 +49,7 @@ def expected():
     for tournament in Tournament.objects.filter(state=TournamentState.FINISHED):
         active = {e.pk: e.team_id for e in tournament.entries.filter(state=EntryState.ACTIVE)}
         jobs = [
-            Played(j.first_id, j.second_id, j.outcome, j.score, j.first_wins, j.second_wins)
+            JobResult(j.first_id, j.second_id, j.outcome, j.score, j.first_wins, j.second_wins)
             for j in tournament.jobs.filter(state=JobState.DONE, annulled="")
         ]
         for entry, tally in tallies(active, jobs).items():
@@ -77,52 +84,52 @@ def assert_totals_match_jobs():
     assert EntryTotals.objects.count() == Entry.objects.filter(tournament__in=over).count()
 
 
-def play(draw):
+def play(rng):
     """Pick a random job and, if it is waiting, finish it or mark it as undecided."""
-    job = draw.choice(list(Job.objects.filter(tournament__state__in=["running", "paused"])))
-    if job.state == JobState.WAITING and draw.random() < 0.2:
+    job = rng.choice(list(Job.objects.filter(tournament__state__in=["running", "paused"])))
+    if job.state == JobState.WAITING and rng.random() < 0.2:
         Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED)
     elif job.state == JobState.WAITING:
-        finish(job, draw.choice(list(JobWinner)), faults=draw.choice([[], ["crash"]]))
+        finish_job(job, rng.choice(list(JobWinner)), faults=rng.choice([[], ["crash"]]))
 
 
-def play_all(draw):
+def play_all(rng):
     for job in Job.objects.filter(state=JobState.WAITING, tournament__state="running"):
-        finish(job, draw.choice(list(JobWinner)))
+        finish_job(job, rng.choice(list(JobWinner)))
 
 
-def end(draw):
-    controls.finish_if_complete(tournament=draw.choice(list(Tournament.objects.all())))
+def end(rng):
+    controls.finish_if_complete(tournament=rng.choice(list(Tournament.objects.all())))
 
 
-def take_out(draw):
-    state = draw.choice([EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
-    entry = draw.choice(list(Entry.objects.all()))
-    controls.take_out(entry=entry, state=state, reason="", actor=None)
+def take_out(rng):
+    state = rng.choice([EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
+    entry = rng.choice(list(Entry.objects.all()))
+    controls.remove_entry(entry=entry, state=state, reason="", actor=None)
 
 
-def reinstate(draw):
-    controls.reinstate(entry=draw.choice(list(Entry.objects.all())), actor=None)
+def reinstate(rng):
+    controls.reinstate(entry=rng.choice(list(Entry.objects.all())), actor=None)
 
 
-def requeue(draw):
-    controls.requeue(job=draw.choice(list(Job.objects.all())), actor=None)
+def requeue(rng):
+    controls.requeue(job=rng.choice(list(Job.objects.all())), actor=None)
 
 
-def distrust(draw):
-    controls.play_afresh(job=draw.choice(list(Job.objects.all())), actor=None, why="")
+def distrust(rng):
+    controls.reset_job(job=rng.choice(list(Job.objects.all())), actor=None, why="")
 
 
-def drop(draw):
-    controls.drop(job=draw.choice(list(Job.objects.all())), actor=None)
+def drop(rng):
+    controls.annul_job(job=rng.choice(list(Job.objects.all())), actor=None)
 
 
-def count_again(draw):
-    controls.count_again(job=draw.choice(list(Job.objects.exclude(annulled=""))), actor=None)
+def count_again(rng):
+    controls.restore_job(job=rng.choice(list(Job.objects.exclude(annulled=""))), actor=None)
 
 
-def cancel(draw):
-    controls.cancel(tournament=draw.choice(list(Tournament.objects.all())), actor=None)
+def cancel(rng):
+    controls.cancel(tournament=rng.choice(list(Tournament.objects.all())), actor=None)
 
 
 EVENTS = [play, play_all, end, take_out, reinstate, requeue, distrust, drop, count_again, cancel]
@@ -139,7 +146,7 @@ def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed)
         teams = make_teams(4)
         for name, counts in (("Cup", True), ("Trial run", False), ("Second cup", True)):
             tournament = make_tournament(name, state=TournamentState.RUNNING, counts=counts)
-            enter(tournament, rng.sample(teams, 3))
+            enter_teams(tournament, rng.sample(teams, 3))
         play_all(rng)
         for tournament in Tournament.objects.all():
             controls.finish_if_complete(tournament=tournament)
@@ -155,34 +162,34 @@ def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed)
 
 
 def test_a_reopened_tournament_has_no_totals_until_it_finishes_again():
-    tournament = season(3)
+    tournament = make_played_tournament(3)
     before = leaderboard()
     controls.requeue(job=tournament.jobs.first(), actor=None)
     assert leaderboard() == []
     assert sum(line.tally.jobs for line in standings(tournament)) == 4
-    finish(tournament.jobs.first(), JobWinner.DRAW)
+    finish_job(tournament.jobs.first(), JobWinner.DRAW)
     controls.finish_if_complete(tournament=tournament)
     assert {line.team for line in leaderboard()} == {line.team for line in before}
 
 
 def test_a_running_tournament_adds_to_head_to_head_results():
-    teams = [entry.team for entry in season(2).entries.all()]
+    teams = [entry.team for entry in make_played_tournament(2).entries.all()]
     tournament = make_tournament("Tonight", state=TournamentState.RUNNING)
-    finish(enter(tournament, teams)[0])
+    finish_job(enter_teams(tournament, teams)[0])
     (line,) = head_to_head(teams[0])
     assert line.tally.jobs == 2
     assert statistics().total.matches == 6
 
 
 def test_updating_totals_twice_changes_nothing():
-    tournament = season(3)
+    tournament = make_played_tournament(3)
     before = stored(), SiteTotals.row().statistics
-    keep(tournament)
+    store_totals(tournament)
     assert (stored(), SiteTotals.row().statistics) == before
 
 
 def test_migrate_stores_missing_totals_of_finished_tournaments():
-    finished = [season(3, name="one"), season(4, name="two")]
+    finished = [make_played_tournament(3, name="one"), make_played_tournament(4, name="two")]
     tables = [standings(tournament) for tournament in finished]
     before = stored(), SiteTotals.row().statistics
     with transaction.atomic():
@@ -192,4 +199,4 @@ def test_migrate_stores_missing_totals_of_finished_tournaments():
     call_command("migrate", verbosity=0)
     assert (stored(), SiteTotals.row().statistics) == before
     assert [standings(tournament) for tournament in finished] == tables
-    assert keep_missing() == 0
+    assert store_missing_totals() == 0

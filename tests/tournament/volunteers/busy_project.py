@@ -8,18 +8,18 @@ from types import SimpleNamespace
 
 from django.utils import timezone
 
-from tests.tournament.factories import enter, finish, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tests.tournament.volunteers.project import (
-    fail,
-    give_result,
+    make_app_version,
     make_device,
+    make_failed_result,
     make_host,
+    make_result,
+    make_returned_result,
+    make_sent_result,
     make_server,
     make_volunteer,
     make_workunit,
-    publish,
-    send,
-    settle,
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import Failure
@@ -31,20 +31,20 @@ FORGED = "Its moves do not lead to the score that it reported."
 MAC = {"os_name": "Darwin", "platform": "arm64-apple-darwin", "cpu_model": "Apple M2"}
 
 
-def person(name, **fields):
+def get_or_create_user(name, **fields):
     values = {"email": f"{name}@uni.example", **fields}
     return User.objects.get_or_create(username=name, defaults=values)[0]
 
 
-def make_scene():
+def make_busy_project():
     """Create a row for every case that the volunteer pages can show, and return them in a
     namespace.
 
     ada is the instructor, and bob is the student who contributes most.
     """
-    publish()
+    make_app_version()
     ada, bob, eve, kim, zoe = (
-        person(name, **({"role": "instructor"} if name == "ada" else {}))
+        get_or_create_user(name, **({"role": "instructor"} if name == "ada" else {}))
         for name in ("ada", "bob", "eve", "kim", "zoe")
     )
     people = {
@@ -71,31 +71,33 @@ def make_scene():
     tournament = make_tournament(
         state=TournamentState.RUNNING, computed_by="volunteers", engine_version="1"
     )
-    jobs = enter(tournament, make_teams(5, prefix="Nightshift"))
+    jobs = enter_teams(tournament, make_teams(5, prefix="Nightshift"))
     running, waiting, provisional, faulty, done, lost, *rest = jobs
     for job in (running, provisional, faulty):
         job.state, job.progress, job.lease_until = JobState.RUNNING, 0.4, timezone.now()
         job.save()
-    send(make_workunit(running), laptop, progress=0.37)
+    make_sent_result(make_workunit(running), laptop, progress=0.37)
     for job in rest[:2]:
-        send(make_workunit(job), laptop, progress=0.8, ago=700.0)
-    give_result(make_workunit(waiting, reach=Reach.TRUSTED, ago=9000.0))
+        make_sent_result(make_workunit(job), laptop, progress=0.8, ago=700.0)
+    make_result(make_workunit(waiting, reach=Reach.TRUSTED, ago=9000.0))
     half = make_workunit(provisional)
-    settle(half, laptop, ValidateState.INCONCLUSIVE)
-    send(half, lab, progress=0.1, ago=60.0)
+    make_returned_result(half, laptop, ValidateState.INCONCLUSIVE)
+    make_sent_result(half, lab, progress=0.1, ago=60.0)
     strict = make_workunit(faulty, needs_trusted=True)
-    settle(strict, laptop, ValidateState.INCONCLUSIVE, faults=True)
-    give_result(strict, for_trusted=True)
+    make_returned_result(strict, laptop, ValidateState.INCONCLUSIVE, faults=True)
+    make_result(strict, for_trusted=True)
     agreed = make_workunit(done)
-    settle(agreed, lab, digest="cd" * 32)
-    settle(agreed, laptop, digest="cd" * 32)
-    settle(agreed, forger, ValidateState.INVALID, problem=FORGED)
-    finish(done)
+    make_returned_result(agreed, lab, digest="cd" * 32)
+    make_returned_result(agreed, laptop, digest="cd" * 32)
+    make_returned_result(agreed, forger, ValidateState.INVALID, problem=FORGED)
+    finish_job(done)
     sad = make_workunit(lost)
-    fail(sad, laptop, exit_status=195, stderr="worker: the runtime image is damaged\n")
-    fail(sad, tower, Outcome.NO_REPLY)
-    fail(sad, forger, Outcome.CLIENT_DETACHED)
-    give_result(sad)
+    make_failed_result(
+        sad, laptop, exit_status=195, stderr="worker: the runtime image is damaged\n"
+    )
+    make_failed_result(sad, tower, Outcome.NO_REPLY)
+    make_failed_result(sad, forger, Outcome.CLIENT_DETACHED)
+    make_result(sad)
     Failure.objects.create(job=lost, attempt=1, host="laptop", message="The image was damaged.")
     record(action="admit", sentence="Admitted bob.", actor=ada, user=bob)
     record(action="trust", sentence=f"Trusted {lab}.", actor=ada, host=lab)

@@ -77,7 +77,7 @@ def make_workunit(job=None, *, ago=HOUR, **fields):
     return Workunit.objects.create(**values)
 
 
-def give_result(workunit, host=None, **fields):
+def make_result(workunit, host=None, **fields):
     """Create a result for the workunit. The result is unsent unless `fields` override its state."""
     number = workunit.results.count()
     values = {
@@ -90,10 +90,10 @@ def give_result(workunit, host=None, **fields):
     return Result.objects.create(workunit=workunit, **values)
 
 
-def send(workunit, host, *, progress=0.4, ago=300.0, **fields):
+def make_sent_result(workunit, host, *, progress=0.4, ago=300.0, **fields):
     """Create an in-progress result that was sent to `host` `ago` seconds ago."""
     sent = time.time() - ago
-    return give_result(
+    return make_result(
         workunit,
         host,
         server_state=ServerState.IN_PROGRESS,
@@ -105,10 +105,12 @@ def send(workunit, host, *, progress=0.4, ago=300.0, **fields):
     )
 
 
-def settle(workunit, host, validate_state=ValidateState.VALID, *, ago=900.0, **fields):
+def make_returned_result(
+    workunit, host, validate_state=ValidateState.VALID, *, ago=900.0, **fields
+):
     """Create a result that `host` has returned. The first valid result becomes canonical."""
     sent = time.time() - ago
-    result = give_result(
+    result = make_result(
         workunit,
         host,
         **{
@@ -131,14 +133,14 @@ def settle(workunit, host, validate_state=ValidateState.VALID, *, ago=900.0, **f
     return result
 
 
-def fail(workunit, host, outcome=Outcome.CLIENT_ERROR, *, ago=1800.0, **fields):
+def make_failed_result(workunit, host, outcome=Outcome.CLIENT_ERROR, *, ago=1800.0, **fields):
     """Create a result that ended unsuccessfully with `outcome`."""
     sent = time.time() - ago
     values = {"sent": sent, "deadline": sent + HOUR, "received": sent + 60, **fields}
-    return give_result(workunit, host, server_state=ServerState.OVER, outcome=outcome, **values)
+    return make_result(workunit, host, server_state=ServerState.OVER, outcome=outcome, **values)
 
 
-def publish(platform="x86_64-pc-linux-gnu", number=100):
+def make_app_version(platform="x86_64-pc-linux-gnu", number=100):
     """Create an app version for `platform`."""
     return AppVersion.objects.create(
         app_name="pacman",
@@ -149,7 +151,7 @@ def publish(platform="x86_64-pc-linux-gnu", number=100):
     )
 
 
-def forget_workunits(*workunits):
+def purge_workunits(*workunits):
     """Purge the given workunits, or all workunits if none is given, as the site does
     with old ones.
     """

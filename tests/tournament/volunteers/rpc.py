@@ -19,10 +19,10 @@ from tests.pymw_bridge.boinc.fake_client import (
     LINUX,
     OUTPUT,
     PC,
-    Caller,
-    done,
+    FakeClient,
     md5,
-    submitted,
+    store_workunits,
+    success_report,
     upload_header,
 )
 from tournament.core.files import store
@@ -45,10 +45,10 @@ def publish_app(number: int = 100) -> AppVersion:
     return DjangoStore().add_app_version(version)
 
 
-def submit(how_many: int = 1, **fields: object) -> list[Workunit]:
+def submit_workunits(how_many: int = 1, **fields: object) -> list[Workunit]:
     """Create workunits that each have one private input file and one queued result."""
     units = [_workunit(next(NUMBERS), **fields) for _ in range(how_many)]
-    return submitted(DjangoStore(), units)
+    return store_workunits(DjangoStore(), units)
 
 
 def _workunit(number: int, **fields: object) -> Workunit:
@@ -70,7 +70,7 @@ def _workunit(number: int, **fields: object) -> Workunit:
     return replace(unit, **fields)
 
 
-def device_of(user, *, admitted: bool = True, name: str = "laptop"):
+def make_volunteer_device(user, *, admitted: bool = True, name: str = "laptop"):
     """Create a device for `user`, and set whether the user is an admitted volunteer."""
     device = create_device(user=user, name=name)
     volunteer = volunteer_of(user=user)
@@ -84,7 +84,7 @@ def _computer() -> HostInfo:
 
 
 @dataclass
-class BoincClient(Caller):
+class BoincClient(FakeClient):
     """A fake BOINC client on one computer, attached with a device's account key."""
 
     host: HostInfo = field(default_factory=_computer)
@@ -92,7 +92,7 @@ class BoincClient(Caller):
 
     @classmethod
     def of(cls, user, **options) -> BoincClient:
-        return cls(device_key(device_of(user, **options)))
+        return cls(device_key(make_volunteer_device(user, **options)))
 
     def ask(self, *, work: float = 1e6, **fields: object) -> SchedulerReply:
         """Send a scheduler request for `work` seconds of work, and return the reply."""
@@ -114,7 +114,7 @@ class BoincClient(Caller):
 
     def report(self, *names: str, content: bytes = OUTPUT) -> SchedulerReply:
         """Report the named results as computed and uploaded."""
-        reports = tuple(done(name, content) for name in names)
+        reports = tuple(success_report(name, content) for name in names)
         return self.ask(work=0.0, results=reports, other_results=self.rest(*names))
 
     def get(self, url: str, **headers: str):

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from pymw_bridge.boinc.protocol.account_rpc import find_schedulers, passwd_hash
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
+from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
 from tournament.volunteers.account_keys import email_password
 from tournament.volunteers.models import Device
 from tournament.volunteers.services.people import reset_password, volunteer_of
@@ -85,7 +85,7 @@ def test_clients_cannot_create_accounts(client):
 
 def test_email_and_boinc_password_give_a_working_key(client, bob):
     publish_app()
-    submit()
+    submit_workunits()
     volunteer = volunteer_of(user=bob)
     volunteer.admitted = True
     volunteer.save()
@@ -149,7 +149,7 @@ def test_known_and_unknown_emails_take_the_same_work(
 
 def test_guessing_is_throttled_even_for_the_right_password(client, bob):
     password = email_password(volunteer_of(user=bob))
-    for _ in range(attach.LOOKUP_ADDRESS.tries):
+    for _ in range(attach.LOOKUP_PER_EMAIL_AND_IP.tries):
         assert error_of(look_up(client, bob.email, "wrong")) == "-206"
     refused = look_up(client, bob.email, password)
     assert error_of(refused) == "-1"
@@ -159,7 +159,7 @@ def test_guessing_is_throttled_even_for_the_right_password(client, bob):
 
 
 def test_many_emails_from_one_client_address_are_throttled(client):
-    for number in range(attach.LOOKUP_PLACE.tries):
+    for number in range(attach.LOOKUP_PER_IP.tries):
         look_up(client, f"{number}@uni.example", "wrong")
     assert error_of(look_up(client, "another@uni.example", "wrong")) == "-1"
 

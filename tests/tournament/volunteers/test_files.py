@@ -9,8 +9,8 @@ import pytest
 from django.db import OperationalError
 
 from tests.pymw_bridge.boinc.fake_client import OUTPUT
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
-from tournament.core.http.concurrency import TAKING, Slots, slots
+from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
+from tournament.core.http.concurrency import BOINC_DOWNLOADS, Slots, slots
 from tournament.volunteers import account_keys, project
 from tournament.volunteers.models import Result
 from tournament.volunteers.services.devices import revoke_device
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.django_db
 def at_work(bob):
     """Return a client that has been assigned one result, and its scheduler reply."""
     publish_app()
-    submit()
+    submit_workunits()
     client = BoincClient.of(bob)
     return client, client.ask(work=1.0)
 
@@ -64,7 +64,7 @@ def test_an_upload_is_streamed_regardless_of_form_size_limits(at_work, settings)
 
 def test_an_upload_needs_the_token_of_its_own_result(at_work, ada):
     client, _ = at_work
-    submit()
+    submit_workunits()
     other = BoincClient.of(ada).ask(work=1.0).outputs[0].upload_urls[0]
     wrong = "/".join([*upload_url(at_work).split("/")[:-1], other.split("/")[-1]])
     assert client.upload(wrong).status == -1
@@ -103,11 +103,11 @@ def test_malicious_file_names_are_rejected(client, name):
 
 def test_too_many_concurrent_uploads_get_a_transient_error(at_work, monkeypatch):
     crowded = Slots(1)
-    crowded.take()
+    crowded.acquire()
     monkeypatch.setattr(files, "slots", lambda kind: crowded)
     client, _ = at_work
     assert client.upload(upload_url(at_work)).status == 1
-    crowded.give_back()
+    crowded.release()
     assert client.upload(upload_url(at_work)).status == 0
 
 
@@ -192,7 +192,7 @@ def test_a_missing_file_returns_404(client, program, settings, tmp_path):
 def test_a_download_releases_its_slot(client, program, settings, monkeypatch):
     one = Slots(1)
     monkeypatch.setattr(files, "slots", lambda kind: one)
-    monkeypatch.setattr(files, "SHORT", 1)
+    monkeypatch.setattr(files, "MAX_SMALL_DOWNLOAD_BYTES", 1)
     path = urlsplit(program[0].urls[0]).path
     for _ in range(3):
         response = client.get(path)
@@ -204,12 +204,12 @@ def test_a_download_releases_its_slot(client, program, settings, monkeypatch):
         part = client.get(path, headers={"Range": "bytes=0-1"})
         assert part.status_code == 206
         list(part.streaming_content)
-    one.take()
+    one.acquire()
 
 
 def test_small_files_need_no_download_slot(client, program, monkeypatch):
     none = Slots(1)
-    none.take()
+    none.acquire()
     monkeypatch.setattr(files, "slots", lambda kind: none)
     file, content = program
     path = urlsplit(file.urls[0]).path
@@ -220,7 +220,7 @@ def test_small_files_need_no_download_slot(client, program, monkeypatch):
 
 def test_there_are_fewer_slots_than_threads(settings):
     assert settings.WEB_THREADS > 1
-    assert slots(TAKING) is slots(TAKING)
+    assert slots(BOINC_DOWNLOADS) is slots(BOINC_DOWNLOADS)
 
 
 def test_the_token_secret_is_derived_from_the_secret_key(settings):
@@ -231,7 +231,7 @@ def test_the_token_secret_is_derived_from_the_secret_key(settings):
 
 
 def test_staging_an_existing_file_does_not_overwrite_it(settings):
-    (unit,) = submit()
+    (unit,) = submit_workunits()
     (file,) = unit.files
     content = project.locate(file).read_bytes()
     project.stage(file, b"never read, since it is there")

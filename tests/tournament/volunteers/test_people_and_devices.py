@@ -112,7 +112,7 @@ def test_admission_and_revocation_are_each_logged_once(ada, bob):
         people.admit(user=bob, actor=ada)
     assert people.volunteer_of(user=bob).admitted_by == ada
     for _ in range(2):
-        people.unadmit(user=bob, actor=ada)
+        people.revoke_admission(user=bob, actor=ada)
     assert not people.volunteer_of(user=bob).is_admitted
     assert events() == [("admit", "ada"), ("unadmit", "ada")]
 
@@ -127,5 +127,5 @@ def test_the_boinc_password_can_be_reset(bob):
 
 def test_a_name_is_shown_only_if_the_user_opts_in(bob):
     assert not people.volunteer_of(user=bob).shows_name
-    people.show_name(user=bob, shows_name=True)
+    people.set_name_visibility(user=bob, shows_name=True)
     assert people.volunteer_of(user=bob).shows_name

@@ -7,13 +7,13 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
-from tournament.domain.permissions import TABLE, Audience, Resource
+from tournament.domain.permissions import PERMISSIONS, Audience, Resource
 from tournament.web.boinc.urls import before_attaching, urlpatterns
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 TOKEN = "0" * 32
 # Maps each URL pattern to its HTTP method and the status code for a request without a key or token.
-WALK = {
+ENDPOINTS = {
     "": ("get", 200),
     "get_project_config.php": ("get", 200),
     "lookup_account.php": ("get", 200),
@@ -32,16 +32,16 @@ def path_of(route):
 
 
 def test_every_client_url_is_covered():
-    assert {str(entry.pattern) for entry in urlpatterns} == set(WALK)
+    assert {str(entry.pattern) for entry in urlpatterns} == set(ENDPOINTS)
 
 
 def test_the_permission_table_opens_client_urls_to_everybody():
-    assert TABLE[Resource.BOINC] == frozenset(Audience)
+    assert PERMISSIONS[Resource.BOINC] == frozenset(Audience)
 
 
-@pytest.mark.parametrize("route", WALK)
+@pytest.mark.parametrize("route", ENDPOINTS)
 def test_a_session_grants_no_extra_access(route, ada, bob, client_of):
-    method, status = WALK[route]
+    method, status = ENDPOINTS[route]
     responses = [
         getattr(browser, method)(path_of(route))
         for browser in (Client(), client_of(bob), client_of(ada))

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from pymw_bridge.boinc.validation.purge import Purger
-from tests.tournament.volunteers.busy_project import make_scene
+from tests.tournament.volunteers.busy_project import make_busy_project
 from tests.tournament.volunteers.rpc import BoincClient
 from tournament.domain.accounts.models import User
 from tournament.results.standings.selectors import standings
@@ -17,8 +17,8 @@ from tournament.volunteers.models import Host, ProjectEvent, Result, Workunit, W
 from tournament.volunteers.project import project_settings
 from tournament.volunteers.states import AssimilateState, FileDeleteState
 from tournament.web.volunteers.queries.mine import contribution_of
-from tournament.web.volunteers.queries.of_job import whereabouts
-from tournament.web.volunteers.queries.public import givers, place_of, totals
+from tournament.web.volunteers.queries.of_job import job_attempts
+from tournament.web.volunteers.queries.public import contributors, rank_of, totals
 from tournament.web.volunteers.queries.staff import open_workunits
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
@@ -31,7 +31,7 @@ def scene(ada, bob, eve):
     """Return a busy project in which the `agreed` workunit is finished and its files
     are deleted.
     """
-    made = make_scene()
+    made = make_busy_project()
     made.done.hosts = [made.laptop.pk, made.lab.pk]
     made.done.save()
     done = {"file_delete_state": FileDeleteState.DONE}
@@ -67,8 +67,8 @@ def test_purging_keeps_credit_and_standings(scene):
     def earned():
         return (
             totals(),
-            [(each.pk, each.credit, each.valid, each.host_count) for each in givers()],
-            [(contribution_of(each), place_of(each.volunteer)) for each in people],
+            [(each.pk, each.credit, each.valid, each.host_count) for each in contributors()],
+            [(contribution_of(each), rank_of(each.volunteer)) for each in people],
             list(Host.objects.order_by("pk").values()),
             DjangoStore().established([each.pk for each in people]),
             standings(scene.tournament),
@@ -82,8 +82,8 @@ def test_purging_keeps_credit_and_standings(scene):
 
 def test_a_job_keeps_the_hosts_that_computed_it(scene):
     purge(31)
-    where = whereabouts(scene.done, None)
-    assert len(where.remembered) == 2
+    where = job_attempts(scene.done, None)
+    assert len(where.recorded_hosts) == 2
     assert where.lines == []
 
 

@@ -14,10 +14,10 @@ from django.core.management import CommandError, call_command
 from pacman_engine import ENGINE_VERSION
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
 from pymw_bridge.boinc.rows import InputFile
-from pymw_bridge.boinc.signing import SigningKey, verify, verify_file, verify_introduction
+from pymw_bridge.boinc.signing import SigningKey, verify, verify_file, verify_successor
 from tests.pymw_bridge.boinc.fake_client import LINUX
 from tests.pymw_bridge.boinc.workers import write_worker
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
+from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
 from tournament.core.files import store
 from tournament.volunteers import project
 from tournament.volunteers.boinc_store import DjangoStore
@@ -59,7 +59,7 @@ def key():
 def published():
     """Return the published app version, after checking that all legacy apps share its files."""
     versions = {version.app_name: version for version in DjangoStore().app_versions([LINUX])}
-    assert set(versions) == set(project.FORMER_APPS)
+    assert set(versions) == set(project.LEGACY_APPS)
     assert len({(version.number, version.files) for version in versions.values()}) == 1
     return versions[project.APP_NAME]
 
@@ -91,20 +91,20 @@ def test_a_program_that_was_signed_elsewhere_is_published(key, bob):
     (file,) = published().files
     public = DjangoStore().public_file(file.name)
     assert project.locate(public).read_bytes() == b"a program"
-    submit()
+    submit_workunits()
     assert BoincClient.of(bob).ask().results
 
 
 def test_a_program_of_an_older_release_gets_no_jobs_that_it_cannot_play(bob):
     publish_app()  # like release 0.1.0, which supported one engine version
-    submit(app_name=CURRENT_APP)
+    submit_workunits(app_name=CURRENT_APP)
     client = BoincClient.of(bob)
     assert not client.ask().results
-    (old,) = submit()
+    (old,) = submit_workunits()
     assert [result.wu_name for result in client.ask().results] == [old.name]
 
 
-def native(*platforms, **options):
+def write_native_worker(*platforms, **options):
     write_worker(Path("native"), *platforms, **options)
 
 
@@ -118,14 +118,14 @@ def sent_to(person, platform=LINUX):
 
 
 def test_a_native_worker_is_signed_and_published_for_all_systems_at_once(key, bob):
-    native(LINUX, WINDOWS, MAC)
+    write_native_worker(LINUX, WINDOWS, MAC)
     release("sign", "native", "--key", "key")
     Path("key").unlink()
     output = release("publish", "native")
     assert output.count("1.00") == 3
     versions = DjangoStore().app_versions([WINDOWS, MAC, LINUX])
     assert {version.platform for version in versions} == {WINDOWS, MAC, LINUX}
-    submit(app_name=CURRENT_APP)
+    submit_workunits(app_name=CURRENT_APP)
     reply = BoincClient.of(bob).ask(platforms=(WINDOWS,))
     (version,) = reply.app_versions
     assert [(ref.open_name, ref.main_program) for ref in version.file_refs] == [
@@ -147,7 +147,7 @@ def test_clients_are_offered_a_compressed_worker_and_image(key, bob):
     name = sha256(content).hexdigest()
     image = InputFile("image_1", "image", name, "0" * 32, len(content), sticky=True)
     project.stage(image, content)
-    submit(files=(image,))
+    submit_workunits(files=(image,))
     client = BoincClient.of(bob)
     for file in client.ask().files:
         (url,) = file.gzipped_urls
@@ -159,7 +159,7 @@ def test_clients_are_offered_a_compressed_worker_and_image(key, bob):
 
 
 def test_an_unsigned_or_wrongly_signed_native_worker_is_rejected_entirely(key):
-    native(LINUX, WINDOWS)
+    write_native_worker(LINUX, WINDOWS)
     assert "is not signed" in release_error("publish", "native")
     Path("other").write_bytes(SigningKey.generate().dump())
     assert "key that the site uses" in release_error("publish", "native", "--key", "other")
@@ -171,7 +171,7 @@ def test_an_unsigned_or_wrongly_signed_native_worker_is_rejected_entirely(key):
 
 def test_every_publication_gets_its_own_version_number(key):
     release("publish", "worker", "--key", "key")
-    native(LINUX, WINDOWS)
+    write_native_worker(LINUX, WINDOWS)
     assert release("publish", "native", "--key", "key").count("1.01") == 2
     assert "1.02" in release("publish", "worker", "--key", "key")
     assert "exists" in release_error("publish", "native", "--key", "key", "--number", "1.01")
@@ -181,10 +181,10 @@ def test_every_publication_gets_its_own_version_number(key):
 
 def test_the_native_worker_has_priority_over_a_legacy_program(key, bob):
     release("publish", "worker", "--key", "key")
-    native(LINUX)
+    write_native_worker(LINUX)
     release("publish", "native", "--key", "key")
-    submit(app_name=project.APPS["2"])
-    old = submit(app_name=project.APPS["1"])  # its image contains no program
+    submit_workunits(app_name=project.APPS["2"])
+    old = submit_workunits(app_name=project.APPS["1"])  # its image contains no program
     reply = BoincClient.of(bob).ask()
     apps = {unit.name: unit.app_name for unit in reply.workunits}
     assert sorted(apps.values()) == [project.APP_NAME, project.native_app()]
@@ -192,16 +192,16 @@ def test_the_native_worker_has_priority_over_a_legacy_program(key, bob):
 
 
 def test_jobs_in_an_old_image_need_the_legacy_program(key, bob):
-    native(LINUX, WINDOWS)
+    write_native_worker(LINUX, WINDOWS)
     release("publish", "native", "--key", "key")
-    submit(app_name=project.APPS["1"])
+    submit_workunits(app_name=project.APPS["1"])
     assert sent_to(bob, WINDOWS) == sent_to(bob, LINUX) == set()
 
 
 def test_a_native_worker_plays_nothing_that_needs_another_wasmtime(key, bob):
-    native(WINDOWS, wasmtime="1.0.0")
+    write_native_worker(WINDOWS, wasmtime="1.0.0")
     release("publish", "native", "--key", "key")
-    submit(app_name=CURRENT_APP)
+    submit_workunits(app_name=CURRENT_APP)
     assert sent_to(bob, WINDOWS) == set()
 
 
@@ -216,7 +216,7 @@ def test_a_native_worker_plays_nothing_that_needs_another_wasmtime(key, bob):
     ],
 )
 def test_conflicting_options_are_rejected_with_advice(key, words):
-    native(LINUX)
+    write_native_worker(LINUX)
     output = release_error(*words)
     assert "--" in output or "make worker" in output
     assert not AppVersion.objects.exists()
@@ -224,8 +224,8 @@ def test_conflicting_options_are_rejected_with_advice(key, words):
 
 def test_a_legacy_program_gets_the_jobs_that_it_supports(key, bob):
     release("publish", "worker", "--key", "key")
-    submit(app_name=CURRENT_APP)
-    units = [submit(app_name=app)[0].name for app in project.FORMER_APPS]
+    submit_workunits(app_name=CURRENT_APP)
+    units = [submit_workunits(app_name=app)[0].name for app in project.LEGACY_APPS]
     assert {result.wu_name for result in BoincClient.of(bob).ask().results} == set(units)
 
 
@@ -269,7 +269,7 @@ def test_a_new_key_must_be_signed_by_the_previous_key(key):
     release("introduce", "new.pub", "--key", "key", "--to", "introduction")
     assert "publish the app again" in release("use", "new.pub", "--introduction", "introduction")
     keys = keyring()
-    assert verify_introduction(former, keys.public_key, keys.introductions[former])
+    assert verify_successor(former, keys.public_key, keys.introductions[former])
     assert DjangoStore().app_versions([LINUX]) == []
     release("publish", "worker", "--key", "new")
     assert published().number == 101
@@ -282,7 +282,7 @@ def test_a_client_that_trusts_the_previous_key_receives_the_new_one(key, bob):
     release("use", "new.pub", "--introduction", "introduction")
     reply: SchedulerReply = BoincClient.of(bob).ask(code_sign_key=former.strip())
     assert reply.code_sign_key.strip() == keyring().public_key.strip()
-    assert verify_introduction(former, reply.code_sign_key, reply.code_sign_key_signature)
+    assert verify_successor(former, reply.code_sign_key, reply.code_sign_key_signature)
 
 
 def test_an_introduction_signed_by_another_key_is_rejected(key):
@@ -340,7 +340,7 @@ def test_doctor_reports_that_no_program_is_published(settings, key):
     publish_app(99)
     release("publish", "worker", "--key", "key")
     assert "older release" in check_program()[0].msg
-    native(WINDOWS)
+    write_native_worker(WINDOWS)
     release("publish", "native", "--key", "key", "--number", "1.00")
     assert check_program() == []
     assert project.playable_apps() == set(project.APPS.values())

@@ -13,15 +13,21 @@ from pymw_bridge.boinc.protocol import read_reply
 from pymw_bridge.boinc.protocol.request import ReportedResult
 from pymw_bridge.boinc.signing import SigningKey
 from pymw_bridge.boinc.states import ClientState, ServerState
-from tests.pymw_bridge.boinc.fake_client import is_put_off
-from tests.tournament.volunteers.rpc import SCHEDULER, BoincClient, device_of, publish_app, submit
-from tournament.core.http.concurrency import SILENCE, Slots
+from tests.pymw_bridge.boinc.fake_client import is_deferred
+from tests.tournament.volunteers.rpc import (
+    SCHEDULER,
+    BoincClient,
+    make_volunteer_device,
+    publish_app,
+    submit_workunits,
+)
+from tournament.core.http.concurrency import SOCKET_TIMEOUT, Slots
 from tournament.volunteers.account_keys import device_key
 from tournament.volunteers.keyring import Keyring, save_keyring
 from tournament.volunteers.models import Device, Host, Result
 from tournament.volunteers.services.devices import revoke_device
 from tournament.volunteers.services.hosts import distrust
-from tournament.volunteers.services.people import unadmit
+from tournament.volunteers.services.people import revoke_admission
 from tournament.web.boinc import scheduler
 
 pytestmark = pytest.mark.django_db
@@ -32,7 +38,7 @@ MAX_QUERIES = 17  # per RPC, plus one for each result that it writes
 @pytest.fixture
 def work():
     publish_app()
-    return submit(6)
+    return submit_workunits(6)
 
 
 def test_an_admitted_volunteers_host_gets_work_and_a_host_id(bob, work):
@@ -69,7 +75,7 @@ def test_a_report_of_64_large_results_is_accepted(bob, work):
 
 @pytest.mark.parametrize("name", sorted(path.name for path in RECORDINGS.glob("*_request.xml")))
 def test_recorded_requests_of_real_clients_are_parsed(name, bob, work):
-    key = device_key(device_of(bob))
+    key = device_key(make_volunteer_device(bob))
     body = (
         (RECORDINGS / name).read_bytes().replace(b"0123456789abcdef0123456789abcdef", key.encode())
     )
@@ -88,7 +94,7 @@ def test_an_unadmitted_users_host_attaches_but_gets_only_a_message(bob, work):
 def test_a_revoked_admission_stops_further_work(ada, bob, work):
     client = BoincClient.of(bob)
     client.ask(work=1.0)
-    unadmit(user=bob, actor=ada)
+    revoke_admission(user=bob, actor=ada)
     assert not client.ask().results
 
 
@@ -139,7 +145,7 @@ def test_a_malformed_request_gets_a_valid_reply(client, body):
 
 
 def test_an_oversized_request_is_rejected_unread(client):
-    body = b"x" * (scheduler.MAX_REQUEST + 1)
+    body = b"x" * (scheduler.MAX_REQUEST_BYTES + 1)
     response = client.post(SCHEDULER, body, content_type="text/xml")
     assert response.status_code == 413
 
@@ -179,9 +185,9 @@ def test_clients_are_deferred_during_a_database_outage(bob, work, monkeypatch):
         raise OperationalError(2006, "server has gone away")
 
     with monkeypatch.context() as away:
-        away.setattr("tournament.volunteers.account_keys.device_of_key", gone)
+        away.setattr("tournament.volunteers.account_keys.device_id_from_key", gone)
         reply = client.ask()
-    assert is_put_off(reply)
+    assert is_deferred(reply)
     assert client.ask().results
 
 
@@ -199,12 +205,12 @@ def test_a_server_error_does_not_log_request_secrets(client, monkeypatch, caplog
 
 def test_too_many_concurrent_requests_are_deferred(client, monkeypatch):
     crowded = Slots(1)
-    crowded.take()
+    crowded.acquire()
     monkeypatch.setattr(scheduler, "slots", lambda kind: crowded)
     response = client.post(SCHEDULER, b"", content_type="text/xml")
     assert response.status_code == 200
-    assert is_put_off(read_reply(response.content))
-    crowded.give_back()
+    assert is_deferred(read_reply(response.content))
+    crowded.release()
     response = client.post(SCHEDULER, b"", content_type="text/xml")
     assert "could not read" in read_reply(response.content).messages[0].text
 
@@ -221,7 +227,7 @@ def test_a_scheduler_rpc_costs_few_queries(bob, work, django_assert_max_num_quer
 
 
 def test_a_longer_queue_costs_no_more_queries(bob, work, django_assert_max_num_queries):
-    submit(300)
+    submit_workunits(300)
     client = BoincClient.of(bob)
     client.ask(work=1.0)
     with django_assert_max_num_queries(MAX_QUERIES + 20) as queries:
@@ -233,7 +239,7 @@ def test_the_socket_of_a_client_has_a_short_timeout(client):
     here, there = socket.socketpair()
     with here, there:
         client.post(SCHEDULER, b"", content_type="text/xml", **{"gunicorn.socket": here})
-        assert here.gettimeout() == SILENCE
+        assert here.gettimeout() == SOCKET_TIMEOUT
 
 
 def test_a_request_whose_body_times_out_is_deferred(client):
@@ -242,13 +248,13 @@ def test_a_request_whose_body_times_out_is_deferred(client):
             raise TimeoutError("timed out")
 
     response = client.post(SCHEDULER, b"x" * 9, content_type="text/xml", **{"wsgi.input": Silent()})
-    assert is_put_off(read_reply(response.content))
+    assert is_deferred(read_reply(response.content))
 
 
 def test_a_request_whose_body_is_too_slow_is_deferred(client, monkeypatch):
-    monkeypatch.setattr(scheduler, "SLOWEST", -1.0)
+    monkeypatch.setattr(scheduler, "READ_TIMEOUT", -1.0)
     response = client.post(SCHEDULER, b"x", content_type="text/xml")
-    assert is_put_off(read_reply(response.content))
+    assert is_deferred(read_reply(response.content))
 
 
 def test_a_reply_has_a_content_length(client):

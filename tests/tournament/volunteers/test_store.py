@@ -53,7 +53,7 @@ class TestTheStoreInDjangoUnderThreads(InDjango, StoreUnderThreads):
             return execute(sql, *given)
 
         with connection.execute_wrapper(deadlock), suppress(StoreUnavailable):
-            store.atomically(lambda: store.judge_host(host.id, valid=1))
+            store.atomically(lambda: store.record_outcomes(host.id, valid=1))
         assert store.host(host.id).valid == (1 if times == 2 else 0)
 
 
@@ -83,7 +83,7 @@ def test_each_queue_query_uses_its_own_index(index, ask):
 @pytest.mark.django_db
 def test_the_assignees_of_results_are_read_from_an_index():
     with CaptureQueriesContext(connection) as captured:
-        DjangoStore().takers([1, 2])
+        DjangoStore().recipients([1, 2])
     (query,) = captured
     explain = "EXPLAIN QUERY PLAN" if connection.vendor == "sqlite" else "EXPLAIN"
     with connection.cursor() as cursor:

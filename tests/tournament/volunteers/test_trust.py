@@ -11,7 +11,7 @@ from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.states import ErrorMask, Outcome, Reach, ServerState, ValidateState
 from pymw_bridge.boinc.validation.daemon import Daemon
 from pymw_bridge.boinc.validation.output_check import DocumentJudge
-from tests.tournament.factories import season
+from tests.tournament.factories import make_played_tournament
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.domain.tournaments.models import AuditEvent, Job
 from tournament.pipeline.controls import cancel, requeue
@@ -74,7 +74,7 @@ def in_progress(workunit, host):
 @pytest.fixture
 def jobs():
     """Return two finished jobs of a finished tournament."""
-    season(teams=3)
+    make_played_tournament(teams=3)
     return list(Job.objects.order_by("pk")[:2])
 
 
@@ -150,7 +150,7 @@ def test_distrust_discards_a_canonical_result_that_is_not_yet_stored(ada, host, 
 def test_revoking_an_admission_expires_the_users_results(ada, bob, host):
     people.admit(user=bob, actor=ada)
     mine = in_progress(make_workunit(), host)
-    people.unadmit(user=bob, actor=ada)
+    people.revoke_admission(user=bob, actor=ada)
     mine.refresh_from_db()
     assert mine.deadline <= time.time()
 
@@ -191,7 +191,7 @@ def test_an_aborted_workunit_is_cancelled_at_once(ada):
     (row,) = due()
     assert row.error_mask & ErrorMask.CANCELLED
     assert actions() == ["abort"]
-    with pytest.raises(workunits.NotUnderWay):
+    with pytest.raises(workunits.WorkunitEnded):
         workunits.abort(workunit=workunit, actor=ada)
 
 
@@ -206,7 +206,7 @@ def test_reissuing_a_workunit_expires_its_running_results(ada, host):
 def test_a_workunit_that_has_ended_is_not_reissued(ada, host):
     workunit = make_workunit()
     compute(workunit, host, canonical=True)
-    with pytest.raises(workunits.NotUnderWay):
+    with pytest.raises(workunits.WorkunitEnded):
         workunits.reissue(workunit=workunit, actor=ada)
 
 

@@ -11,7 +11,7 @@ from tournament.domain.tournaments import labels
 from tournament.web.tournaments import forms
 
 COMMENT = re.compile(r"{#.*?#}|{% comment %}.*?{% endcomment %}", re.DOTALL)
-OF_THE_SERVER = re.compile(r"manage\.py|\b[A-Z]+(_[A-Z]+)+\b|\b[A-Z_]+=[a-z0-9]")
+SERVER_COMMAND_OR_SETTING = re.compile(r"manage\.py|\b[A-Z]+(_[A-Z]+)+\b|\b[A-Z_]+=[a-z0-9]")
 
 
 def test_no_template_mentions_a_server_command_or_setting():
@@ -20,11 +20,11 @@ def test_no_template_mentions_a_server_command_or_setting():
     found = {
         str(path.relative_to(ROOT)): match[0]
         for path in templates
-        if (match := OF_THE_SERVER.search(COMMENT.sub("", path.read_text("utf-8"))))
+        if (match := SERVER_COMMAND_OR_SETTING.search(COMMENT.sub("", path.read_text("utf-8"))))
     }
     assert found == {}
 
 
 def test_no_backend_choice_label_mentions_a_server_command_or_setting():
-    texts = [*forms.BACKENDS.values(), *labels.CHOICES.values()]
-    assert [text for text in texts if OF_THE_SERVER.search(text)] == []
+    texts = [*forms.BACKENDS.values(), *labels.COMPUTED_BY_DESCRIPTIONS.values()]
+    assert [text for text in texts if SERVER_COMMAND_OR_SETTING.search(text)] == []

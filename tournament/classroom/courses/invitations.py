@@ -14,12 +14,12 @@ from django.utils import timezone
 from tournament.core.background import work
 from tournament.core.background.mail import UNDELIVERED, send_again
 from tournament.core.background.work import WorkState
-from tournament.domain.agents.people import invitation_words, open_places
+from tournament.domain.agents.people import invitation_text, unclaimed_entries
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import AnyCourse, InvitationMail
 
 KIND = "mails"
-QUIET = timedelta(minutes=10)
+MIN_RESEND_INTERVAL = timedelta(minutes=10)
 """Minimum time between two invitation emails to one person, even if staff request more."""
 
 
@@ -30,12 +30,14 @@ def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
     `people` limits the recipients to these enrolment primary keys. Undelivered invitations are
     retried, and people who were invited earlier get a reminder.
     """
-    found = open_places().filter(course=lock(course)).exclude(email="")
+    found = unclaimed_entries().filter(course=lock(course)).exclude(email="")
     if people is not None:
         found = found.filter(pk__in=people)
     undelivered = InvitationMail.objects.filter(UNDELIVERED, enrolment__in=found).order_by("pk")
     retried = sum(map(send_again, undelivered))
-    due_for_reminder = Q(mail__state=WorkState.DONE, mail__finished_at__lt=timezone.now() - QUIET)
+    due_for_reminder = Q(
+        mail__state=WorkState.DONE, mail__finished_at__lt=timezone.now() - MIN_RESEND_INTERVAL
+    )
     before = dict(found.filter(Q(mail=None) | due_for_reminder).values_list("pk", "mail__state"))
     InvitationMail.objects.filter(enrolment__in=before).delete()
     InvitationMail.objects.bulk_create(
@@ -47,10 +49,10 @@ def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
 
 
 def compose(mail: InvitationMail) -> EmailMessage | None:
-    person = open_places().filter(pk=mail.enrolment_id).exclude(email="").first()
+    person = unclaimed_entries().filter(pk=mail.enrolment_id).exclude(email="").first()
     if person is None:
         return None
-    context = {"person": person, "words": invitation_words(person)}
+    context = {"person": person, "words": invitation_text(person)}
     text = render_to_string("courses/invitation_mail.txt", context)
     subject = f"{'Reminder: your' if mail.is_reminder else 'Your'} invitation to {person.course}"
     return EmailMessage(subject, text, to=[person.email])

@@ -13,11 +13,11 @@ from tournament.classroom.series import services as series
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
-from tournament.domain.accounts.names import free_slug
+from tournament.domain.accounts.names import unique_slug
 from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole
 from tournament.domain.layouts.models import CourseLayout
-from tournament.domain.tournaments.selectors import UNDER_WAY
+from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
 
 
 def create_course(
@@ -34,7 +34,7 @@ def create_course(
         practice_limits = ("practice_matches", "comparisons", "comparison_matches")
         rules = {name: getattr(follows, name) for name in (*practice_limits, *ACCESS_RULES)} | rules
     with _atomic_with_unique_name():
-        slug = free_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
+        slug = unique_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
         course = Course.objects.create(name=name, slug=slug, **rules)
         if follows is not None:
             CourseLayout.objects.bulk_create(
@@ -58,7 +58,7 @@ def change_course(*, course: Course, **fields: str | int) -> None:
             setattr(row, name, value)
         row.save()
         if row.zone != zone:
-            series.follow_zone(course=row)
+            series.apply_time_zone(course=row)
 
 
 @transaction.atomic
@@ -69,7 +69,7 @@ def archive(*, course: Course) -> None:
     """
     row = lock(course)
     for tournament in row.tournaments.select_for_update().order_by("pk"):
-        if tournament.state in UNDER_WAY:
+        if tournament.state in IN_PROGRESS_STATES:
             raise Refusal(
                 f"{tournament} is still in progress. Wait for it to finish, or cancel it, before"
                 " you archive the course."

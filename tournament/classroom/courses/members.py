@@ -14,32 +14,32 @@ from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
-from tournament.domain.agents.people import open_places, team_of
-from tournament.domain.courses.enrolment import check_change, lock, mirror_role
+from tournament.domain.agents.people import team_of, unclaimed_entries
+from tournament.domain.courses.enrolment import check_role_change, lock, sync_user_role
 from tournament.domain.courses.models import CourseRole, Enrolment, InvitationMail
 from tournament.domain.tournaments.models import Participant
 
-USED = (
+INVITATION_USED = (
     "This invitation has already been used or was withdrawn. If you have an account, sign in."
     " Otherwise, ask your instructor for a new invitation."
 )
 
 
-def claim(*, place: Enrolment, user: User) -> None:
+def claim_roster_entry(*, entry: Enrolment, user: User) -> None:
     """Link a roster entry to `user`, who takes over its role, team and past tournaments.
 
     A user who is already in a team stays in that team. The caller must have verified that the entry
     belongs to the user. Raises Refusal if the entry is no longer open or the user is already on the
     roster.
     """
-    atomically(lambda: _claim(place, user))
+    atomically(lambda: _claim(entry, user))
 
 
 def _claim(entry: Enrolment, user: User) -> None:
     course = lock(entry.course_id)
-    person = open_places().filter(pk=entry.pk, token=entry.token).first()
+    person = unclaimed_entries().filter(pk=entry.pk, token=entry.token).first()
     if person is None:
-        raise Refusal(USED)
+        raise Refusal(INVITATION_USED)
     own = course.enrolments.filter(user=user).first()
     if own and own.on_roster and not own.has_left:
         raise Refusal(
@@ -48,7 +48,9 @@ def _claim(entry: Enrolment, user: User) -> None:
         )
     placeholder = person.user
     has_team = Membership.objects.filter(course=course, user=user).exists()
-    assignment.place(course, {placeholder: None, **({} if has_team else {user: team_of(person)})})
+    assignment.apply_moves(
+        course, {placeholder: None, **({} if has_team else {user: team_of(person)})}
+    )
     entered = list(user.participations.values_list("entry__tournament", flat=True))
     Participant.objects.filter(user=placeholder, entry__tournament__in=entered).delete()
     Participant.objects.filter(user=placeholder).update(user=user)
@@ -63,7 +65,7 @@ def _claim(entry: Enrolment, user: User) -> None:
     person.save(update_fields=["user", "role"])
     InvitationMail.objects.filter(enrolment=person).delete()
     _delete_placeholders([placeholder.pk])
-    mirror_role(user)
+    sync_user_role(user)
 
 
 def remove(*, person: Enrolment, by: User) -> None:
@@ -75,8 +77,8 @@ def remove(*, person: Enrolment, by: User) -> None:
     def change() -> None:
         course = lock(person.course_id)
         for fresh in course.enrolments.filter(pk=person.pk):
-            check_change(fresh, CourseRole.STUDENT, by)
-            assignment.place(course, {fresh.user: None})
+            check_role_change(fresh, CourseRole.STUDENT, by)
+            assignment.apply_moves(course, {fresh.user: None})
             mark_left([fresh])
 
     atomically(change)
@@ -91,7 +93,7 @@ def mark_left(people: Sequence[Enrolment]) -> None:
     rows.update(has_left=True, role=CourseRole.STUDENT)
     for one in people:
         if one.user.is_instructor:
-            mirror_role(one.user)
+            sync_user_role(one.user)
     unclaimed = rows.filter(user__is_placeholder=True, user__participations=None)
     users = list(unclaimed.values_list("user", flat=True))
     rows.filter(user__in=users).delete()

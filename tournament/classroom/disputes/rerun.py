@@ -21,9 +21,9 @@ from tournament.core.background import work
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match
-from tournament.pipeline.blockers import obstacle
-from tournament.pipeline.dispatch.dispatcher import Played, Pymw, submit
-from tournament.results.notices.services import News, tell_teams
+from tournament.pipeline.blockers import blocking_reason
+from tournament.pipeline.dispatch.dispatcher import PymwMaster, PymwTask, submit
+from tournament.results.notices.services import Notification, notify_teams
 
 from .models import MAX_TEXT, Contest
 
@@ -34,35 +34,35 @@ log = logging.getLogger(__name__)
 class _Rerun:
     contest: Contest
     match: Match
-    told: Any  # the original replay
-    task: Played
+    original_replay: Any  # the original replay
+    task: PymwTask
 
 
-class Replayer:
+class DisputeRunner:
     """The part of the master's main loop that re-runs disputed matches.
 
     Only one dispute is handled at a time, so that tournaments continue to make progress.
     """
 
-    def __init__(self, pymw: Pymw) -> None:
+    def __init__(self, pymw: PymwMaster) -> None:
         self._pymw = pymw
-        self._flight: _Rerun | None = None
+        self._rerun: _Rerun | None = None
 
     def step(self) -> bool:
-        rerun = self._flight
+        rerun = self._rerun
         try:
             if rerun is None:
-                return self._begin()
+                return self._start_next()
             if rerun.task.done():
                 _record_outcome(rerun)
-                self._flight = None
+                self._rerun = None
             elif _lease_half_expired(rerun):
-                work.keep(rerun.contest)
+                work.renew_lease(rerun.contest)
         except work.LeaseLost:
-            self._flight = None
+            self._rerun = None
         return True
 
-    def _begin(self) -> bool:
+    def _start_next(self) -> bool:
         unfinished = (work.WorkState.QUEUED, work.WorkState.RUNNING)
         keys = Contest.objects.filter(state__in=unfinished).values_list("pk", flat=True)
         contest = next(filter(None, (work.claim(Contest, key) for key in keys)), None)
@@ -71,7 +71,7 @@ class Replayer:
         job = contest.job
         match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
         problem = (
-            obstacle(job.spec)
+            blocking_reason(job.spec)
             if match
             else (
                 "The pairing was requeued after this re-run was requested, so the match no longer"
@@ -84,12 +84,12 @@ class Replayer:
             with suppress(store.Missing):
                 original = json.loads(store.get(match.replay_sha256))
                 task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
-                self._flight = _Rerun(contest, match, original, task)
+                self._rerun = _Rerun(contest, match, original, task)
                 return True
         work.fail(
             contest,
             problem or "A file that the match needs is missing from the server.",
-            for_good=True,
+            permanent=True,
         )
         return True
 
@@ -103,12 +103,12 @@ def _record_outcome(rerun: _Rerun) -> None:
     contest, match, job = rerun.contest, rerun.match, rerun.contest.job
     try:
         played = rerun.task.result()["matches"][match.number - 1]["replay"]
-        difference = first_difference(rerun.told, played)
+        difference = first_difference(rerun.original_replay, played)
     except Exception as error:
         log.warning("Could not re-run the match for the %s", contest, exc_info=error)
         work.fail(contest, "A server error occurred.")
         return
-    end = "error" if rerun.told["faults"] else "score"
+    end = "error" if rerun.original_replay["faults"] else "score"
     answer = (
         f"The re-run was identical to the original, with the same {counted(match.moves, 'move')}"
         f" and the same {end}."
@@ -120,7 +120,7 @@ def _record_outcome(rerun: _Rerun) -> None:
     with transaction.atomic():
         work.finish(contest, answer=answer[:MAX_TEXT], is_same=not difference)
         if contest.team_id:
-            notification = News(f"contest-{contest.pk}", job.tournament.name, answer,
+            notification = Notification(f"contest-{contest.pk}", job.tournament.name, answer,
                         f"matches/{match.pk}/", "View match", job.tournament_id,
                         job.finished_at)  # fmt: skip
-            tell_teams(job.tournament.course_id, {contest.team_id: notification})
+            notify_teams(job.tournament.course_id, {contest.team_id: notification})

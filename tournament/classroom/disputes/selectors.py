@@ -7,17 +7,17 @@ from django.urls import reverse
 
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Match
-from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import STARTED_STATES
 
 from .models import Contest
 
 
-def contests_of(match: Match) -> QuerySet[Contest]:
+def disputes_of(match: Match) -> QuerySet[Contest]:
     return Contest.objects.filter(job=match.job_id, evidence_digest=match.evidence_digest)
 
 
-def undecided() -> QuerySet[Contest]:
+def open_disputes() -> QuerySet[Contest]:
     """Return the open disputes whose match still exists.
 
     Each dispute is annotated with `match`, the primary key of the disputed match.
@@ -27,11 +27,11 @@ def undecided() -> QuerySet[Contest]:
     return found.annotate(match=Subquery(same.values("pk")[:1])).filter(match__isnull=False)
 
 
-def needs(course: Course) -> list[Need]:
+def todo_items(course: Course) -> list[TodoItem]:
     """Return an instructor's to-do item for each open dispute in the course. Runs one query."""
-    found = undecided().filter(team__course=course).select_related("team")
+    found = open_disputes().filter(team__course=course).select_related("team")
     return [
-        Need(
+        TodoItem(
             f"{one.team} has disputed a match. {one.answer}",
             reverse("replays:match", args=[vars(one)["match"]]),
             link="View dispute",

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from django.db import transaction
 
 from tournament.core.background import work
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments import rulings
@@ -16,15 +16,15 @@ from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
-from tournament.results.notices.results import tell_of_job
+from tournament.results.notices.results import notify_job_change
 from tournament.results.replays.models import Gif
 from tournament.results.standings import aggregates, systems
-from tournament.results.standings.points import Place
+from tournament.results.standings.points import RankedTeam
 
 from .models import Contest
-from .selectors import contests_of, undecided
+from .selectors import disputes_of, open_disputes
 
-MOST_OPEN = 3
+MAX_OPEN_DISPUTES = 3
 # Stored in `Job.annulled` and compared later, so a new wording needs a data migration.
 ALL_ANNULLED = "all three matches are annulled."
 
@@ -38,19 +38,19 @@ class Preview:
     """
 
     job: Job
-    changes: list[tuple[Place, Place]]
+    changes: list[tuple[RankedTeam, RankedTeam]]
 
 
 @transaction.atomic
-def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Actor) -> None:
+def open_dispute(*, match: Match, team: Team | None, reason: str, actor: controls.Actor) -> None:
     """Open a dispute, which queues a re-run of the match. The recorded result is not changed.
 
     `team` is None for an instructor's request. Raises Refusal if a re-run was already requested,
     the team has too many open disputes, or the match no longer counts.
     """
-    hold(Tournament.objects.filter(pk=match.job.tournament_id))
+    lock_rows(Tournament.objects.filter(pk=match.job.tournament_id))
     job = _lock_job(match)
-    if known := contests_of(match).filter(team=team).first():
+    if known := disputes_of(match).filter(team=team).first():
         if work.retry(known):
             return
         raise Refusal("A re-run has already been requested. Its result is shown above the replay.")
@@ -66,47 +66,50 @@ def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Act
 
 def accept(*, match: Match, team: Team) -> None:
     """Close the team's dispute because the team accepts the result of the re-run."""
-    contests_of(match).filter(team=team, state=work.WorkState.DONE).update(is_open=False)
+    disputes_of(match).filter(team=team, state=work.WorkState.DONE).update(is_open=False)
 
 
 def preview(match: Match, ruling: str) -> Preview:
     """Return the effect of a ruling on the job and the standings, without saving anything."""
     job, tournament = copy(match.job), match.job.tournament.in_full()
     _apply(job, match, ruling)
-    entries, before = list(tournament.entries.select_related("team")), aggregates.played(tournament)
+    entries, before = (
+        list(tournament.entries.select_related("team")),
+        aggregates.counted_results(tournament),
+    )
     this = (job.round, job.first_id, job.second_id)
     after = [one for one in before if (one.round, one.first, one.second) != this]
     if job.counts:
-        after.append(aggregates.played_of(job))
-    old = {place.key: place for place in systems.places(tournament, entries, before)}
-    both = ((old[place.key], place) for place in systems.places(tournament, entries, after))
+        after.append(aggregates.job_result(job))
+    old = {place.key: place for place in systems.rank_entries(tournament, entries, before)}
+    both = ((old[place.key], place) for place in systems.rank_entries(tournament, entries, after))
     return Preview(job, [(a, b) for a, b in both if (a.rank, a.tally) != (b.rank, b.tally)])
 
 
-def rule(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> None:
+def apply_ruling(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> None:
     """Apply an instructor's ruling to a match, close its disputes and notify both teams.
 
     Raises Refusal if the tournament was cancelled or the match no longer exists.
     """
-    with controls.changing(match.job.tournament) as row:
+    with controls.locked_tournament(match.job.tournament) as row:
         job = _lock_job(match)
         _apply(job, match, ruling)
-        job.save(update_fields=[*rulings.FIELDS, "annulled"])
+        job.save(update_fields=[*rulings.RESULT_FIELDS, "annulled"])
         # The ruling may change which match represents the job. The job's page renders that GIF.
         Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0).delete()
         Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)
-        contests_of(match).update(is_open=False)
+        disputes_of(match).update(is_open=False)
         description = f"{match.ruling_words(ruling)}. Reason: {reason}"
         message = f"Ruling on match {match.number} of {job.key}: {description}"
         record(tournament=row, actor=actor, action="rule", sentence=message, job=job)
-        tell_of_job(job, description, match)
+        notify_job_change(job, description, match)
 
 
 def _check_quota(team: Team) -> None:
-    if undecided().filter(team=team).count() >= MOST_OPEN:
+    if open_disputes().filter(team=team).count() >= MAX_OPEN_DISPUTES:
         raise Refusal(
-            f"Your team already has {MOST_OPEN} open disputes. Before you open another, close one"
-            " by accepting its result, or wait for an instructor's ruling."
+            f"Your team already has {MAX_OPEN_DISPUTES} open disputes. Before you open another, "
+            "close one by accepting its result, or wait for an instructor's ruling."
         )
 
 
@@ -123,7 +126,7 @@ def _lock_job(match: Match) -> Job:
 def _apply(job: Job, match: Match, ruling: str) -> None:
     matches = {one.pk: one for one in Match.objects.filter(job=job)} | {match.pk: copy(match)}
     matches[match.pk].ruling = ruling
-    rulings.add_up(job, list(matches.values()))
+    rulings.apply_rulings(job, list(matches.values()))
     if all(one.ruling == Ruling.ANNULLED for one in matches.values()):
         job.annulled = job.annulled or ALL_ANNULLED
     elif job.annulled == ALL_ANNULLED:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from tournament.classroom.rosters.table import Rows, text_in
+from tournament.classroom.rosters.table import Rows, cell_text
 from tournament.core.number_parsing import parse_number
 
 NO_GRADE = ("", "-")
@@ -14,7 +14,7 @@ _TIMESTAMP = re.compile(r"[0-9]{10}")
 
 
 def column_of(rows: Rows, at: int) -> list[str]:
-    return [text_in(cells, at) for _, cells in rows]
+    return [cell_text(cells, at) for _, cells in rows]
 
 
 def raw_cell(cells: list[str], at: int) -> str:
@@ -31,17 +31,17 @@ def is_number(text: str) -> bool:
     return parse_number(text.removeprefix("-")) is not None
 
 
-def holds_text(texts: Iterable[str]) -> bool:
+def is_text_column(texts: Iterable[str]) -> bool:
     """Return True if most of the cells that have a value are not numbers."""
     values = values_in(texts)
     return 2 * sum(map(is_number, values)) < len(values)
 
 
-def holds_emails(texts: Iterable[str]) -> bool:
+def is_email_column(texts: Iterable[str]) -> bool:
     values = values_in(texts)
     return 2 * sum(bool(_EMAIL.fullmatch(text)) for text in values) > len(values)
 
 
-def holds_timestamps(texts: Iterable[str]) -> bool:
+def is_timestamp_column(texts: Iterable[str]) -> bool:
     values = values_in(texts)
     return bool(values) and all(map(_TIMESTAMP.fullmatch, values))

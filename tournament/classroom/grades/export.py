@@ -15,7 +15,7 @@ from tournament.domain.courses.models import Enrolment
 from tournament.results.exports.people import enrolled
 
 from . import moodle, selectors
-from .cells import holds_text
+from .cells import is_text_column
 from .feedback import Feedback, cannot_keep_comments
 from .gradebook import NEW, Sheet
 from .gradebook_fill import PERCENT, Row, fill
@@ -62,7 +62,7 @@ class Export:
         )
 
     @cached_property
-    def seal(self) -> str:
+    def digest(self) -> str:
         """The file's SHA-256 hex digest, used to check that the download matches the preview."""
         return hashlib.sha256(self.content).hexdigest()
 
@@ -110,7 +110,7 @@ class Export:
                 f"This column is graded as “{scale}”, so {self.sheet.platform.name} may not show"
                 " or count these points. Check its type before you import."
             )
-        elif holds_text(existing):
+        elif is_text_column(existing):
             yield (
                 f"This column contains text such as “{existing[0]}”. Check that the column accepts"
                 " numeric grades."
@@ -120,7 +120,7 @@ class Export:
 
     def _duplicate_warnings(self) -> Iterator[str]:
         sheet = self.sheet
-        others = (at for at in range(len(sheet.header)) if at not in sheet.kept)
+        others = (at for at in range(len(sheet.header)) if at not in sheet.copied_columns)
         if not (same := [at for at in others if has_title(sheet, at, self.title)]):
             return
         advice = "To avoid this, choose the existing column or rename the grading scheme."
@@ -200,7 +200,7 @@ class Export:
 
 def prepare_export(grading: Grading, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
     """Fill an uploaded gradebook with grades. `answers` is the cleaned data of a `FillForm`."""
-    column, grades = answers["column"], selectors.for_files(grading)
+    column, grades = answers["column"], selectors.grades_to_export(grading)
     total = grades[0].most if grades else grading.most
     # New columns and extra-credit columns (maximum 0) default to the grading scheme's total.
     maximum = answers["most"] or sheet.most(column) or total

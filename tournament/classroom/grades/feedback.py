@@ -6,7 +6,7 @@ import re
 
 from django.db import models
 
-from tournament.classroom.rosters.xlsx_reader import LONGEST
+from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
 from .cells import raw_cell
@@ -67,9 +67,9 @@ def cannot_keep_comments(sheet: Sheet, column: int) -> str:
             " the grade explanations, export the gradebook again with feedback included."
         )
     comments = [] if at is None else [cells[at] for _, cells in sheet.people if raw_cell(cells, at)]
-    if sheet.is_workbook and any(len(comment) >= LONGEST for comment in comments):
+    if sheet.is_workbook and any(len(comment) >= MAX_CELL_LENGTH for comment in comments):
         return (
-            f"The site cannot read comments longer than {LONGEST} characters from a workbook. To"
-            " add the grade explanations, upload the export as a CSV file."
+            f"The site cannot read comments longer than {MAX_CELL_LENGTH} characters from a "
+            "workbook. To add the grade explanations, upload the export as a CSV file."
         )
     return ""

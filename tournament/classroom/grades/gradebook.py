@@ -13,13 +13,13 @@ from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 
-from tournament.classroom.rosters.headings import Meaning, key, meaning_of
-from tournament.classroom.rosters.table import MOST_LINES, Rows, Unreadable, read_rows, text_in
+from tournament.classroom.rosters.headings import Meaning, meaning_of, normalise
+from tournament.classroom.rosters.table import MAX_LINES, Rows, Unreadable, cell_text, read_rows
 from tournament.core.number_parsing import as_thousands, format_number, parse_number
-from tournament.results.exports.tables import harmless
+from tournament.results.exports.tables import escape_formula
 
 from . import moodle
-from .cells import column_of, holds_emails, is_number, values_in
+from .cells import column_of, is_email_column, is_number, values_in
 from .platforms import (
     BLACKBOARD,
     BLACKBOARD_USERNAME,
@@ -31,13 +31,13 @@ from .platforms import (
     Platform,
     brightspace_ids,
     canvas_section,
+    detect_platform,
     end_of_line,
-    platform_of,
 )
 
 NEW = -1
 """A column index that stands for a new grade column, which the platform does not have yet."""
-MOST_COLUMNS = 1_000
+MAX_COLUMNS = 1_000
 _IDENTIFYING = (Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER)
 _OTHER_PERSON_HEADINGS = ("institution", "department", "abteilung", "lastaccess", "availability")
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
@@ -58,9 +58,9 @@ class Sheet:
         rows = rows[1:] if rows and rows[0][1][0].startswith("sep=") else rows
         if len(rows) < 2:
             raise Unreadable("This file does not list any students.")
-        if len(rows) > MOST_LINES + 3 or len(rows[0][1]) > MOST_COLUMNS:
+        if len(rows) > MAX_LINES + 3 or len(rows[0][1]) > MAX_COLUMNS:
             raise Unreadable(
-                f"The file is too large. The limit is {MOST_LINES:,} people and {MOST_COLUMNS:,}"
+                f"The file is too large. The limit is {MAX_LINES:,} people and {MAX_COLUMNS:,}"
                 " columns."
             )
         header = [" ".join(cell.split()) for cell in rows[0][1]]
@@ -90,7 +90,7 @@ class Sheet:
 
     @cached_property
     def platform(self) -> Platform:
-        return platform_of(self.header, self.rows)
+        return detect_platform(self.header, self.rows)
 
     @cached_property
     def worksheet(self) -> moodle.Worksheet:
@@ -112,7 +112,7 @@ class Sheet:
         if self.platform is WORKSHEET:
             columns = range(1, self.items[0])
         elif self.platform is CANVAS:
-            columns = range(self.kept[-1] + 1)
+            columns = range(self.copied_columns[-1] + 1)
         items = self.columns(self.platform.item)
         # The `ID` column holds the platform's internal number, which is not on any roster.
         found = {
@@ -130,14 +130,14 @@ class Sheet:
                 if found.get(at) not in _IDENTIFYING:
                     found[at] = meaning
         if self.platform in (MOODLE, WORKSHEET) and Meaning.EMAIL not in found.values():
-            emails = [at for at in columns if holds_emails(column_of(self.rows, at))]
+            emails = [at for at in columns if is_email_column(column_of(self.rows, at))]
             found |= dict.fromkeys(emails[-1:], Meaning.EMAIL)
         return found
 
     @cached_property
     def identifying(self) -> dict[int, Meaning]:
         """The meaning of each email address, login or student number column, by index."""
-        kept = set(self.kept)
+        kept = set(self.copied_columns)
         return {at: one for at, one in self.meanings.items() if one in _IDENTIFYING and at in kept}
 
     @cached_property
@@ -150,12 +150,12 @@ class Sheet:
         found = self.columns(self.platform.item)
         if self.platform is CANVAS:
             if found:  # only assignments have a number in their heading
-                return [at for at in found if at not in self.kept]
-            found = [*range(self.kept[-1] + 1, len(self.header))]
+                return [at for at in found if at not in self.copied_columns]
+            found = [*range(self.copied_columns[-1] + 1, len(self.header))]
         return [at for at in found if not re.search(self.platform.computed, self.header[at])]
 
     @cached_property
-    def kept(self) -> list[int]:
+    def copied_columns(self) -> list[int]:
         """The indexes of the columns that are copied from the uploaded file to the exported file.
 
         Other grade columns are left out, because their grades may have changed in the meantime.
@@ -174,7 +174,7 @@ class Sheet:
             at
             for at, heading in enumerate(self.header)
             if at in (*self.meanings, self._end_of_line)
-            or key(heading) in ("id", *_OTHER_PERSON_HEADINGS)
+            or normalise(heading) in ("id", *_OTHER_PERSON_HEADINGS)
         ]
 
     @cached_property
@@ -187,7 +187,9 @@ class Sheet:
         return [row for row in self.rows if self._is_person(row[1])]
 
     def _is_person(self, cells: list[str]) -> bool:
-        return self.platform is not CANVAS or bool("".join(cells[1 : self.kept[-1]]).strip())
+        return self.platform is not CANVAS or bool(
+            "".join(cells[1 : self.copied_columns[-1]]).strip()
+        )
 
     def columns(self, pattern: str | re.Pattern[str]) -> list[int]:
         return [at for at, heading in enumerate(self.header) if re.search(pattern, heading)]
@@ -242,7 +244,7 @@ class Sheet:
         texts = re.findall(self.platform.most, self.header[column])
         if self.platform is CANVAS:
             above = [cells for _, cells in self.rows[:3] if not self._is_person(cells)]
-            texts = [text for cells in above if is_number(text := text_in(cells, column))]
+            texts = [text for cells in above if is_number(text := cell_text(cells, column))]
         if not texts:
             return None
         text, is_english = texts[0], "[Total Pts:" in self.header[column]
@@ -258,7 +260,7 @@ class Sheet:
         self,
         column: int,
         title: str,
-        most: Decimal,
+        maximum: Decimal,
         filled: list[tuple[list[str], Decimal, str]],
         *,
         with_feedback: bool = True,
@@ -274,13 +276,13 @@ class Sheet:
         sign, separator = (",", ";") if has_commas else (".", platform.separator)
         names = {
             "title": title if column == NEW else self.title(column),
-            "most": format_number(most).replace(".", sign),
+            "most": format_number(maximum).replace(".", sign),
         }
         header = [*self.header, platform.new.format(**names), platform.feedback.format(**names)]
         grade, reason = width if column == NEW else column, width + 1
         if platform is WORKSHEET:
             reason = self.worksheet.feedback or reason
-        output_columns = sorted({*self.kept, grade, reason})
+        output_columns = sorted({*self.copied_columns, grade, reason})
         if not (with_feedback and header[reason]):
             output_columns.remove(reason)
         output_columns.sort(key=lambda at: at == self._end_of_line)
@@ -312,4 +314,4 @@ def _escape_cell(cell: str) -> str:
 
     A single dash and text that the platform has already escaped as `="..."` are left unchanged.
     """
-    return cell if re.fullmatch(r'-|="([^"]|"")*"', cell) else harmless(cell)
+    return cell if re.fullmatch(r'-|="([^"]|"")*"', cell) else escape_formula(cell)

@@ -11,7 +11,7 @@ from decimal import Decimal
 from django.utils.text import Truncator
 
 from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.table import text_in
+from tournament.classroom.rosters.table import cell_text
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.courses.models import Enrolment
 
@@ -19,7 +19,7 @@ from . import moodle
 from .cells import NO_GRADE, raw_cell
 from .feedback import Feedback, combine, teachers_comment
 from .gradebook import NEW, Sheet
-from .matching import People
+from .matching import PersonIndex
 from .models import Grade
 from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
 from .rule import rounded
@@ -51,7 +51,7 @@ class Row:
 def fill(
     sheet: Sheet,
     column: int,
-    most: Decimal,
+    maximum: Decimal,
     grades: Sequence[Grade],
     people: Iterable[Enrolment],
     *,
@@ -62,21 +62,21 @@ def fill(
 
     Grades are scaled to `maximum`, or converted to percentages if `as_percent` is set.
     """
-    index, by_person = People(people), {one.person: one for one in grades}
+    index, by_person = PersonIndex(people), {one.person: one for one in grades}
     named = (Meaning.FIRST, Meaning.LAST, Meaning.NAME)
-    names = [at for at in sheet.kept if sheet.meanings.get(at) in named]
+    names = [at for at in sheet.copied_columns if sheet.meanings.get(at) in named]
     limit = PERCENT if as_percent else sheet.most(column)
     comments = None if feedback is Feedback.NONE else sheet.feedback(column)
     rows = []
     for line, cells in sheet.people:
-        name = " ".join(text_in(cells, at) for at in names or sheet.identifying)
+        name = " ".join(cell_text(cells, at) for at in names or sheet.identifying)
         person, note = index.find(
-            {one: text_in(cells, at) for at, one in sheet.identifying.items()}
+            {one: cell_text(cells, at) for at, one in sheet.identifying.items()}
         )
         rows.append(Row(line, cells, name, person, note=note))
     times, checks = Counter(row.person for row in rows), _RowChecks(sheet, column)
     for row in rows:
-        if problem := checks.of(row.cells):
+        if problem := checks.skip_reason(row.cells):
             row.note = problem
         elif row.person and times[row.person] > 1:
             row.note = f"{row.person} appears in more than one row."
@@ -84,7 +84,7 @@ def fill(
             row.note = "This person has no grade under this grading scheme."
         elif row.person:
             _assign_grade(
-                row, by_person[row.person], PERCENT if as_percent else most, limit, checks
+                row, by_person[row.person], PERCENT if as_percent else maximum, limit, checks
             )
         if row.value is not None and comments is not None:
             _merge_comment(row, raw_cell(row.cells, comments), feedback)
@@ -105,7 +105,7 @@ def _assign_grade(
     row.value, row.reason = value, grade.reason.replace("\n", " ")
     if maximum != grade.most:
         row.reason += f" Total: {grade}, scaled to {value} of {format_number(maximum)}."
-    old = checks.old(row.cells)
+    old = checks.current_grade(row.cells)
     if old not in NO_GRADE and parse_number(old) != value:
         row.overwrites = old
         row.note += f" Overwrites {old}."
@@ -138,32 +138,32 @@ class _RowChecks:
         ids = [] if sheet.platform is WORKSHEET else [*sheet.identifying, *sheet.columns("^ID$")]
         self._ids = self._keys or ids
 
-    def old(self, cells: list[str]) -> str:
-        return "" if self.column == NEW else text_in(cells, self.column)
+    def current_grade(self, cells: list[str]) -> str:
+        return "" if self.column == NEW else cell_text(cells, self.column)
 
-    def of(self, cells: list[str]) -> str:
+    def skip_reason(self, cells: list[str]) -> str:
         """Return the reason for leaving this row out of the export, or "" if there is none."""
         header, platform = self.sheet.header, self.sheet.platform
-        if not self.sheet.kept[-1] <= len(cells) <= self.sheet.width:
+        if not self.sheet.copied_columns[-1] <= len(cells) <= self.sheet.width:
             return f"The header has {len(header)} cells, but this row has {len(cells)}."
         for at in self._ids:
-            if _SCIENTIFIC_NOTATION.fullmatch(cell := text_in(cells, at)):
+            if _SCIENTIFIC_NOTATION.fullmatch(cell := cell_text(cells, at)):
                 return (
                     f"A spreadsheet program has changed the value in the “{header[at]}” column to"
                     f" {cell}. Export the file again, and upload it without opening it."
                 )
             if not cell and at in self._keys:
                 return f"“{header[at]}” is empty, so {platform.name} cannot identify this person."
-        if platform is WORKSHEET and not moodle.PARTICIPANT.fullmatch(text_in(cells, 0)):
+        if platform is WORKSHEET and not moodle.PARTICIPANT.fullmatch(cell_text(cells, 0)):
             return "This row has no participant number, so Moodle would skip it."
-        if platform is BRIGHTSPACE and text_in(cells, self.sheet.kept[-1]) != "#":
+        if platform is BRIGHTSPACE and cell_text(cells, self.sheet.copied_columns[-1]) != "#":
             return "This row does not end with #, so Brightspace would reject it."
         if platform is WORKSHEET and self.sheet.worksheet.is_locked(cells):
             return "This grade is locked in Moodle."
-        if platform is CANVAS and text_in(cells, 0) == "Student, Test":
+        if platform is CANVAS and cell_text(cells, 0) == "Student, Test":
             return "This is Canvas's test student."
         states = {
             "EX": "This student is excused from the assignment.",
             "N/A": "This student was not given the assignment.",
         }
-        return states.get(self.old(cells).upper(), "")
+        return states.get(self.current_grade(cells).upper(), "")

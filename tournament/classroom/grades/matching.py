@@ -6,7 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable
 
-from tournament.classroom.rosters.headings import Meaning, key
+from tournament.classroom.rosters.headings import Meaning, normalise
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
@@ -25,7 +25,7 @@ def _digits(text: str) -> str:
     return re.sub(r"\D", "", found[1]).lstrip("0") if found else ""
 
 
-class People:
+class PersonIndex:
     """An index of a course's people by email address, login and student number.
 
     Values from the roster take precedence over those that users entered for their own accounts.
@@ -82,8 +82,8 @@ class People:
 def has_title(sheet: Sheet, column: int, title: str) -> bool:
     """Return True if the column is named `title`, ignoring case and Moodle's `Assignment:`."""
     own = sheet.title(column)
-    names = {key(own), key(own.partition(":")[2] if sheet.platform is MOODLE else "")}
-    return key(title) in names - {""}
+    names = {normalise(own), normalise(own.partition(":")[2] if sheet.platform is MOODLE else "")}
+    return normalise(title) in names - {""}
 
 
 def may_be_total(sheet: Sheet, column: int) -> bool:
@@ -114,5 +114,5 @@ def _padded_words(text: str) -> str:
 
     The spaces prevent `Week 1` from matching `Week 10`.
     """
-    words = " ".join(map(key, re.findall(r"\w+", text)))
+    words = " ".join(map(normalise, re.findall(r"\w+", text)))
     return f" {words} "

@@ -13,11 +13,11 @@ from dataclasses import dataclass
 from decimal import Decimal
 from enum import Enum, auto
 
-from tournament.classroom.rosters.headings import key
-from tournament.classroom.rosters.table import Rows, text_in
+from tournament.classroom.rosters.headings import normalise
+from tournament.classroom.rosters.table import Rows, cell_text
 from tournament.core.number_parsing import parse_number
 
-from .cells import column_of, holds_text, holds_timestamps, is_number, raw_cell, values_in
+from .cells import column_of, is_number, is_text_column, is_timestamp_column, raw_cell, values_in
 
 DEFAULT_MAXIMUM = Decimal(100)
 """Moodle's maximum for a new grade item, and the highest grade that it imports by default."""
@@ -32,7 +32,7 @@ _DOWNLOADED = re.compile("(?i)downloaded|geladen|téléchargement|descarga")
 
 
 def _keys(words: str) -> frozenset[str]:
-    return frozenset(map(key, words.split("|")))
+    return frozenset(map(normalise, words.split("|")))
 
 
 _POINTS = _keys("Real|Punkte|Brut|Valeur|Reale|Cijfer|Echt")
@@ -52,7 +52,7 @@ _NO = _keys(
 
 
 def split_heading(heading: str) -> tuple[str, str]:
-    """Split `Cup (Real)` into `Cup` and `Real`. The second part may be empty."""
+    """Split `Cup (Real)` into `TeamDeadline` and `Real`. The second part may be empty."""
     found = _SUFFIX.fullmatch(heading)
     return (found[1], found[2]) if found else (heading, "")
 
@@ -73,7 +73,7 @@ class Gradebook:
 
 
 def has_known_items(header: Sequence[str]) -> bool:
-    return any(key(split_heading(heading)[1]) in _POINTS for heading in header)
+    return any(normalise(split_heading(heading)[1]) in _POINTS for heading in header)
 
 
 def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> Gradebook:
@@ -84,8 +84,10 @@ def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> G
     parts = [split_heading(heading) for heading in header]
     columns = [column_of(rows, at) for at in range(len(header))]
     # An item may be called "Team" or "Name". It then has a display type, like the other items.
-    types = {key(suffix) for at, (_, suffix) in enumerate(parts) if suffix and at not in known}
-    known = [at for at in known if key(parts[at][1]) not in types | _POINTS | _NOT_POINTS]
+    types = {
+        normalise(suffix) for at, (_, suffix) in enumerate(parts) if suffix and at not in known
+    }
+    known = [at for at in known if normalise(parts[at][1]) not in types | _POINTS | _NOT_POINTS]
     rest = [at for at in range(len(header)) if at not in known]
     displays = _displays({at: parts[at] for at in rest if parts[at][1]}, columns)
     comments = [
@@ -98,22 +100,27 @@ def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> G
     plain = [at for at in rest if at not in displays and at not in comments]
     # Moodle puts the columns that describe a person first.
     end = min([*displays, max(known, default=0)])
-    person = sorted([*known, *(at for at in plain if at < end and holds_text(columns[at]))])
+    person = sorted([*known, *(at for at in plain if at < end and is_text_column(columns[at]))])
     if not has_known_items(header):  # a handmade file may have no display types
         items += [
             at
             for at in plain
             if at not in person and (at >= end or not displays)
-            if not (holds_timestamps(columns[at]) or _DOWNLOADED.search(header[at]))
+            if not (is_timestamp_column(columns[at]) or _DOWNLOADED.search(header[at]))
         ]
-    items = [at for at in sorted(items) if key(parts[at][0]) not in _TOTALS]
+    items = [at for at in sorted(items) if normalise(parts[at][0]) not in _TOTALS]
     by_title = {
-        key(parts[at][0] if at in displays else FEEDBACK.sub("", header[at])): at for at in comments
+        normalise(parts[at][0] if at in displays else FEEDBACK.sub("", header[at])): at
+        for at in comments
     }
     feedback = {
         at: by_title[title]
         for at in items
-        for title in (key(parts[at][0].partition(":")[2]), key(header[at]), key(parts[at][0]))
+        for title in (
+            normalise(parts[at][0].partition(":")[2]),
+            normalise(header[at]),
+            normalise(parts[at][0]),
+        )
         if title in by_title and (title or len(items) == 1)
     }
     return Gradebook(person, items, feedback)
@@ -141,11 +148,11 @@ def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
     `is_first` is True if the suffix belongs to the first column of an item.
     """
     values = values_in(texts)
-    if key(suffix) in _POINTS:
+    if normalise(suffix) in _POINTS:
         return _Display.POINTS
     if FEEDBACK.search(suffix):
         return _Display.FEEDBACK
-    if key(suffix) in _NOT_POINTS or (values and all(text.endswith("%") for text in values)):
+    if normalise(suffix) in _NOT_POINTS or (values and all(text.endswith("%") for text in values)):
         return _Display.OTHER
     if is_first:
         return _Display.POINTS if not values or any(map(is_number, values)) else _Display.OTHER
@@ -170,7 +177,7 @@ class Worksheet:
         """
         nearby = () if self.grade is None else range(self.grade + 1, self.grade + 4)
         columns = [at for at in nearby if at < (self.modified or 0)]
-        return any(key(text_in(cells, at)) in _NO for at in columns)
+        return any(normalise(cell_text(cells, at)) in _NO for at in columns)
 
 
 def is_worksheet(header: Sequence[str], rows: Rows) -> bool:
@@ -189,9 +196,9 @@ def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:
 
     Moodle's column order is person, grade, maximum or scale, lock, modification times, feedback.
     """
-    suffixes = {at: key(split_heading(heading)[1]) for at, heading in enumerate(header)}
+    suffixes = {at: normalise(split_heading(heading)[1]) for at, heading in enumerate(header)}
     times = [at for at, suffix in suffixes.items() if suffix and not FEEDBACK.search(header[at])]
-    keys = [*map(key, header)]
+    keys = [*map(normalise, header)]
     # "Last modified (grade)" repeats the heading of the grade column.
     repeated = [(keys.index(suffixes[at]), at) for at in times if suffixes[at] in keys[1:at]]
     grade: int | None
@@ -229,7 +236,11 @@ def _find_grade_column(rows: Rows, end: int) -> int | None:
     """
     for at in range(2, end - 1):
         text, *others = {raw_cell(cells, at) for _, cells in rows} - {""} or {""}
-        is_maximum = is_number(text) and not holds_text(column_of(rows, at - 1))
-        if not others and (is_maximum or _is_scale(text)) and holds_text(column_of(rows, at + 1)):
+        is_maximum = is_number(text) and not is_text_column(column_of(rows, at - 1))
+        if (
+            not others
+            and (is_maximum or _is_scale(text))
+            and is_text_column(column_of(rows, at + 1))
+        ):
             return at - 1
     return None

@@ -6,11 +6,11 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from tournament.classroom.rosters.headings import Meaning, key, meaning_of
+from tournament.classroom.rosters.headings import Meaning, meaning_of, normalise
 from tournament.classroom.rosters.table import Rows, Unreadable
 
 from . import moodle
-from .cells import column_of, holds_emails, values_in
+from .cells import column_of, is_email_column, values_in
 
 
 @dataclass(frozen=True)
@@ -21,7 +21,7 @@ class Platform:
     """
 
     name: str
-    how: str  # how to import the file into the platform
+    import_instructions: str  # how to import the file into the platform
     item: str = "(?!)"  # a grade column; the `moodle` module finds Moodle's
     computed: str = "(?!)"  # a calculated column, which cannot be filled in
     most: str = "(?!)"  # captures the column's maximum
@@ -95,12 +95,12 @@ BLACKBOARD_USERNAME = 2
 """The index of Blackboard's username column, which follows the last name and first name."""
 
 
-def platform_of(header: Sequence[str], rows: Rows) -> Platform:
+def detect_platform(header: Sequence[str], rows: Rows) -> Platform:
     """Detect which learning platform exported a gradebook, from its headings and cells.
 
     Raises Unreadable if the platform is unknown or a column that it requires is missing.
     """
-    keys, meanings = [*map(key, header)], {*map(meaning_of, header)}
+    keys, meanings = [*map(normalise, header)], {*map(meaning_of, header)}
 
     def has_items(platform: Platform) -> bool:
         return any(re.search(platform.item, heading) for heading in header)
@@ -126,7 +126,7 @@ def platform_of(header: Sequence[str], rows: Rows) -> Platform:
         has_time = moodle.read_worksheet(header, rows).modified is not None
         _require_column(has_time, WORKSHEET, "the columns “Grade” and “Last modified (grade)”")
         return WORKSHEET
-    has_emails = any(holds_emails(column_of(rows, at)) for at in range(len(header)))
+    has_emails = any(is_email_column(column_of(rows, at)) for at in range(len(header)))
     if Meaning.EMAIL in meanings or has_emails or moodle.has_known_items(header):
         return MOODLE
     raise Unreadable(
@@ -137,7 +137,7 @@ def platform_of(header: Sequence[str], rows: Rows) -> Platform:
 
 def canvas_section(header: Sequence[str]) -> int | None:
     """Return the index of Canvas's Section column, the last column that describes a person."""
-    keys = [*map(key, header)]
+    keys = [*map(normalise, header)]
     if "section" in keys:
         return keys.index("section")
     ids = ("sisloginid", "integrationid", "rootaccount")
@@ -148,7 +148,7 @@ def canvas_section(header: Sequence[str]) -> int | None:
 
 def end_of_line(header: Sequence[str], rows: Rows) -> int | None:
     """Return the index of Brightspace's End-of-Line Indicator column, whose cells are all `#`."""
-    keys, last = [*map(key, header)], len(header) - 1
+    keys, last = [*map(normalise, header)], len(header) - 1
     if END_OF_LINE in keys:
         return keys.index(END_OF_LINE)
     return last if set(values_in(column_of(rows, last))) == {"#"} else None

@@ -7,23 +7,23 @@ from decimal import ROUND_HALF_UP, Decimal
 
 from django.template.defaultfilters import pluralize
 
-from pacman_engine.job_documents import MATCHES
+from pacman_engine.job_documents import MATCHES_PER_JOB
 from pacman_engine.trial_text import ordinal
-from tournament.core.cache import remembered
+from tournament.core.cache import cached
 from tournament.domain.courses.models import CourseRole
 from tournament.domain.tournaments.models import Entry, Tournament
-from tournament.domain.tournaments.progress import version_of
+from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState
 from tournament.results.exports.people import enrolled, participants
 from tournament.results.ratings import pair_counts
 from tournament.results.ratings.bradley_terry import Fit, Strength
 from tournament.results.standings.points import WIN_POINTS, Tally
-from tournament.results.standings.selectors import Line, group_tallies, standings
+from tournament.results.standings.selectors import StandingsLine, group_tallies, standings
 
 from .models import Grade, Grading
 
 ABSENT = "Not a member of any team that played in this tournament."
-Part = tuple[str, Decimal, Decimal, str]  # label, maximum, fraction earned, explanation
+Component = tuple[str, Decimal, Decimal, str]  # label, maximum, fraction earned, explanation
 Strengths = dict[int, Strength]  # by the submission's primary key
 
 
@@ -31,7 +31,7 @@ def rounded(value: Decimal) -> Decimal:
     return value.quantize(Decimal("0.01"), ROUND_HALF_UP)
 
 
-def evidence_of(grading: Grading) -> list[Tournament]:
+def source_tournaments(grading: Grading) -> list[Tournament]:
     """Return the tournaments that the grades are based on, starting with the graded one.
 
     If the scheme awards marks for beating baseline teams, earlier tournaments of the same series
@@ -46,7 +46,7 @@ def evidence_of(grading: Grading) -> list[Tournament]:
     return [last, *earlier.order_by("-night")[: grading.nights - 1]]
 
 
-def grades_of(grading: Grading) -> list[Grade]:
+def calculate_grades(grading: Grading) -> list[Grade]:
     """Calculate the students' grades from the current results, without saving them.
 
     Students are graded with the team they were in during the tournament. The list starts with the
@@ -88,7 +88,7 @@ def grades_of(grading: Grading) -> list[Grade]:
     ]
 
 
-def _sum_components(parts: list[Part]) -> tuple[Decimal, str]:
+def _sum_components(parts: list[Component]) -> tuple[Decimal, str]:
     """Return the total of a grade's components, and an explanation with one line for each.
 
     Each component is rounded first, so that the numbers in the explanation add up to the total.
@@ -105,11 +105,11 @@ def _sum_components(parts: list[Part]) -> tuple[Decimal, str]:
 
 def _components(
     grading: Grading,
-    line: Line,
+    line: StandingsLine,
     teams: int,
     baselines: Sequence[Entry],
     ratings: Sequence[Strengths],
-) -> Iterator[Part]:
+) -> Iterator[Component]:
     # `feedback.py` must recognise every sentence of an explanation.
     explanation = f"The team played with submission v{line.entry.agent.version}."
     yield "Participation", grading.for_playing, Decimal(1), explanation
@@ -135,12 +135,12 @@ def _components(
 def _confidence(strengths: Strengths, entry: Entry, baseline: Entry) -> int:
     own, other = strengths.get(entry.agent_id), strengths.get(baseline.agent_id)
     # The percentage is rounded down, so the displayed value agrees with the threshold test.
-    return own.percent_over(other) if own and other else 0
+    return own.percent_stronger_than(other) if own and other else 0
 
 
 def _points_component(
     grading: Grading, overall: Tally, in_group: Tally | None, has_walkovers: bool
-) -> Part:
+) -> Component:
     """Return the grade component for tournament points.
 
     Only the group stage is counted if the team's average was higher there, so meeting stronger
@@ -164,16 +164,16 @@ def _ratings(grading: Grading) -> list[Strengths]:
 
     A finalist is graded on the better of the two, so that advancing never lowers a grade.
     """
-    tournaments = [one.in_full() for one in evidence_of(grading)]
-    version = [version_of(one) for one in tournaments]
-    return remembered(f"grade-ratings-{grading.pk}", version, lambda: _fit(tournaments))
+    tournaments = [one.in_full() for one in source_tournaments(grading)]
+    version = [cache_version(one) for one in tournaments]
+    return cached(f"grade-ratings-{grading.pk}", version, lambda: _fit(tournaments))
 
 
 def _fit(tournaments: list[Tournament]) -> list[Strengths]:
     last, *earlier = map(pair_counts.pairs_of, tournaments)
     before_final = _without_final(tournaments[0], last)
     stages = [last] if before_final == last else [last, before_final]
-    return [Fit(pair_counts.add_up([pairs, *earlier])).strengths for pairs in stages]
+    return [Fit(pair_counts.count_outcomes([pairs, *earlier])).strengths for pairs in stages]
 
 
 def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_counts.Pairs:
@@ -188,5 +188,5 @@ def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_cou
         if one not in groups or other not in groups:
             found.append((one, other, marks))
         elif groups[one] == groups[other]:
-            found.append((one, other, marks[: MATCHES * tournament.rounds]))
+            found.append((one, other, marks[: MATCHES_PER_JOB * tournament.rounds]))
     return found

@@ -9,15 +9,15 @@ from typing import Any
 from django.db.models import Exists, OuterRef, Q
 from django.db.models.lookups import GreaterThan
 
-from tournament.classroom.disputes.selectors import undecided
+from tournament.classroom.disputes.selectors import open_disputes
 from tournament.domain.agents.people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.models import AuditEvent
-from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 
 from .models import Grade, Grading
-from .rule import evidence_of, grades_of
+from .rule import calculate_grades, source_tournaments
 
 _GRADE_CHANGING_ACTIONS = (
     "rule",
@@ -51,7 +51,7 @@ class Preview:
     differs: bool  # True even if only an explanation differs
 
     @property
-    def seal(self) -> str:
+    def digest(self) -> str:
         """The SHA-256 hex digest of the grades, used to publish only grades that were previewed."""
         return hashlib.sha256(repr(_comparable(self.grades)).encode()).hexdigest()
 
@@ -61,7 +61,7 @@ def published(grading: Grading) -> list[Grade]:
 
 
 def preview_of(grading: Grading) -> Preview:
-    before, grades = published(grading), grades_of(grading)
+    before, grades = published(grading), calculate_grades(grading)
     old, new = ({one.person: one for one in side} for side in (before, grades))
     both = (Change(person, old.get(person), new.get(person)) for person in new | old)
     changes = [one for one in both if str(one.old) != str(one.new)]
@@ -70,13 +70,13 @@ def preview_of(grading: Grading) -> Preview:
         events = AuditEvent.objects.filter(
             action__in=_GRADE_CHANGING_ACTIONS, at__gt=grading.published_at
         )
-        causes = list(events.filter(tournament__in=evidence_of(grading)))
+        causes = list(events.filter(tournament__in=source_tournaments(grading)))
     return Preview(grades, changes, causes, _comparable(before) != _comparable(grades))
 
 
-def obstacle(grading: Grading) -> str:
+def publication_blocker(grading: Grading) -> str:
     """Return the reason why the grades cannot be published now, or "" if they can."""
-    for tournament in evidence_of(grading):
+    for tournament in source_tournaments(grading):
         if tournament.state != TournamentState.FINISHED:
             return f"{tournament} has not finished."
         if tournament.jobs.filter(state=JobState.UNDECIDED).exists():
@@ -89,10 +89,10 @@ def obstacle(grading: Grading) -> str:
     return ""
 
 
-def open_ends(grading: Grading) -> list[str]:
+def unresolved_issues(grading: Grading) -> list[str]:
     """Return a message for each open extension or dispute that could still change the grades."""
     extended = grading.tournament.extensions.filter(outcome="").select_related("team")
-    disputes = undecided().filter(job__tournament=grading.tournament).select_related("team")
+    disputes = open_disputes().filter(job__tournament=grading.tournament).select_related("team")
     return [
         *(f"{one.team} has an extension." for one in extended),
         *(f"{one.team} has an open dispute." for one in disputes),
@@ -105,14 +105,14 @@ def ungraded(grading: Grading, grades: list[Grade]) -> list[Enrolment]:
     return list(students.exclude(pk__in=graded))
 
 
-def for_files(grading: Grading) -> list[Grade]:
+def grades_to_export(grading: Grading) -> list[Grade]:
     """Return the published grades, or the currently calculated ones if none are published."""
-    return published(grading) if grading.published_at else grades_of(grading)
+    return published(grading) if grading.published_at else calculate_grades(grading)
 
 
-def doubt_about_files(grading: Grading) -> str:
+def export_warning(grading: Grading) -> str:
     if not grading.published_at:
-        return f"These grades have not been published. {obstacle(grading)}"
+        return f"These grades have not been published. {publication_blocker(grading)}"
     differ = preview_of(grading).changes
     return (
         "The file contains the grades as they were published. Later changes are not included."
@@ -121,7 +121,7 @@ def doubt_about_files(grading: Grading) -> str:
     )
 
 
-def rows_of(grading: Grading) -> list[dict[str, Any]]:
+def export_rows(grading: Grading) -> list[dict[str, Any]]:
     return [
         {
             "full_name": str(one.person),
@@ -133,7 +133,7 @@ def rows_of(grading: Grading) -> list[dict[str, Any]]:
             "out_of": float(one.most),
             "reason": one.reason.replace("\n", " "),
         }
-        for one in for_files(grading)
+        for one in grades_to_export(grading)
     ]
 
 
@@ -143,7 +143,7 @@ def own_grades(user: int, course: Course) -> list[Grade]:
     return [one for one in grades if not one.grading.tournament.withholds]
 
 
-def needs(course: Course) -> list[Need]:
+def todo_items(course: Course) -> list[TodoItem]:
     """Return a to-do item for each grading scheme whose results changed after publication.
 
     Runs one query.
@@ -157,7 +157,9 @@ def needs(course: Course) -> list[Need]:
         same, action__in=_GRADE_CHANGING_ACTIONS, at__gt=OuterRef("published_at")
     )
     return [
-        Need(f"{one}: results have changed since the grades were published", one.get_absolute_url())
+        TodoItem(
+            f"{one}: results have changed since the grades were published", one.get_absolute_url()
+        )
         for one in Grading.objects.filter(Exists(since), tournament__course=course)
     ]
 

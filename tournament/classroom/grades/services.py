@@ -8,16 +8,16 @@ from __future__ import annotations
 from django.db import transaction
 from django.utils import timezone
 
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
-from tournament.results.notices.services import News, tell
+from tournament.results.notices.services import Notification, notify_users
 
 from .models import Grade, Grading
-from .selectors import obstacle, preview_of
+from .selectors import preview_of, publication_blocker
 
 
 @transaction.atomic
@@ -38,12 +38,12 @@ def publish(*, grading: Grading, seen: str, actor: User) -> int:
     cannot be published yet.
     """
     course = lock(grading.tournament.course_id)
-    hold(Tournament.objects.filter(pk=grading.tournament_id))
+    lock_rows(Tournament.objects.filter(pk=grading.tournament_id))
     grading = Grading.objects.get(pk=grading.pk)
-    if problem := obstacle(grading):
+    if problem := publication_blocker(grading):
         raise Refusal(problem)
     preview = preview_of(grading)
-    if preview.seal != seen:
+    if preview.digest != seen:
         raise Refusal(
             "The grades have changed since you opened this page. Review them and publish again."
         )
@@ -56,10 +56,10 @@ def publish(*, grading: Grading, seen: str, actor: User) -> int:
     notifications = {}
     for change in preview.changes:  # omit the grade itself, which must not be emailed
         text = "Your grade has changed." if change.old else "Your grade has been published."
-        notifications[change.person.user_id] = News(
+        notifications[change.person.user_id] = Notification(
             f"event-{event.pk}", grading.name, text, "my-team/grades/", "View grade"
         )
-    tell(course.pk, notifications)
+    notify_users(course.pk, notifications)
     return len(preview.changes)
 
 

@@ -13,20 +13,20 @@ from django.db.models import Q
 from pacman_engine.agents import good_team_names
 from pacman_engine.comparison import Setup
 from tournament.core.files import store
-from tournament.domain.agents.active_version import playing
+from tournament.domain.agents.active_version import active_versions
 from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.agents.public_sources import baselines
 from tournament.domain.agents.states import AgentState
 
 from .models import Practice
 
-BASELINES, PARTNERS, PUBLISHED, OF_THE_GAME = (
+BASELINES, PARTNERS, PUBLISHED, SAMPLE_TEAMS = (
     "Course baselines",
     "Teams that allow practice",
     "Published submissions",
     "Sample teams",
 )
-IN_THE_SANDBOX = Q(state=AgentState.READY, native_only=False)
+RUNS_IN_SANDBOX = Q(state=AgentState.READY, native_only=False)
 
 
 @dataclass(frozen=True)
@@ -37,20 +37,20 @@ class Opponent:
     def __str__(self) -> str:
         return str(self.agent or self.key)
 
-    def stored(self) -> str:
+    def archive_sha256(self) -> str:
         """Return the SHA-256 key of the opponent's zip file, storing a sample team's file first."""
         return self.agent.sha256 if self.agent else store.put(baselines()[self.key].to_zip())
 
 
-def offered(team: Team) -> dict[str, list[Opponent]]:
+def available_to(team: Team) -> dict[str, list[Opponent]]:
     """Return the opponents available to a team, grouped by category label.
 
     Each category has at most one submission per team. Runs two queries.
     """
-    ready = Agent.objects.filter(IN_THE_SANDBOX)
+    ready = Agent.objects.filter(RUNS_IN_SANDBOX)
     willing = Q(is_baseline=True) | Q(allows_practice=True)
     teams = Team.objects.filter(PLAYS, willing, course=team.course_id).exclude(pk=team.pk)
-    present = list(playing(teams, ready).order_by("team__name_key"))
+    present = list(active_versions(teams, ready).order_by("team__name_key"))
     courses = Q(team__course=team.course_id) | Q(team__course__archived_at__isnull=False)
     published = ready.filter(courses, published=True).select_related("team")
     latest = {one.team_id: one for one in published.order_by("team__name_key", "version")}
@@ -61,11 +61,11 @@ def offered(team: Team) -> dict[str, list[Opponent]]:
     contents = {one.sha256 for one in found[BASELINES]}
     found[PUBLISHED] = [one for one in latest.values() if one.sha256 not in contents]
     kinds = {kind: [Opponent(str(one.pk), one) for one in all_] for kind, all_ in found.items()}
-    kinds[OF_THE_GAME] = [Opponent(name) for name in good_team_names()]
+    kinds[SAMPLE_TEAMS] = [Opponent(name) for name in good_team_names()]
     return {kind: opponents for kind, opponents in kinds.items() if opponents}
 
 
-def named(keys: Iterable[str]) -> dict[str, Opponent]:
+def by_key(keys: Iterable[str]) -> dict[str, Opponent]:
     """Return a mapping from each of the keys to its opponent. Runs at most one query."""
     wanted = list(keys)
     agents = Agent.objects.select_related("team").in_bulk(
@@ -74,6 +74,6 @@ def named(keys: Iterable[str]) -> dict[str, Opponent]:
     return {key: Opponent(key, agents[int(key)] if key.isdigit() else None) for key in wanted}
 
 
-def of_match(practice: Practice, setup: Setup) -> Opponent:
+def for_match(practice: Practice, setup: Setup) -> Opponent:
     key = practice.opponents[setup.opponent]
-    return named([key])[key]
+    return by_key([key])[key]

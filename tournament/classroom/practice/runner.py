@@ -20,17 +20,17 @@ from django.utils import timezone
 from pacman_engine.comparison import Result
 from pacman_engine.fuel import METERED_BACKEND
 from pymw_bridge import Master, get_interface
-from tournament.core.background.transient_errors import trouble_elsewhere
+from tournament.core.background.transient_errors import transient_cause_in_text
 from tournament.core.files import store
 from tournament.domain.tournaments.transitions import move
-from tournament.pipeline.dispatch.dispatcher import Played, deadline_of
+from tournament.pipeline.dispatch.dispatcher import PymwTask, job_timeout
 
 from . import opponents, selectors, services
 from .models import Practice, PracticeMatch, PracticeState
 
 log = logging.getLogger(__name__)
 
-PRACTISE = "pacman_engine.errands:practise"
+PRACTICE_TASK = "pacman_engine.errands:practise"
 NICE = 15
 MATCHES_PER_WORKER = 2
 MAX_FAILURES = 3  # consecutive failures of one practice
@@ -40,43 +40,46 @@ def local_master(workers: int) -> Master:
     return Master(get_interface("multicore", workers=workers, nice=NICE), remember=0)
 
 
-class Practiser:
+class PracticeRunner:
     """The part of the master's main loop that runs queued practice matches.
 
     `wake` is called when a match ends, and may be called from any thread.
     """
 
     def __init__(
-        self, workers: int, wake: Callable[[], None], begin: Callable[[int], Any] = local_master
+        self,
+        workers: int,
+        wake: Callable[[], None],
+        create_master: Callable[[int], Any] = local_master,
     ) -> None:
-        self._workers, self._wake, self._begin = workers, wake, begin
+        self._workers, self._wake, self._create_master = workers, wake, create_master
         self._pymw: Any = None
         # The submitted matches that are not yet stored, as (index, task) pairs by practice ID.
-        self._flights: dict[int, deque[tuple[int, Played]]] = {}
+        self._pending: dict[int, deque[tuple[int, PymwTask]]] = {}
         self._failures: Counter[int] = Counter()
 
     def step(self) -> bool:
-        for key in list(self._flights):
+        for key in list(self._pending):
             self._collect(key)
         queue = selectors.queue()
         if not queue or selectors.running_tournaments().exists():
             self.close()
             return False
-        for key in self._flights.keys() - {practice.pk for practice in queue}:
+        for key in self._pending.keys() - {practice.pk for practice in queue}:
             self._drop(key)
-        free = MATCHES_PER_WORKER * self._workers - sum(map(len, self._flights.values()))
+        free = MATCHES_PER_WORKER * self._workers - sum(map(len, self._pending.values()))
         for practice in queue:
-            free -= self._fill(practice, free)
+            free -= self._submit_matches(practice, free)
         return True
 
     def close(self) -> None:
         if self._pymw is not None:
             self._pymw.leave()
         self._pymw = None
-        self._flights.clear()
+        self._pending.clear()
 
     def _drop(self, key: int) -> None:
-        for _, task in self._flights.pop(key):
+        for _, task in self._pending.pop(key):
             task.cancel()
 
     def _collect(self, key: int) -> None:
@@ -84,52 +87,52 @@ class Practiser:
 
         Storing short matches first would bias a comparison between two submissions.
         """
-        pending = self._flights[key]
+        pending = self._pending[key]
         while pending and pending[0][1].done():
             index, task = pending[0]
             try:
                 result = task.result()
             except Exception as error:
-                self._failed(key, error)
+                self._record_failure(key, error)
                 return self._drop(key)
-            if not write_down(key, index, result):
+            if not record_match(key, index, result):
                 return self._drop(key)
             pending.popleft()
             del self._failures[key]
 
-    def _failed(self, key: int, error: Exception) -> None:
+    def _record_failure(self, key: int, error: Exception) -> None:
         log.warning("practice %s: could not play a match: %s", key, error)
         self._failures[key] += 1
         if self._failures[key] >= MAX_FAILURES:
             del self._failures[key]
-            why = trouble_elsewhere(str(error)) or "The server could not play a match."
+            why = transient_cause_in_text(str(error)) or "The server could not play a match."
             _fail(Practice(pk=key), why)
 
-    def _fill(self, practice: Practice, free: int) -> int:
-        first = practice.played + len(self._flights.get(practice.pk, ()))
+    def _submit_matches(self, practice: Practice, free: int) -> int:
+        first = practice.played + len(self._pending.get(practice.pk, ()))
         indexes = range(first, min(practice.planned, first + free))
         try:
             for index in indexes:
                 task = self._submit(practice, index)
-                self._flights.setdefault(practice.pk, deque()).append((index, task))
+                self._pending.setdefault(practice.pk, deque()).append((index, task))
         except store.Missing:
             _fail(practice, "A submission is missing from the site's storage.")
         return len(indexes)
 
-    def _submit(self, practice: Practice, index: int) -> Played:
+    def _submit(self, practice: Practice, index: int) -> PymwTask:
         agent, setup = practice.match_at(index)
-        opponent = opponents.of_match(practice, setup)
+        opponent = opponents.for_match(practice, setup)
         board, layout = practice.boards[setup.board]
         match = {"board": board, "layout": layout, "side": str(setup.side), "seed": setup.seed}
         match |= {**practice.conditions, "name": str(agent), "opponent": str(opponent)}
-        files = {"team.zip": agent.sha256, "opponent.zip": opponent.stored()}
+        files = {"team.zip": agent.sha256, "opponent.zip": opponent.archive_sha256()}
         paths = [(str(store.path(sha256)), name) for name, sha256 in files.items()]
-        self._pymw = self._pymw or self._begin(self._workers)
-        task: Played = self._pymw.submit_task(
-            PRACTISE,
+        self._pymw = self._pymw or self._create_master(self._workers)
+        task: PymwTask = self._pymw.submit_task(
+            PRACTICE_TASK,
             input_data=(match, [*files], practice.image),
             data_files=paths,
-            timeout=deadline_of({**practice.conditions, "backend": METERED_BACKEND}, matches=1),
+            timeout=job_timeout({**practice.conditions, "backend": METERED_BACKEND}, matches=1),
         )
         task.add_done_callback(lambda _: self._wake())
         return task
@@ -141,16 +144,16 @@ def _fail(practice: Practice, why: str) -> None:
 
 
 @transaction.atomic
-def write_down(key: int, place: int, result: dict[str, Any]) -> bool:
+def record_match(key: int, index: int, result: dict[str, Any]) -> bool:
     """Store the result of a practice match, and finish the practice if it is complete.
 
     Returns False, storing nothing, if the practice has ended or another master process has already
     stored this match.
     """
     practice = Practice.objects.select_for_update().get(pk=key)
-    if not practice.is_open or practice.played != place:
+    if not practice.is_open or practice.played != index:
         return False
-    replay, own = result["replay"], practice.match_at(place)[1].side
+    replay, own = result["replay"], practice.match_at(index)[1].side
     practice.played += 1
     practice.progressed_at = timezone.now()
     practice.save(update_fields=["played", "progressed_at"])
@@ -169,7 +172,7 @@ def write_down(key: int, place: int, result: dict[str, Any]) -> bool:
     if comparison and comparison.is_over:
         move(practice, PracticeState.DONE, outcome=comparison.document()["headline"])
     elif practice.played == practice.planned:
-        move(practice, PracticeState.DONE, outcome=selectors.tally_words(matches))
+        move(practice, PracticeState.DONE, outcome=selectors.tally_text(matches))
     return True
 
 

@@ -12,12 +12,12 @@ from typing import Any
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
-from pacman_engine.comparison import USUAL_MATCHES, Comparison, Setup
+from pacman_engine.comparison import TYPICAL_MATCHES, Comparison, Setup
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.estimate import DEFAULT_SECONDS_PER_MOVE, workers
-from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.estimate import DEFAULT_SECONDS_PER_MOVE, parallel_jobs
+from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.progress import progress
@@ -39,24 +39,24 @@ class Quota:
     """
 
     course: Course
-    asked: list[Practice]
+    recent: list[Practice]
 
     @property
     def matches_left(self) -> int:
-        plain = (one for one in self.asked if one.old_id is None)
+        plain = (one for one in self.recent if one.old_id is None)
         used = sum(one.planned if one.is_open else one.played for one in plain)
         return max(0, self.course.practice_matches - used)
 
     @property
     def comparisons_left(self) -> int:
-        used = sum(bool(one.old_id and (one.is_open or one.played)) for one in self.asked)
+        used = sum(bool(one.old_id and (one.is_open or one.played)) for one in self.recent)
         return max(0, self.course.comparisons - used)
 
-    def against_practice(self, matches: int) -> str:
+    def practice_blocker(self, matches: int) -> str:
         """Return the reason why the team cannot request this many matches, or "" if it can."""
         if not self.course.practice_matches:
             return "Practice on the server is turned off for this course."
-        if any(one.is_open and one.old_id is None for one in self.asked):
+        if any(one.is_open and one.old_id is None for one in self.recent):
             return (
                 "Your team is already playing practice matches. Stop them or wait until they end."
             )
@@ -67,8 +67,8 @@ class Quota:
             )
         return ""
 
-    def against_comparison(self) -> str:
-        if any(one.is_open and one.old_id for one in self.asked):
+    def comparison_blocker(self) -> str:
+        if any(one.is_open and one.old_id for one in self.recent):
             return "Your team already has a comparison running. Stop it or wait until it finishes."
         if not self.course.comparisons:
             return "Server comparisons are turned off for this course. Compare in your browser."
@@ -111,7 +111,7 @@ def running_tournaments() -> QuerySet[Tournament]:
 
 
 @dataclass(frozen=True)
-class Wait:
+class QueueStatus:
     """The position of a practice request in the queue, and its expected waiting time.
 
     `time` is the formatted time until the last match ends, or "" if it cannot be estimated.
@@ -123,7 +123,7 @@ class Wait:
     for_master: bool
 
 
-def wait_of(practice: Practice) -> Wait:
+def queue_status(practice: Practice) -> QueueStatus:
     ahead = [
         one for one in queue() if (bool(one.old_id), one.pk) < (bool(practice.old_id), practice.pk)
     ]
@@ -132,18 +132,19 @@ def wait_of(practice: Practice) -> Wait:
     ]
     each = fmean([*recent] or [practice.conditions["length"] * DEFAULT_SECONDS_PER_MOVE])
     seconds = (
-        _STARTUP_SECONDS + each * sum(map(_expected_matches_left, [*ahead, practice])) / workers()
+        _STARTUP_SECONDS
+        + each * sum(map(_expected_matches_left, [*ahead, practice])) / parallel_jobs()
     )
     estimates = [progress(one).estimate for one in running_tournaments()]
     seconds += sum(one.seconds for one in estimates if one)
     master = current_master()
-    time = duration(seconds) if master and all(estimates) else ""
-    return Wait(len(ahead) + 1, time, bool(estimates), master is None)
+    time = format_duration(seconds) if master and all(estimates) else ""
+    return QueueStatus(len(ahead) + 1, time, bool(estimates), master is None)
 
 
 def _expected_matches_left(practice: Practice) -> float:
     left = practice.planned - practice.played
-    usual = max(USUAL_MATCHES - practice.played, USUAL_MATCHES / 4)
+    usual = max(TYPICAL_MATCHES - practice.played, TYPICAL_MATCHES / 4)
     return min(left, usual) if practice.old_id else left
 
 
@@ -153,10 +154,10 @@ def comparison_of(practice: Practice, matches: Sequence[PracticeMatch]) -> Compa
     results = [match.result for match in matches]
     names = (f"v{practice.old.version}", f"v{practice.agent.version}")
     pairs = zip(results[::2], results[1::2], strict=False)
-    return Comparison(practice.plan, names, pairs, most=practice.planned // 2)
+    return Comparison(practice.plan, names, pairs, max_pairs=practice.planned // 2)
 
 
-def tally_words(matches: Iterable[PracticeMatch]) -> str:
+def tally_text(matches: Iterable[PracticeMatch]) -> str:
     ends = Counter(match.result.half_points for match in matches)
     return f"{ends[2]} won, {ends[1]} drawn, {ends[0]} lost."
 
@@ -174,13 +175,13 @@ class Row:
     matches: list[PracticeMatch | None]
 
 
-def rows_of(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Row]:
+def result_rows(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Row]:
     """Return the rows of the results table for a practice.
 
     An open practice has a row for every planned match. A comparison has rows only for the matches
     played so far, latest first.
     """
-    known, width = opponents.named(practice.opponents), 2 if practice.old_id else 1
+    known, width = opponents.by_key(practice.opponents), 2 if practice.old_id else 1
     total = practice.planned if width == 1 and practice.is_open else len(matches)
     cells = [*matches, *[None] * (total + 1 - len(matches))]
     rows = [
@@ -205,7 +206,7 @@ def practices_of(team: Team, *, private: bool) -> QuerySet[Practice]:
 def with_titles(practices: Iterable[Practice]) -> list[tuple[Practice, str]]:
     """Return a (practice, display title) pair for each practice. Runs one query."""
     found = list(practices)
-    known = opponents.named(key for one in found for key in one.opponents)
+    known = opponents.by_key(key for one in found for key in one.opponents)
     return [(one, _title(one, known[one.opponents[0]])) for one in found]
 
 
@@ -220,5 +221,5 @@ def own_versions(team: int | None) -> list[Agent]:
 
     The latest submission comes first. Runs at most one query.
     """
-    found = Agent.objects.filter(opponents.IN_THE_SANDBOX, team=team).select_related("team")
+    found = Agent.objects.filter(opponents.RUNS_IN_SANDBOX, team=team).select_related("team")
     return list(found) if team else []

@@ -9,9 +9,9 @@ from typing import Any
 from django.db import transaction
 
 from pacman_engine.layout import Layout
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
-from tournament.core.sandbox_backends import standing
+from tournament.core.sandbox_backends import backend_status
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.models import Backend
 from tournament.domain.tournaments.transitions import move_all
@@ -35,10 +35,10 @@ def practise(
     """
     other, planned = opponent.agent, 2 * len(boards)
     partner = other.team if other and not (other.published or other.team.is_baseline) else None
-    hold(Team.objects.filter(pk__in=[agent.team_id, *([partner.pk] if partner else [])]))
+    lock_rows(Team.objects.filter(pk__in=[agent.team_id, *([partner.pk] if partner else [])]))
     if partner and not Team.objects.filter(pk=partner.pk, allows_practice=True).exists():
         raise Refusal(f"{partner} does not allow other teams to practise against it.")
-    if why := quota_of(agent.team).against_practice(planned):
+    if why := quota_of(agent.team).practice_blocker(planned):
         raise Refusal(why)
     fields = {"planned": planned, "partner": partner, "team_publishes": publishes}
     return _create_practice(agent, [opponent], boards, **fields)
@@ -53,8 +53,8 @@ def compare(
     The comparison runs until it reaches a verdict or the course's match limit. Raises Refusal if
     the team's quota does not permit it or the sandbox is unavailable.
     """
-    hold(Team.objects.filter(pk=new.team_id))
-    if why := quota_of(new.team).against_comparison():
+    lock_rows(Team.objects.filter(pk=new.team_id))
+    if why := quota_of(new.team).comparison_blocker():
         raise Refusal(why)
     return _create_practice(
         new, opponents, boards, old=old, planned=new.team.course.comparison_matches // 2 * 2
@@ -64,7 +64,7 @@ def compare(
 def _create_practice(
     agent: Agent, opponents: Sequence[Opponent], boards: Sequence[Layout], **fields: Any
 ) -> Practice:
-    if missing := standing(Backend.WASM).missing:
+    if missing := backend_status(Backend.WASM).missing:
         raise Refusal(f"Practice needs the sandbox, which is not available. {missing}")
     agents = [agent, fields.get("old"), *(one.agent for one in opponents)]
     return Practice.objects.create(

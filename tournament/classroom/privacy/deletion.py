@@ -14,20 +14,20 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from tournament.classroom.disputes.models import Contest
-from tournament.classroom.teams.membership import name_leads
-from tournament.core.database.locks import hold
+from tournament.classroom.teams.membership import assign_missing_leads
+from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import Role, User, no_address
 from tournament.domain.agents.models import Agent, Invitation, Membership, Team
-from tournament.domain.courses.enrolment import check_change
+from tournament.domain.courses.enrolment import check_role_change
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.models import AuditEvent, Extension, Participant, Tournament
 from tournament.results.notices.models import Notice
 from tournament.volunteers.models import ProjectEvent, Result, Volunteer
-from tournament.volunteers.services.abandon import give_up_results
+from tournament.volunteers.services.abandon import abandon_results
 
-NOBODY = "a deleted person"
+DELETED_PERSON = "a deleted person"
 # The part of a dispute's entry in the activity log that comes before the reason.
 _DISPUTE_SUMMARY = re.compile(r".*? match \d of \S+\.(?= )")
 
@@ -59,14 +59,14 @@ def delete_student(*, person: Enrolment) -> str:
 
 
 def _delete(pk: int) -> str:
-    hold(Course.objects.all())
+    lock_rows(Course.objects.all())
     user = User.objects.filter(pk=pk).first()
     if user is None:
         raise Refusal(
             "This account was changed or deleted after you opened the page. Reload the page."
         )
     for person in user.enrolments.filter(course__archived_at=None):
-        check_change(person, CourseRole.STUDENT, None)
+        check_role_change(person, CourseRole.STUDENT, None)
     _anonymise_hosts(user)
     teams = list(user.memberships.values_list("team", flat=True))
     renamed = _anonymise_teams(user)
@@ -75,7 +75,7 @@ def _delete(pk: int) -> str:
     addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
     _anonymise_account(user)
     user.memberships.all().delete()
-    name_leads(teams)
+    assign_missing_leads(teams)
     Invitation.objects.filter(
         Q(invitee=user) | Q(email__in=addresses) | Q(team__in=renamed)
     ).delete()
@@ -97,14 +97,16 @@ def _anonymise_hosts(user: User) -> None:
     user.hosts.update(domain_name="", ip="", cpid="", os_version="", cpu_model="", trusted=False)
     user.devices.update(name="deleted", revoked_at=timezone.now())
     Volunteer.objects.filter(user=user).update(admitted=False, shows_name=False)
-    give_up_results(user=user)
+    abandon_results(user=user)
     Result.objects.filter(user=user).update(stderr="")
-    ProjectEvent.objects.filter(user=user).update(sentence=f"A decision was made about {NOBODY}.")
+    ProjectEvent.objects.filter(user=user).update(
+        sentence=f"A decision was made about {DELETED_PERSON}."
+    )
     _replace_names(ProjectEvent.objects.filter(host__user=user), hosts)
     extended = list(Extension.objects.values_list("tournament", flat=True))
     # `_erase_extension_reasons` needs these locks, which must be taken before any audit event is
     # changed.
-    hold(Tournament.objects.filter(pk__in=extended))
+    lock_rows(Tournament.objects.filter(pk__in=extended))
     computed = {f"{old} had computed": f"{new} had computed" for old, new in hosts.items()}
     _replace_names(AuditEvent.objects.filter(action="requeue"), computed)
 
@@ -178,7 +180,7 @@ def _baseline_copies(user: User) -> QuerySet[Agent]:
 
 def _anonymise_account(user: User) -> None:
     user.username, user.email = f"deleted-{secrets.token_hex(6)}", no_address()
-    user.shown_name, user.shown_key = NOBODY, None
+    user.shown_name, user.shown_key = DELETED_PERSON, None
     user.first_name = user.last_name = ""
     user.is_active = user.is_placeholder = False
     user.role, user.last_login = Role.STUDENT, None

@@ -16,11 +16,11 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Choice, Invitation
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import AuditEvent, Extension, Tournament
-from tournament.domain.tournaments.visibility import SETTLED, shown
+from tournament.domain.tournaments.visibility import SETTLED, public_jobs
 from tournament.volunteers.models import ProjectEvent, Volunteer
 
 
-def write_data(file: BinaryIO, user: User) -> None:
+def write_personal_data(file: BinaryIO, user: User) -> None:
     """Write a zip file with the user's uploads and a `data.json` of their personal data.
 
     Passwords, keys and results that are not yet public are left out.
@@ -53,7 +53,7 @@ def write_data(file: BinaryIO, user: User) -> None:
             "entry__tournament__name entry__team__name entry__agent__version rank",
         ),
         "grades": (Grade.objects.filter(pk__in=grades), "grading__name value most reason"),
-        "notices": (user.notices.filter(shown()), "told_at title sentence"),
+        "notices": (user.notices.filter(public_jobs()), "told_at title sentence"),
         "extensions": (
             Extension.objects.filter(team__members=user),
             "tournament__name until reason",

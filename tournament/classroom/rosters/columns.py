@@ -9,16 +9,16 @@ from itertools import groupby
 
 from tournament.classroom.teams.membership import MAX_MEMBERS
 
-from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning, key, meaning_of, rank_of
+from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning, heading_priority, meaning_of, normalise
 from .members import member_columns
-from .phrases import parse
+from .phrases import parse_heading
 from .roles import MAX_VALUES, meaning_of_values
 from .table import Table
 from .team_cells import has_team_word, is_numbered, team_key
 
 _TEAMS = (Meaning.TEAM, Meaning.GROUPS)
 _SAMPLE_ROWS = 200
-_LOOKS = {
+_CELL_PATTERNS = {
     Meaning.EMAIL: r"(?s).*@.*",
     Meaning.NUMBER: r"\d{5,}|(?!19|20)\d{4}",
     Meaning.TEAM: r"(?i)(team|group|gruppe|équipe|groupe|equipo)[ \d_-].*",
@@ -34,7 +34,7 @@ _BETTER_EXPORTS = {
 }
 
 
-def guess(table: Table) -> list[Meaning]:
+def guess_meanings(table: Table) -> list[Meaning]:
     """Return the most likely meaning of each column of a roster.
 
     A meaning such as EMAIL occurs more than once if each row lists several people.
@@ -55,18 +55,20 @@ def guess(table: Table) -> list[Meaning]:
                 break
     for number, person in enumerate(member_columns(table.header, found)):
         is_labelled = any(
-            parse(table.header[at]).member.strip("123456789") for at in person.values()
+            parse_heading(table.header[at]).member.strip("123456789") for at in person.values()
         )
         is_complete = NAMES.intersection(person) and person.keys() & IDENTIFYING
         for meaning, at in person.items():
             # "Email 2" without its own name column may be a second address. The instructor is asked
             # about it later.
             is_person = not number or is_labelled or is_complete
-            found[at] = _beside(meaning, list(person)) if is_person else Meaning.NOTHING
+            found[at] = (
+                _resolve_name_column(meaning, list(person)) if is_person else Meaning.NOTHING
+            )
     return found
 
 
-def conflict(header: Sequence[str], meanings: Sequence[Meaning]) -> Meaning | None:
+def duplicate_meaning(header: Sequence[str], meanings: Sequence[Meaning]) -> Meaning | None:
     """Return a meaning that is assigned to several columns but allowed only once, or None."""
     chosen = Counter(Meaning.TEAM if one in _TEAMS else one for one in meanings)
     for meaning in (Meaning.TEAM, Meaning.SECTION):
@@ -74,15 +76,18 @@ def conflict(header: Sequence[str], meanings: Sequence[Meaning]) -> Meaning | No
             return meaning
     for person in member_columns(header, meanings):
         for meaning, at in person.items() if person.keys().isdisjoint(IDENTIFYING) else ():
-            if chosen[meaning] > 1 and not parse(header[at]).member:
+            if chosen[meaning] > 1 and not parse_heading(header[at]).member:
                 return meaning
     return None
 
 
-def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
+def column_warnings(table: Table, meanings: Sequence[Meaning]) -> list[str]:
     """Return warnings about the column meanings, for the instructor to check before importing."""
     found = []
-    if Meaning.LAST in meanings and not parse(table.header[meanings.index(Meaning.LAST)]).meaning:
+    if (
+        Meaning.LAST in meanings
+        and not parse_heading(table.header[meanings.index(Meaning.LAST)]).meaning
+    ):
         found.append("The family name column was guessed. Check that it is correct.")
     if Meaning.EMAIL not in meanings and not any("@" in "".join(row) for _, row in table.rows):
         if not NAMES.intersection(meanings):
@@ -90,10 +95,12 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
                 "This list has no names or email addresses, so the people on it will be shown by"
                 " ID only and cannot be invited. If you can, export a list that includes both."
             )
-        keys = set(map(key, table.header))
+        keys = set(map(normalise, table.header))
         found += [hint for needed, hint in _BETTER_EXPORTS.items() if keys.issuperset(needed)]
     for at, (heading, meaning) in enumerate(zip(table.header, meanings, strict=True)):
-        is_named_team = parse(heading).meaning in _TEAMS and not key(heading).endswith("id")
+        is_named_team = parse_heading(heading).meaning in _TEAMS and not normalise(
+            heading
+        ).endswith("id")
         has_teams = set(_TEAMS).intersection(meanings)
         if not meaning and (is_named_team or (not has_teams and _may_be_teams(table, at))):
             label = f"“{heading}”" if heading else at + 1
@@ -101,7 +108,7 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
                 f"Column {label} is ignored. If it contains team names, choose Team for it under"
                 " Columns."
             )
-        is_group = key(heading).endswith(("group", "gruppe"))
+        is_group = normalise(heading).endswith(("group", "gruppe"))
         if meaning == Meaning.SECTION and is_group and not has_teams:
             found.append(
                 f"Column “{heading}” is read as class sections. If it contains team names, choose"
@@ -118,8 +125,8 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
 
 def _lists_a_team(heading: str, cells: list[str]) -> bool:
     """Return True for a column of email addresses under a heading such as "Team Owls"."""
-    is_team = has_team_word(heading) and parse(heading).meaning not in PERSONAL
-    return is_team and _mostly_match(_LOOKS[Meaning.EMAIL], cells)
+    is_team = has_team_word(heading) and parse_heading(heading).meaning not in PERSONAL
+    return is_team and _mostly_match(_CELL_PATTERNS[Meaning.EMAIL], cells)
 
 
 def _restarts_numbering(values: list[str], teams: list[str]) -> bool:
@@ -150,33 +157,41 @@ def _guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Me
     is_worksheet = bool(columns) and _is_participant(header[0], columns[0])
 
     def priority(at: int) -> tuple[bool, bool, int]:
-        is_group = "team" not in key(header[at]) and parse(header[at]).meaning in _TEAMS
-        return parse(header[at]).is_secondary, is_group, rank_of(header[at])
+        is_group = (
+            "team" not in normalise(header[at]) and parse_heading(header[at]).meaning in _TEAMS
+        )
+        return parse_heading(header[at]).is_secondary, is_group, heading_priority(header[at])
 
     for at in sorted(range(len(columns)), key=priority):
         meaning = _guess_column(header[at], columns[at], header)
         if meaning in _TEAMS and set(_TEAMS).intersection(found):
             # If there is also a "Team" column, "Group" means the class section.
-            is_class = meaning_of(header[at]) == Meaning.TEAM and "team" not in key(header[at])
-            has_sections = any(parse(other).meaning == Meaning.SECTION for other in header)
+            is_class = meaning_of(header[at]) == Meaning.TEAM and "team" not in normalise(
+                header[at]
+            )
+            has_sections = any(parse_heading(other).meaning == Meaning.SECTION for other in header)
             meaning = Meaning.SECTION if is_class and not has_sections else Meaning.NOTHING
         if meaning == Meaning.STATUS and is_worksheet:  # Moodle's submission status, not enrolment
             continue
-        owner = owners.setdefault((parse(header[at]).member, meaning), key(header[at]))
-        is_repeated = meaning in PERSONAL and owner == key(header[at])
+        owner = owners.setdefault(
+            (parse_heading(header[at]).member, meaning), normalise(header[at])
+        )
+        is_repeated = meaning in PERSONAL and owner == normalise(header[at])
         if is_repeated or meaning not in found or meaning in (Meaning.ROLE, Meaning.STATUS):
             found[at] = meaning
     return found
 
 
 def _guess_column(heading: str, cells: list[str], header: list[str]) -> Meaning:
-    parsed, word = parse(heading), key(heading)
+    parsed, word = parse_heading(heading), normalise(heading)
     meaning, is_exact = parsed.meaning, bool(meaning_of(heading))
     if _is_participant(heading, cells):
         return Meaning.NOTHING
     if meaning == Meaning.NAME and (parsed.member or word == "student"):
         candidates = (Meaning.EMAIL, Meaning.NUMBER, Meaning.LOGIN)
-        return next((one for one in candidates if _mostly_match(_LOOKS[one], cells)), meaning)
+        return next(
+            (one for one in candidates if _mostly_match(_CELL_PATTERNS[one], cells)), meaning
+        )
     if not is_exact and meaning == Meaning.EMAIL and not any("@" in cell for cell in cells):
         return Meaning.NOTHING
     if not is_exact and meaning in _TEAMS and _mostly_match("(?i)yes|no|ja|nein|true|false", cells):
@@ -195,7 +210,7 @@ def _guess_column(heading: str, cells: list[str], header: list[str]) -> Meaning:
 
 
 def _is_participant(heading: str, cells: list[str]) -> bool:
-    is_id = key(heading) in ("id", "identifier", "identifiant", "identificador")
+    is_id = normalise(heading) in ("id", "identifier", "identifiant", "identificador")
     return is_id and _mostly_match(_PARTICIPANT, cells)
 
 
@@ -217,14 +232,14 @@ def _guess_from_cells(table: Table, columns: list[list[str]], found: list[Meanin
         return [
             at
             for at, cells in enumerate(columns)
-            if not found[at] and not parse(table.header[at]).is_third_party
+            if not found[at] and not parse_heading(table.header[at]).is_third_party
             if _mostly_match(pattern, cells)
         ]
 
     for at, heading in enumerate(table.header):
         if heading and not found[at]:
             found[at] = meaning_of_values({row[at] for _, row in table.rows})
-    for meaning, pattern in _LOOKS.items():
+    for meaning, pattern in _CELL_PATTERNS.items():
         is_taken = set(_TEAMS if meaning == Meaning.TEAM else [meaning]).intersection(found)
         if not is_taken and (is_foreign or meaning in (Meaning.EMAIL, Meaning.TEAM)):
             for at in free(pattern):
@@ -232,13 +247,13 @@ def _guess_from_cells(table: Table, columns: list[list[str]], found: list[Meanin
                     found[at] = meaning
                     break
     if is_foreign and not NAMES.intersection(found):
-        words = [at for at in free(r"[^\d@]+") if not _NO_NAME.search(key(table.header[at]))]
+        words = [at for at in free(r"[^\d@]+") if not _NO_NAME.search(normalise(table.header[at]))]
         names = [Meaning.LAST, Meaning.FIRST] if len(words) > 1 else [Meaning.NAME]
         for at, meaning in zip(words, names, strict=False):
             found[at] = meaning
 
 
-def _beside(meaning: Meaning, others: list[Meaning]) -> Meaning:
+def _resolve_name_column(meaning: Meaning, others: list[Meaning]) -> Meaning:
     """Reinterpret a "Name" column that appears next to a given name or family name column.
 
     The column is taken to hold the missing half of the name, and is ignored if both halves are

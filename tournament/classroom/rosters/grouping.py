@@ -18,7 +18,7 @@ from .rows import Line
 from .team_cells import is_numbered, team_key
 
 
-def teams_of(
+def team_names(
     lines: Sequence[Line],
     meanings: Sequence[Meaning],
     questions: Questions | None = None,
@@ -84,7 +84,7 @@ def with_suffix(name: str, suffix: str) -> str:
     """
     whole = f"{name} ({suffix})"
     try:
-        return clean_title(whole, longest=MAX_TEAM_NAME)
+        return clean_title(whole, max_length=MAX_TEAM_NAME)
     except ValidationError:
         return f"{name[: MAX_TEAM_NAME - 9].strip()} ({zlib.crc32(whole.encode()) % 16**6:06x})"
 
@@ -151,7 +151,7 @@ def _groups(line: Line, several: bool) -> dict[str, str]:
         number = text.removesuffix(".0").removesuffix(",0")
         try:
             name = clean_title(
-                f"Team {number}" if number.isdigit() else text, longest=MAX_TEAM_NAME
+                f"Team {number}" if number.isdigit() else text, max_length=MAX_TEAM_NAME
             )
             found[team_key(name)] = name
         except ValidationError as error:

@@ -30,22 +30,24 @@ PERSONAL = NAMES.union(IDENTIFYING)
 """The meanings of columns that describe one person, rather than everyone in a row."""
 
 
-def key(text: str) -> str:
+def normalise(text: str) -> str:
     """Return the text in lower case without accents, spaces or punctuation, for comparisons."""
     return "".join(c for c in unicodedata.normalize("NFKD", text).casefold() if c.isalnum())
 
 
-def words(text: str) -> list[str]:
+def normalised_words(text: str) -> list[str]:
     """Split text into words and numbers, each in lower case and without accents."""
-    return [key(word) for word in re.findall(r"[^\W\d_]+|\d+", unicodedata.normalize("NFC", text))]
+    return [
+        normalise(word) for word in re.findall(r"[^\W\d_]+|\d+", unicodedata.normalize("NFC", text))
+    ]
 
 
 def word_set(text: str) -> frozenset[str]:
-    return frozenset(map(key, text.split()))
+    return frozenset(map(normalise, text.split()))
 
 
 def _keys(text: str) -> list[str]:
-    return [key(word) for word in text.split("|")]
+    return [normalise(word) for word in text.split("|")]
 
 
 # If two columns have the same meaning, the column whose heading is listed first here is used.
@@ -93,19 +95,19 @@ def meaning_of(heading: str) -> Meaning:
     """Return the meaning of a column from its heading alone, or NOTHING if it is unknown."""
     if "@" in heading:
         return Meaning.NOTHING
-    if found := _KNOWN.get(key(heading)) or _KNOWN.get(key(heading.partition("(")[0])):
+    if found := _KNOWN.get(normalise(heading)) or _KNOWN.get(normalise(heading.partition("(")[0])):
         return found
-    parts = {_KNOWN.get(key(part)) for part in re.split("[,/]", heading)}
+    parts = {_KNOWN.get(normalise(part)) for part in re.split("[,/]", heading)}
     if len(parts) > 1 and parts <= NAMES:
         return Meaning.NAME
-    return _KNOWN.get(key(heading).removeprefix("student"), Meaning.NOTHING)
+    return _KNOWN.get(normalise(heading).removeprefix("student"), Meaning.NOTHING)
 
 
 def is_total(text: str) -> bool:
     """Return True if a row's first cell labels a sum or an average."""
     label = re.split(r"[:(\d]", text)[0]
-    return key(label) in TOTALS or label.lower().startswith("total ")
+    return normalise(label) in TOTALS or label.lower().startswith("total ")
 
 
-def rank_of(heading: str) -> int:
-    return _RANKS.get(key(heading), len(_RANKS))
+def heading_priority(heading: str) -> int:
+    return _RANKS.get(normalise(heading), len(_RANKS))

@@ -16,9 +16,9 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 
 from .grouping import unnamed_teams, with_suffix
-from .headings import words
+from .headings import normalised_words
 from .questions import Questions, examples
-from .rows import IDENTIFIERS, Do, Line, without_leading_zeros
+from .rows import IDENTIFIERS, Line, LineAction, without_leading_zeros
 from .team_cells import DATE, is_numbered, team_key
 
 
@@ -64,7 +64,7 @@ def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool
     If both the name and the email address differ, the instructor is asked to confirm. Otherwise a
     mistyped or reused student number could give one person's enrolment to another.
     """
-    names = [set(words(f"{one.first_name} {one.last_name}")) for one in (line, person)]
+    names = [set(normalised_words(f"{one.first_name} {one.last_name}")) for one in (line, person)]
     is_other_address = line.email and person.email and line.email != person.email
     if not (is_other_address and all(names) and names[0].isdisjoint(names[1])):
         return True
@@ -78,8 +78,8 @@ def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool
         {"same": "Same person: update the name and email address", "skip": "Leave this line out"},
     )
     if answer != "same":
-        line.do = Do.SKIP if answer else Do.ASK
-        line.why = f"has the same login or student number as {person}"
+        line.action = LineAction.SKIP if answer else LineAction.ASK
+        line.reason = f"has the same login or student number as {person}"
     return answer == "same"
 
 
@@ -106,7 +106,9 @@ class TeamMatcher:
             groups[name].append(line)
         taken = {*self._by_number, *map(team_key, groups)}
         chosen = self._renamed(groups)
-        chosen |= self._namesakes({n: g for n, g in groups.items() if n not in chosen}, taken)
+        chosen |= self._resolve_name_clashes(
+            {n: g for n, g in groups.items() if n not in chosen}, taken
+        )
         found = {}
         for name, members in groups.items():
             spelling = chosen.get(name) or self._spelling(name)
@@ -170,7 +172,9 @@ class TeamMatcher:
             kept |= doubtful if answer == "keep" else {}
         return kept
 
-    def _namesakes(self, groups: Mapping[str, Sequence[Line]], taken: set[str]) -> dict[str, str]:
+    def _resolve_name_clashes(
+        self, groups: Mapping[str, Sequence[Line]], taken: set[str]
+    ) -> dict[str, str]:
         """Handle imported teams named like an existing team whose members are not in the roster.
 
         The instructor chooses between joining the existing teams and creating separate ones.

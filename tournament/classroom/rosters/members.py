@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from tournament.core.plurals import counted
 
 from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning
-from .phrases import parse
+from .phrases import parse_heading
 from .questions import Questions, examples
-from .table import ADDRESS, Table, recipients
+from .table import EMAIL_ADDRESS, Table, parse_recipients
 from .team_cells import has_team_word
 
 Columns = dict[Meaning, int]
@@ -21,7 +21,9 @@ Person = dict[Meaning, str]
 
 _MAX_SEPARATE_QUESTIONS = 8
 _SEPARATORS = r"\n|;| [&/+|] | (?:and|und|et) "
-_NAMED_ADDRESS = re.compile(rf"[(\[]({ADDRESS.pattern})[)\]]|(?<= )[-\u2013] ({ADDRESS.pattern})")
+_NAMED_ADDRESS = re.compile(
+    rf"[(\[]({EMAIL_ADDRESS.pattern})[)\]]|(?<= )[-\u2013] ({EMAIL_ADDRESS.pattern})"
+)
 
 
 @dataclass(frozen=True)
@@ -36,7 +38,7 @@ def member_columns(header: Sequence[str], meanings: Sequence[Meaning]) -> list[C
 
     Columns are grouped by the label in their headings, such as "Member 2", or else by their order.
     """
-    used = [(at, one, parse(header[at]).member) for at, one in enumerate(meanings)]
+    used = [(at, one, parse_heading(header[at]).member) for at, one in enumerate(meanings)]
     used = [column for column in used if column[1] in PERSONAL]
     repeats = Counter(meaning for _, meaning, label in used if not label)
     groups: list[tuple[str, Columns]] = []
@@ -100,9 +102,9 @@ def _extra_addresses(table: Table, meanings: Sequence[Meaning], at: int) -> list
 
 
 def _address_default(table: Table, meanings: Sequence[Meaning], at: int) -> str:
-    heading = parse(table.header[at])
+    heading = parse_heading(table.header[at])
     cells = [row[at] for _, row in table.rows if row[at]]
-    is_prose = 2 * sum(bool(recipients(cell)) for cell in cells) < len(cells)
+    is_prose = 2 * sum(bool(parse_recipients(cell)) for cell in cells) < len(cells)
     if heading.is_third_party or heading.is_secondary or is_prose:
         return "ignore"
     return "teammate" if Meaning.TEAM in meanings and not NAMES.intersection(meanings) else ""
@@ -143,9 +145,9 @@ def _column_titles(table: Table, groups: Sequence[Columns]) -> list[str]:
     for columns in groups:
         above = [table.titles[at] for at in sorted(columns.values()) if table.titles]
         heading = table.header[min(columns.values())]
-        is_title = len(columns) == 1 and parse(heading).meaning not in PERSONAL
+        is_title = len(columns) == 1 and parse_heading(heading).meaning not in PERSONAL
         title = heading if is_title else next(filter(None, above), "")
-        if not title or parse(title).meaning in PERSONAL:
+        if not title or parse_heading(title).meaning in PERSONAL:
             return []
         titles.append(title)
     return titles if len(set(titles)) == len(titles) > 1 else []
@@ -171,7 +173,7 @@ def _with_angle_brackets(text: str) -> str:
         " " in name
         and name.istitle()
         and not re.search("[@,;:]| -$", name)
-        and ADDRESS.fullmatch(last)
+        and EMAIL_ADDRESS.fullmatch(last)
     ):
         return f"{name} <{last}>"
     return _NAMED_ADDRESS.sub(lambda found: f"<{found[1] or found[2]}>", text)
@@ -247,7 +249,7 @@ def _with_alternative_addresses(rows: dict[int, list[Person]], questions: Questi
 
 
 def _addresses(text: str) -> list[str]:
-    return [*dict.fromkeys(address.lower().strip("'.") for address in ADDRESS.findall(text))]
+    return [*dict.fromkeys(address.lower().strip("'.") for address in EMAIL_ADDRESS.findall(text))]
 
 
 def _is_identified(person: Person) -> bool:
@@ -304,7 +306,7 @@ def _split(person: Person) -> list[Person]:
             continue  # the values cannot be matched to the people
         for one, part in zip(people, parts, strict=False):
             one[meaning] = part
-    listed = recipients(person.get(Meaning.EMAIL, ""))
+    listed = parse_recipients(person.get(Meaning.EMAIL, ""))
     if len(listed) == count:
         for one, (_, (name, _address)) in zip(people, listed, strict=True):
             if name and not NAMES.intersection(one):

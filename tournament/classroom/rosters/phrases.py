@@ -9,7 +9,7 @@ import re
 from dataclasses import dataclass
 from functools import lru_cache
 
-from .headings import PERSONAL, Meaning, key, meaning_of, word_set, words
+from .headings import PERSONAL, Meaning, meaning_of, normalise, normalised_words, word_set
 
 TEAM_WORDS = word_set("team group Gruppe équipe groupe equipo grupo gruppo groep pair squad")
 SECTION_WORDS = word_set(
@@ -50,7 +50,7 @@ ENROLMENT_WORDS = word_set(
 FLAGS = word_set("dropped drop withdrawn withdrawal waitlist waitlisted Warteliste abgemeldet")
 """Heading words for columns in which any value except "no" means that a person is not enrolled."""
 _EXACT = {
-    key(heading): meaning
+    normalise(heading): meaning
     for meaning, headings in {
         Meaning.NUMBER: "UID|UIN|PID|EMPLID|CWID|Banner ID|Campus ID|University ID|Roll no"
         "|Roll number|Registration number|Registration no|Enrollment number|Enrolment number",
@@ -72,8 +72,8 @@ class Heading:
 
 
 @lru_cache(maxsize=1024)
-def parse(heading: str) -> Heading:
-    exact, parts = meaning_of(heading) or _EXACT.get(key(heading)), words(heading)
+def parse_heading(heading: str) -> Heading:
+    exact, parts = meaning_of(heading) or _EXACT.get(normalise(heading)), normalised_words(heading)
     if exact and (exact not in PERSONAL or "(" not in heading):
         return Heading(exact)
     if _THIRD_PARTIES.intersection(parts) and not {"role", "group"}.intersection(parts):
@@ -87,7 +87,7 @@ def parse(heading: str) -> Heading:
         return Heading(Meaning.EMAIL, member, is_secondary=bool(_SECONDARY.intersection(rest)))
     if meaning in PERSONAL and (rest or not member.isdigit()):
         return Heading(meaning, member)
-    return Heading(exact or _by_words(words(heading.partition("(")[0])))
+    return Heading(exact or _by_words(normalised_words(heading.partition("(")[0])))
 
 
 def _member(parts: list[str]) -> tuple[str, list[str]]:

@@ -11,11 +11,11 @@ from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
-from .grouping import teams_of
+from .grouping import team_names
 from .headings import Meaning
 from .matching import CourseState, TeamMatcher, match_people
 from .questions import Question, Questions
-from .rows import IDENTIFIERS, Do, Line, without_leading_zeros
+from .rows import IDENTIFIERS, Line, LineAction, without_leading_zeros
 
 FIELD_LABELS = {"first_name": "given name", "last_name": "family name", **IDENTIFIERS}
 
@@ -47,7 +47,7 @@ class Step:
         ]
 
     @property
-    def words(self) -> str:
+    def description(self) -> str:
         """A description of the change for the preview, or "" if nothing changes."""
         if self.person is None:
             return "new teaching assistant" if self.line.is_staff else "new"
@@ -84,7 +84,7 @@ class Plan:
 
     @property
     def changed(self) -> list[Step]:
-        return [step for step in self.steps if step.person and step.words]
+        return [step for step in self.steps if step.person and step.description]
 
     @property
     def new_teams(self) -> list[str]:
@@ -96,7 +96,7 @@ class Plan:
         """The SHA-256 hex digest of the plan, used to check that it still matches the preview."""
         # Ticking a box for an assistant is a confirmation, so it needs no second preview.
         previewed = [*(step for step in self.steps if not step.makes_assistant), *self.staff]
-        steps = [(step.line.id, step.words, step.changes) for step in previewed]
+        steps = [(step.line.id, step.description, step.changes) for step in previewed]
         summary = repr((steps, [one.pk for one in self.missing], self.new_teams))
         return hashlib.sha256(summary.encode()).hexdigest()
 
@@ -111,7 +111,7 @@ class Plan:
         return found
 
 
-def plan_of(
+def plan_import(
     course: Course,
     lines: Sequence[Line],
     meanings: Sequence[Meaning],
@@ -123,10 +123,12 @@ def plan_of(
     `assistants` has the IDs of the lines that the instructor has confirmed as staff.
     """
     state = _state_of(course)
-    known = match_people([line for line in lines if line.do == Do.TAKE], state.people, questions)
-    taken = [line for line in lines if line.do == Do.TAKE]
+    known = match_people(
+        [line for line in lines if line.action == LineAction.IMPORT], state.people, questions
+    )
+    taken = [line for line in lines if line.action == LineAction.IMPORT]
     matcher = TeamMatcher(state, known, questions)
-    teams = matcher.match(taken, teams_of(taken, meanings, questions, matcher.previous))
+    teams = matcher.match(taken, team_names(taken, meanings, questions, matcher.previous))
     steps = [_step(line, known.get(line), teams.get(line, "")) for line in taken]
     for step in steps:
         if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):

@@ -9,7 +9,7 @@ from enum import StrEnum
 
 from tournament.core.plurals import counted
 
-from .headings import NAMES, Meaning, key, meaning_of, word_set, words
+from .headings import NAMES, Meaning, meaning_of, normalise, normalised_words, word_set
 from .phrases import ENROLMENT_WORDS, FLAGS, PARTNERS, SECTION_WORDS, TEAM_WORDS
 from .questions import Question, Questions, examples, field_name
 from .table import Table
@@ -77,10 +77,10 @@ _SET = {"yes", "y", "true", "1", "x", "ja", "j", "oui"}
 
 def is_exclusion(value: str) -> bool:
     """Return True if a short cell, such as "withdrawn", marks a person as not enrolled."""
-    parts = words(value)
+    parts = normalised_words(value)
     if "@" in value or len(parts) > 3:
         return False
-    return bool(_UNMISTAKABLE.intersection(parts)) or key(value) == "waitinglist"
+    return bool(_UNMISTAKABLE.intersection(parts)) or normalise(value) == "waitinglist"
 
 
 def meaning_of_values(values: Collection[str]) -> Meaning:
@@ -88,13 +88,16 @@ def meaning_of_values(values: Collection[str]) -> Meaning:
     if len(values) > MAX_VALUES or any("@" in value for value in values):
         return Meaning.NOTHING
     found = {_recognise("", Meaning.ROLE, value, False) for value in values}
-    keys = {key(value) for value in values}
+    keys = {normalise(value) for value in values}
     # A column such as "Notes" may record who has dropped the course.
-    if any(is_exclusion(value) or _UNMISTAKABLE.intersection(words(value)) for value in values):
+    if any(
+        is_exclusion(value) or _UNMISTAKABLE.intersection(normalised_words(value))
+        for value in values
+    ):
         return Meaning.STATUS
     if keys & _STUDENTS and Treatment.STAFF in found:
         return Meaning.ROLE
-    has_exclusion = any(_EXCLUDED.intersection(words(value)) for value in values)
+    has_exclusion = any(_EXCLUDED.intersection(normalised_words(value)) for value in values)
     return Meaning.STATUS if keys & (_ACTIVE - _SET) and has_exclusion else Meaning.NOTHING
 
 
@@ -111,7 +114,9 @@ def excluded_by_remark(
             if meaning in NAMES:
                 remarks = re.findall(r"(?:[(\[*]| - )([^()\[\]*]+)", cell)
             else:
-                remarks = [cell] if meaning == Meaning.TEAM and len(words(cell)) == 1 else []
+                remarks = (
+                    [cell] if meaning == Meaning.TEAM and len(normalised_words(cell)) == 1 else []
+                )
             if sum(map(bool, row)) > 1 and any(map(is_exclusion, remarks)):
                 found[line] = cell
     if not found:
@@ -135,12 +140,14 @@ def value_of(heading: str, cell: str) -> str:
     itself.
     """
     if _is_flag(heading):
-        return "" if key(cell) in _UNSET else heading
+        return "" if normalise(cell) in _UNSET else heading
     return " ".join(cell.split())
 
 
 def _is_flag(heading: str) -> bool:
-    return bool(FLAGS.intersection(words(heading))) and "status" not in words(heading)
+    return bool(FLAGS.intersection(normalised_words(heading))) and "status" not in normalised_words(
+        heading
+    )
 
 
 def excluded_blocks(table: Table, questions: Questions) -> dict[int, str]:
@@ -160,7 +167,9 @@ def excluded_blocks(table: Table, questions: Questions) -> dict[int, str]:
                 "exclude",
             )
             heading = texts[0] if answer == "exclude" else ""
-        elif len(texts) == 1 and (set(words(texts[0])) & (_ACTIVE | TEAM_WORDS | SECTION_WORDS)):
+        elif len(texts) == 1 and (
+            set(normalised_words(texts[0])) & (_ACTIVE | TEAM_WORDS | SECTION_WORDS)
+        ):
             heading = ""
         elif heading:
             found[line] = heading
@@ -181,20 +190,26 @@ def treatments(
     values = [value for value in counts if value]
     if not values:
         return {}
-    is_enrolment = bool(ENROLMENT_WORDS.intersection(words(heading)))
-    is_yes_no = is_enrolment and {key(value) for value in values} <= _SET | _UNSET
+    is_enrolment = bool(ENROLMENT_WORDS.intersection(normalised_words(heading)))
+    is_yes_no = is_enrolment and {normalise(value) for value in values} <= _SET | _UNSET
     has_codes = is_enrolment and not re.search(r"\d", "".join(values))  # rather than dates
     if is_yes_no:
-        known |= {v: Treatment.STUDENT if key(v) in _SET else Treatment.EXCLUDE for v in values}
+        known |= {
+            v: Treatment.STUDENT if normalise(v) in _SET else Treatment.EXCLUDE for v in values
+        }
     # In a column that also has "Enrolled", an unknown status probably does not mean enrolled.
     must_answer = (
         meaning == Meaning.STATUS
         and len(values) > 1
-        and (has_codes or meaning_of(heading) or any(_ACTIVE & {*words(v)} for v in values))
+        and (
+            has_codes
+            or meaning_of(heading)
+            or any(_ACTIVE & {*normalised_words(v)} for v in values)
+        )
     )
     found = {}
     for value, count in counts.items():
-        mentions_leaving = bool(_UNMISTAKABLE.intersection(words(value)))
+        mentions_leaving = bool(_UNMISTAKABLE.intersection(normalised_words(value)))
         if len(counts) > MAX_VALUES and not (known[value] or mentions_leaving):
             continue
         is_doubtful = not known[value] and (bool(value) or is_yes_no)
@@ -222,7 +237,7 @@ def treatments(
 def _recognise(heading: str, meaning: Meaning, value: str, has_team: bool) -> Treatment | None:
     if _is_flag(heading):
         return Treatment.EXCLUDE if value else Treatment.STUDENT
-    parts = set(words(value))
+    parts = set(normalised_words(value))
     if parts & _EXCLUDED:
         # A sentence may be about someone else, as in "Her partner dropped the course".
         is_unclear = parts & (_ACTIVE | _NEGATIONS | PARTNERS) or len(parts) > 4
@@ -231,9 +246,9 @@ def _recognise(heading: str, meaning: Meaning, value: str, has_team: bool) -> Tr
     if parts & _NEGATIONS and (parts & _ACTIVE or parts <= _NEGATIONS):
         return Treatment.EXCLUDE
     if meaning == Meaning.ROLE:
-        if parts & _STAFF or (key(value) in _STAFF_OR_TEAM_ROLE and not has_team):
+        if parts & _STAFF or (normalise(value) in _STAFF_OR_TEAM_ROLE and not has_team):
             return Treatment.STAFF
-    elif key(value) in _STAFF:  # Stud.IP lists roles under "Status"
+    elif normalise(value) in _STAFF:  # Stud.IP lists roles under "Status"
         return Treatment.STAFF
     is_plain = parts - _FILLERS <= _ACTIVE | _STUDENTS
     is_plain = is_plain or (meaning == Meaning.ROLE and bool(parts & _TEAM_ROLES))

@@ -16,7 +16,7 @@ from django.core.validators import validate_email
 
 from tournament.domain.accounts.names import clean_email
 
-from .headings import IDENTIFYING, Meaning, is_total, key
+from .headings import IDENTIFYING, Meaning, is_total, normalise
 from .members import Person, members_by_line, names_in, resolve_address_columns, values_in
 from .questions import Questions
 from .roles import Treatment, excluded_blocks, excluded_by_remark, treatments, value_of
@@ -26,7 +26,7 @@ from .team_cells import DATE, TeamCell, team_cells, team_key
 
 IDENTIFIERS = {"email": "email address", "login": "login", "number": "student number"}
 """Labels of the fields that identify a person, most reliable first. Names are never used."""
-LONGEST = 150
+MAX_FIELD_LENGTH = 150
 _ROUNDED = re.compile(r"\d([.,]\d+)?E\+?\d{1,2}", re.IGNORECASE)
 _EMPTY = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 _ERROR = re.compile(r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|ERROR|BEZUG|WERT)!|#NAME\?|Err:\d{3}")
@@ -38,8 +38,8 @@ _NO_ID = "no email address, login or student number"
 _SUFFIX = re.compile(r"([JS]r\.?|II|III|IV)")
 
 
-class Do(StrEnum):
-    TAKE = "take"
+class LineAction(StrEnum):
+    IMPORT = "take"
     SKIP = "skip"
     ASK = "ask"
 
@@ -63,8 +63,8 @@ class Line:
     section: str = ""
     shared_rows: list[int] = field(default_factory=list)  # rows that also list teammates
     staff_role: str = ""  # as written in the roster
-    do: Do = Do.TAKE
-    why: str = ""
+    action: LineAction = LineAction.IMPORT
+    reason: str = ""
     notes: list[str] = field(default_factory=list)
     was_asked: bool = False
     has_several_names: bool = False  # although the identifiers belong to one person
@@ -120,28 +120,28 @@ def read_lines(
                 team = replace(team, team=members[number].teams[position])
             line = _fill_line(Line(number, position), person, team, rule)
             line.shared_rows = [number] if members[number].form_team else []
-            line.why = (
+            line.reason = (
                 "repeated header row" if row == table.header else _skip_reason(line, person, row)
             )
-            if number in excluded and not line.why:
-                line.why = f"listed under “{excluded[number]}”"
+            if number in excluded and not line.reason:
+                line.reason = f"listed under “{excluded[number]}”"
             remark = remarks.get(number)
             marked = [one for one in members[number].people if remark in one.values()]
-            if remark and not line.why and (not marked or person in marked):
-                line.why = f"marked “{remark}”"
+            if remark and not line.reason and (not marked or person in marked):
+                line.reason = f"marked “{remark}”"
             # A row with one cell is more likely a subheading than a person, unless it is a full
             # name.
             is_person = sum(map(bool, row)) > 1 or (" " in line.name and not is_total(line.name))
-            line.lacks_identifier = is_person and bool(line.name) and line.why.startswith(_NO_ID)
+            line.lacks_identifier = is_person and bool(line.name) and line.reason.startswith(_NO_ID)
             rows[line] = row
     _apply_roles(
-        {n: row for n, row in rows.items() if not n.why}, table.header, meanings, questions
+        {n: row for n, row in rows.items() if not n.reason}, table.header, meanings, questions
     )
     lines: list[Line] = []
     seen: dict[tuple[str, str], Line] = {}
     for line in rows:
-        if line.why:
-            line.do = Do.SKIP
+        if line.reason:
+            line.action = LineAction.SKIP
         # A sign-up form often has the sender's email address twice in one row.
         elif (first := _deduplicate(line, seen, questions)) is not line and first.line == line.line:
             continue
@@ -154,7 +154,7 @@ def without_leading_zeros(identifier: str) -> str:
     return (identifier.lstrip("0") or "0") if identifier.isdecimal() else identifier
 
 
-def address_in(text: str) -> str:
+def extract_email(text: str) -> str:
     """Return the first email address in the text, or "" if there is none or it is invalid."""
     found = re.search(r"(?:^|[<:,;]) ?([^\s<>:,;]+@[^\s<>,;]+)", clean_email(text))
     address = found[1].strip("'\".") if found else ""
@@ -192,7 +192,7 @@ def _apply_roles(
         chosen = treatments(at, header[at], meaning, cells, questions)
         for line, value in values.items():
             if chosen.get(value) == Treatment.EXCLUDE:
-                line.why = f"marked “{value}”" if value else f"“{header[at]}” is empty"
+                line.reason = f"marked “{value}”" if value else f"“{header[at]}” is empty"
             elif chosen.get(value) == Treatment.STAFF:
                 line.staff_role = value or "staff"
 
@@ -213,19 +213,19 @@ def _fill_line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
             Meaning.EMAIL if "@" in given else Meaning.NUMBER if given.isdigit() else Meaning.LOGIN
         )
         cells[kind] = cells[kind] or given
-    line.first_name, line.last_name = (part[:LONGEST] for part in _names(line, cells))
+    line.first_name, line.last_name = (part[:MAX_FIELD_LENGTH] for part in _names(line, cells))
     login, digits = (
         unicodedata.normalize("NFKC", cells[one]).lstrip("#'")
         for one in (Meaning.LOGIN, Meaning.NUMBER)
     )
     line.login = _validated(line, "login", r"\w[\w.@+'\\-]{0,149}", login.lower())
     line.number = _number(line, digits)
-    line.email = address_in(cells[Meaning.EMAIL])
+    line.email = extract_email(cells[Meaning.EMAIL])
     if cells[Meaning.EMAIL] and not line.email:
         line.notes.append(f"“{cells[Meaning.EMAIL]}” is not a valid email address")
     parts = {"LOGIN": line.login, "NUMBER": line.number}
     if rule and not line.email and all(value for word, value in parts.items() if word in rule):
-        line.email = address_in(re.sub("LOGIN|NUMBER", lambda word: parts[word[0]], rule))
+        line.email = extract_email(re.sub("LOGIN|NUMBER", lambda word: parts[word[0]], rule))
     line.team, line.section = team.team, team.section
     if _ERROR.fullmatch(line.team):
         line.notes.append(f"“{line.team}” is a spreadsheet error and is ignored")
@@ -268,7 +268,7 @@ def _number(line: Line, text: str) -> str:
         return ""
     text = re.sub(r"^(\d{4,})[.,]00?$", r"\1", text)
     if re.fullmatch(r"\d{1,3}([ ,.'\u2019]\d{3})+", text):
-        return re.sub(r"\D", "", text)[:LONGEST]
+        return re.sub(r"\D", "", text)[:MAX_FIELD_LENGTH]
     return _validated(line, "student number", r"(?=.*\d)\w[\w./-]{0,149}", text)
 
 
@@ -281,7 +281,7 @@ def _validated(line: Line, label: str, pattern: str, text: str) -> str:
 
 def _skip_reason(line: Line, person: Person, row: list[str]) -> str:
     is_named = all(re.match(r"\D", name) for name in (line.first_name, line.last_name))
-    has_address = address_in(person.get(Meaning.EMAIL, ""))
+    has_address = extract_email(person.get(Meaning.EMAIL, ""))
     if is_total(next(filter(None, row), "")) and not (is_named or has_address):
         return "summary row, not a person"
     if not line.keys:
@@ -307,41 +307,41 @@ def _deduplicate(line: Line, seen: dict[tuple[str, str], Line], questions: Quest
     elif shared:
         word = " and ".join(IDENTIFIERS[name] for name, _ in shared)
         other = seen[shared[0]].line
-        line.why = f"has the same {word} as line {other}, but seems to be a different person"
+        line.reason = f"has the same {word} as line {other}, but seems to be a different person"
         choices = {"skip": "Leave this line out"}
         if len(shared) < len(line.keys):
             choices["take"] = f"Import this person without this {word}"
-        line.do = Do(_ask(line, choices, questions) or Do.ASK)
-        for name, _ in shared if line.do == Do.TAKE else ():
+        line.action = LineAction(_ask(line, choices, questions) or LineAction.ASK)
+        for name, _ in shared if line.action == LineAction.IMPORT else ():
             setattr(line, name, "")
-    if person.do == Do.TAKE:
+    if person.action == LineAction.IMPORT:
         seen.update(dict.fromkeys(_comparable(person), person))
     return person
 
 
 def _ask(line: Line, choices: dict[str, str], questions: Questions) -> str:
     line.was_asked = True
-    text = f"Line {line.line}: {line.name or line.text} {line.why}."
+    text = f"Line {line.line}: {line.name or line.text} {line.reason}."
     return questions.ask(f"line-{line.id}", f"line {line.line}", text, choices)
 
 
 def _is_same(line: Line, other: Line) -> bool:
     mine, theirs = dict(_comparable(line)), dict(_comparable(other))
     both = mine.keys() & theirs.keys()
-    named_alike = not (line.name and other.name) or key(line.name) == key(other.name)
+    named_alike = not (line.name and other.name) or normalise(line.name) == normalise(other.name)
     return all(mine[name] == theirs[name] for name in both) and (named_alike or len(both) > 1)
 
 
 def _merge_lines(line: Line, first: Line, questions: Questions) -> None:
-    line.do, line.why = Do.SKIP, f"the same person as line {first.line}"
+    line.action, line.reason = LineAction.SKIP, f"the same person as line {first.line}"
     if not first.name:
         first.first_name, first.last_name = line.first_name, line.last_name
     for name in ("team", "section", *IDENTIFIERS):
         setattr(first, name, getattr(first, name) or getattr(line, name))
     first.shared_rows += line.shared_rows
     if line.team and team_key(line.team) != team_key(first.team):
-        line.why = f"is listed with a different team on line {first.line}"
+        line.reason = f"is listed with a different team on line {first.line}"
         answer = _ask(line, {"first": first.team, "this": line.team}, questions)
         if answer == "this":
             first.team, first.section = line.team, line.section
-        line.do = Do.SKIP if answer else Do.ASK
+        line.action = LineAction.SKIP if answer else LineAction.ASK

@@ -19,11 +19,11 @@ from tournament.domain.courses.models import Course, CourseRole, Enrolment, Invi
 
 from .plan import Plan, Step
 
-OTHER = (
+PREVIEW_OUTDATED = (
     "Nothing was imported, because the preview was out of date. Either you changed an option or"
     " someone else changed the course. Review the new preview, then import again."
 )
-PLACEHOLDER = "invited member"
+PLACEHOLDER_NAME = "invited member"
 
 
 def import_roster(
@@ -46,7 +46,7 @@ def import_roster(
                 f"Nothing was imported. Answer the question about {unanswered.subject} first."
             )
         if current.digest != seen:
-            raise Refusal(OTHER)
+            raise Refusal(PREVIEW_OUTDATED)
         users = _apply_plan(course, current, by, current.missing if remove else [])
         if invite:
             uninvited = course.enrolments.filter(user__in=users, mail=None)
@@ -59,7 +59,7 @@ def import_roster(
 def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -> list[User]:
     """Save the planned changes, and return the user accounts of everyone in the roster."""
     known = plan.teams | {
-        team.name_key: team for team in membership.new_teams(course, plan.new_teams)
+        team.name_key: team for team in membership.create_empty_teams(course, plan.new_teams)
     }
     new = list(zip(_create_placeholders(len(plan.new)), plan.new, strict=True))
     everybody = [*new, *((step.person.user, step) for step in plan.steps if step.person)]
@@ -68,12 +68,12 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
         for user, step in everybody
         if "roster_team" in step.changes
     }
-    assignment.place(course, moves | {one.user: None for one in leaving})
+    assignment.apply_moves(course, moves | {one.user: None for one in leaving})
     Enrolment.objects.bulk_create(
         (_new_enrolment(course, user, step, by) for user, step in new), 500
     )
     for step in plan.steps:
-        if step.person and step.words:
+        if step.person and step.description:
             _update_enrolment(step.person, step.changes)
     members.mark_left(leaving)
     return [user for user, _ in everybody]
@@ -83,7 +83,8 @@ def _create_placeholders(number: int) -> list[User]:
     names = [f"invited-{secrets.token_hex(10)}" for _ in range(number)]
     alike = {"password": UNUSABLE_PASSWORD_PREFIX, "is_active": False, "is_placeholder": True}
     made = (
-        User(username=name, email=no_address(), shown_name=PLACEHOLDER, **alike) for name in names
+        User(username=name, email=no_address(), shown_name=PLACEHOLDER_NAME, **alike)
+        for name in names
     )
     User.objects.bulk_create(made, 500)
     return list(User.objects.filter(username__in=names).order_by("pk"))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .headings import words
+from .headings import normalised_words
 from .phrases import SECTION_WORDS
 from .questions import Questions
 from .roles import is_exclusion
@@ -19,7 +19,7 @@ def chosen_sheets(table: Table, questions: Questions) -> Table:
     ends = [*(line for line, _ in table.sheets[1:]), table.rows[-1][0] + 1]
     for index, ((start, name), end) in enumerate(zip(table.sheets, ends, strict=True)):
         own = [row for row in table.rows if start <= row[0] < end]
-        is_likely = not index or SECTION_WORDS.intersection(words(name))
+        is_likely = not index or SECTION_WORDS.intersection(normalised_words(name))
         answer = questions.ask(
             f"sheet-{index}",
             f"the sheet “{name}”",

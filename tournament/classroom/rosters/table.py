@@ -21,10 +21,10 @@ from email.utils import parseaddr
 from itertools import islice
 
 from . import xlsx_reader
-from .headings import PERSONAL, PRIVATE, Meaning, key, meaning_of, words
-from .phrases import TEAM_WORDS, parse
+from .headings import PERSONAL, PRIVATE, Meaning, meaning_of, normalise, normalised_words
+from .phrases import TEAM_WORDS, parse_heading
 
-MOST_LINES, MOST_BYTES, MOST_COLUMNS = 5_000, 4_000_000, 30
+MAX_LINES, MAX_BYTES, MAX_UNRECOGNISED_COLUMNS = 5_000, 4_000_000, 30
 MAX_ADDRESSES, MAX_WIDTH = 20_000, 1_000
 ENCODINGS = {
     "cp1252": "Western European",
@@ -38,18 +38,18 @@ ENCODINGS = {
     "gb18030": "Chinese",
     "cp932": "Japanese",
 }
-TOO_LARGE = f"The list is larger than {MOST_BYTES // 10**6} MB. Remove any unneeded columns."
-_TOO_LONG = f"The list has more than {MOST_LINES} lines. Split it and import each part in turn."
+TOO_LARGE = f"The list is larger than {MAX_BYTES // 10**6} MB. Remove any unneeded columns."
+_TOO_LONG = f"The list has more than {MAX_LINES} lines. Split it and import each part in turn."
 _NO_TABLE = "This file cannot be read as a table. Save it as CSV or .xlsx, without a password."
 _TOO_MANY_CELLS = (
-    f"A workbook may have at most {xlsx_reader.MOST_CELLS:,} cells, and a list may have at most"
-    f" {MOST_LINES} lines. This file exceeds a limit, possibly because of stray cells far from the"
+    f"A workbook may have at most {xlsx_reader.MAX_CELLS:,} cells, and a list may have at most"
+    f" {MAX_LINES} lines. This file exceeds a limit, possibly because of stray cells far from the"
     " list. Press Ctrl+End in the spreadsheet to find the last cell, or copy the list into a new"
     " file."
 )
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
 _SAMPLE_LINES = 50  # number of lines examined to detect the format
-_MARKS = {
+_BYTE_ORDER_MARKS = {
     codecs.BOM_UTF32_LE: "utf-32",
     codecs.BOM_UTF32_BE: "utf-32",
     codecs.BOM_UTF16_LE: "utf-16",
@@ -59,12 +59,12 @@ _INVISIBLE_CHARACTERS = re.compile(
     "[\x00-\x08\x0e-\x1f\x7f-\x9f\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]"
 )
 _GARBLED_LETTERS = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters decoded as cp1252
-ADDRESS = re.compile(r"(?<![\w.+'%-])[\w.+'%-]++@[\w-]++(?:\.[\w-]++)++")
+EMAIL_ADDRESS = re.compile(r"(?<![\w.+'%-])[\w.+'%-]++@[\w-]++(?:\.[\w-]++)++")
 _RECIPIENT = re.compile(
     r'[\s,;]*+(?:("[^"]*+"\s*+|[^<>@;\n]*+)<([^<>]++)>|([^\s<>,;"@]++@[^\s<>,;"]++))[\s,;]*+'
 )
 
-csv.field_size_limit(max(csv.field_size_limit(), MOST_BYTES))  # a cell may hold a whole essay
+csv.field_size_limit(max(csv.field_size_limit(), MAX_BYTES))  # a cell may hold a whole essay
 
 Rows = list[tuple[int, list[str]]]
 """A list of (line number, cells) pairs."""
@@ -95,7 +95,7 @@ def read_file(data: bytes, encoding: str = "") -> Table:
 
     `encoding` is used only for text that is not Unicode, and is guessed if empty.
     """
-    if data.startswith(_WORKBOOK_SIGNATURES) and len(data) <= MOST_BYTES:
+    if data.startswith(_WORKBOOK_SIGNATURES) and len(data) <= MAX_BYTES:
         return _workbook_table(data)
     rows, notes = read_rows(data, encoding)
     table = _table(rows)
@@ -105,7 +105,7 @@ def read_file(data: bytes, encoding: str = "") -> Table:
 
 def read_text(text: str) -> Table:
     """Parse pasted text into a table, or raise Unreadable."""
-    if len(text.encode(errors="replace")) > MOST_BYTES:
+    if len(text.encode(errors="replace")) > MAX_BYTES:
         raise Unreadable(TOO_LARGE)
     return _table(_parse_text(text))
 
@@ -115,7 +115,7 @@ def read_rows(data: bytes, encoding: str = "") -> tuple[Rows, list[str]]:
 
     Raises Unreadable if the file is too large or is not a table.
     """
-    if len(data) > MOST_BYTES:
+    if len(data) > MAX_BYTES:
         raise Unreadable(TOO_LARGE)
     if data.startswith(_WORKBOOK_SIGNATURES):
         sheets, name, count = _parse_workbook(data)
@@ -138,17 +138,17 @@ def _parse_text(text: str) -> Rows:
         raise Unreadable(_NO_TABLE)
     if teams := _team_lines(text):
         return [(0, ["Team", "Email"]), *teams]
-    if listed := recipients(text):
+    if listed := parse_recipients(text):
         return [(0, ["Name", "Email"]), *listed]
     text, separator = _detect_separator(text)
-    rows = _rows(text, separator, 2 * MOST_LINES)
-    if line := _unclosed_quote(text, separator, 2 * MOST_LINES):
+    rows = _rows(text, separator, 2 * MAX_LINES)
+    if line := _unclosed_quote(text, separator, 2 * MAX_LINES):
         raise Unreadable(f"Line {line} has an unclosed quotation mark.")
     return rows
 
 
 def _unicode_encoding(data: bytes) -> str:
-    marked = next((name for mark, name in _MARKS.items() if data.startswith(mark)), "")
+    marked = next((name for mark, name in _BYTE_ORDER_MARKS.items() if data.startswith(mark)), "")
     unmarked = "utf-16-le" if data[1:4:2] == b"\0\0" else "utf-16-be"
     return marked or (unmarked if data[:4].count(0) == 2 else "utf-8")
 
@@ -201,7 +201,7 @@ def _workbook_table(data: bytes) -> Table:
 def _header_and_body(rows: Rows) -> tuple[list[str], Rows]:
     rows = _with_text(rows)
     at = _header_index(rows) if rows else -1
-    header = "\t".join(map(key, rows[at][1])).rstrip() if at >= 0 else ""
+    header = "\t".join(map(normalise, rows[at][1])).rstrip() if at >= 0 else ""
     return header.split("\t") if header else [], rows[at + 1 :]
 
 
@@ -210,7 +210,7 @@ def _with_text(rows: Rows) -> Rows:
 
 
 def _addresses_in(rows: Rows) -> set[str]:
-    return {one for _, cells in rows for one in ADDRESS.findall(" ".join(cells).lower())}
+    return {one for _, cells in rows for one in EMAIL_ADDRESS.findall(" ".join(cells).lower())}
 
 
 def _unread_sheets(read: list[str], count: int) -> list[str]:
@@ -232,7 +232,9 @@ def _parse_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
         raise Unreadable(_TOO_MANY_CELLS) from error
     except subprocess.CalledProcessError as error:
         # The library aborts the process when a sheet does not fit into memory.
-        is_large = error.returncode == xlsx_reader.TOO_LARGE or b"memory allocation" in error.stderr
+        is_large = (
+            error.returncode == xlsx_reader.EXIT_TOO_LARGE or b"memory allocation" in error.stderr
+        )
         raise Unreadable(_TOO_MANY_CELLS if is_large else _NO_TABLE) from error
     found = json.loads(done.stdout)
     sheets: dict[str, Rows] = {
@@ -244,7 +246,7 @@ def _parse_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
     return sheets, name, len(sheets) + found["unread"]
 
 
-def recipients(text: str) -> Rows:
+def parse_recipients(text: str) -> Rows:
     """Parse text that is a list of recipients, as in the "To" field of an email.
 
     Returns a [name, email address] row for each recipient, or no rows if the text has any other
@@ -253,12 +255,12 @@ def recipients(text: str) -> Rows:
     text = re.sub(r"(?im)^(to|cc|bcc|an):", "", text)
     rows: Rows = []
     at = 0
-    while len(rows) <= MOST_LINES and (found := _RECIPIENT.match(text, at)):
+    while len(rows) <= MAX_LINES and (found := _RECIPIENT.match(text, at)):
         name = (found[1] or "").strip()
         name = parseaddr(f"{name} <a@b>")[0] if name.startswith('"') else name
         rows.append((len(rows) + 1, ["" if "@" in name else name, found[2] or found[3]]))
         at = found.end()
-    return rows if at == len(text) or len(rows) > MOST_LINES else []
+    return rows if at == len(text) or len(rows) > MAX_LINES else []
 
 
 def _team_lines(text: str) -> Rows:
@@ -267,7 +269,7 @@ def _team_lines(text: str) -> Rows:
     for number, line in enumerate(text.splitlines(), 1):
         team, _, members = line.partition(": ")
         if line.strip() and (
-            re.search(r"(?i)[@,;\t]|^(to|b?cc|an)$", team) or not recipients(members)
+            re.search(r"(?i)[@,;\t]|^(to|b?cc|an)$", team) or not parse_recipients(members)
         ):
             return []
         rows += [(number, [team, members])] if members else []
@@ -322,11 +324,11 @@ def _rows(text: str, separator: str, max_rows: int) -> Rows:
 
 def _table_score(rows: Rows) -> tuple[int, int]:
     widths = Counter(len(cells) for _, cells in rows[:_SAMPLE_LINES] if len(cells) > 1)
-    known = max((len(_known(cells)) for _, cells in rows[:_SAMPLE_LINES]), default=0)
+    known = max((len(_header_meanings(cells)) for _, cells in rows[:_SAMPLE_LINES]), default=0)
     return known if known > 1 else 0, max(widths.values(), default=0)
 
 
-def _known(cells: list[str]) -> set[Meaning]:
+def _header_meanings(cells: list[str]) -> set[Meaning]:
     """Return the column meanings that a row would have if it were the header.
 
     A row with an email address is never a header, even if a person in it is called "Student".
@@ -338,7 +340,7 @@ def _known(cells: list[str]) -> set[Meaning]:
 
 def _heading_meaning(cell: str) -> Meaning:
     """Return the meaning of a cell as a column heading, or NOTHING if it could equally be data."""
-    heading = parse(cell)
+    heading = parse_heading(cell)
     is_clear = heading.meaning == Meaning.EMAIL or (heading.meaning in PERSONAL and heading.member)
     return heading.meaning if is_clear else meaning_of(cell)
 
@@ -347,19 +349,19 @@ def _header_index(rows: Rows) -> int:
     """Return the index of the header row, or -1 if there is no header."""
     head = [cells for _, cells in rows[:_SAMPLE_LINES]]
     first = next((at for at, cells in enumerate(head) if "@" in "".join(cells)), 1)
-    best = max(range(len(head)), key=lambda at: len(_known(head[at])))
-    if len(_known(head[best])) > 1:
+    best = max(range(len(head)), key=lambda at: len(_header_meanings(head[at])))
+    if len(_header_meanings(head[best])) > 1:
         return best
     for at, cells in enumerate(head):
-        if _known(cells) & {Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER}:
+        if _header_meanings(cells) & {Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER}:
             return at
     # In an unknown language, the header is a full row without numbers above the first email
     # address.
     above = head[first - 1] if 0 < first < len(head) else []
     is_full = above and sum(map(bool, above)) >= sum(map(bool, head[first]))
-    is_other = above and (_known(above) or "@" in "".join(head[first]))
-    has_numbers = any(re.search(r"\d", cell) and not parse(cell).member for cell in above)
-    if len(above) > 1 and all(TEAM_WORDS.intersection(words(cell)) for cell in above):
+    is_other = above and (_header_meanings(above) or "@" in "".join(head[first]))
+    has_numbers = any(re.search(r"\d", cell) and not parse_heading(cell).member for cell in above)
+    if len(above) > 1 and all(TEAM_WORDS.intersection(normalised_words(cell)) for cell in above):
         has_numbers = False  # "Group 1", "Group 2"
     # In a single column of team names and email addresses, the first team name is not a header.
     is_team = len(above) == 1 and any("@" not in "".join(cells) for cells in head[first:-1])
@@ -376,21 +378,21 @@ def _table(rows: Rows) -> Table:
     # If each block repeats the header, the title of the first block is above the first header.
     if sum(map(bool, above)) == 1 and any(cells == header for _, cells in body):
         body = [rows[at - 1], *body]
-    if len(body) > MOST_LINES:
+    if len(body) > MAX_LINES:
         raise Unreadable(_TOO_LONG)
     width = max(len(cells) for _, cells in rows)
-    names = [text_in(header, column) for column in range(min(width, MAX_WIDTH))]
+    names = [cell_text(header, column) for column in range(min(width, MAX_WIDTH))]
     sample = [cells for _, cells in body[:_SAMPLE_LINES]]
     filled = {c for _, cells in body for c, cell in enumerate(cells[:MAX_WIDTH]) if cell.strip()}
     private = [
-        c for c, name in enumerate(names) if _is_private(name, [text_in(r, c) for r in sample])
+        c for c, name in enumerate(names) if _is_private(name, [cell_text(r, c) for r in sample])
     ]
     kept = [
         column
         for column in sorted(filled.difference(private))
-        if column < MOST_COLUMNS
-        or parse(names[column]).meaning
-        or any("@" in text_in(cells, column) for cells in sample)
+        if column < MAX_UNRECOGNISED_COLUMNS
+        or parse_heading(names[column]).meaning
+        or any("@" in cell_text(cells, column) for cells in sample)
     ]
     table = Table(
         [names[column] for column in kept],
@@ -398,13 +400,13 @@ def _table(rows: Rows) -> Table:
         [f"Ignored columns with private data: {', '.join(names[c] for c in private)}."]
         if private
         else [],
-        [text_in(above, column) for column in kept] if sum(map(bool, above)) > 1 else [],
+        [cell_text(above, column) for column in kept] if sum(map(bool, above)) > 1 else [],
     )
     for line, cells in body:
-        if any(len(cell) >= xlsx_reader.LONGEST and cell.count("@") > 5 for cell in cells):
+        if any(len(cell) >= xlsx_reader.MAX_CELL_LENGTH and cell.count("@") > 5 for cell in cells):
             raise Unreadable(
                 f"Line {line} has too many email addresses in one cell. A cell may have at most"
-                f" {xlsx_reader.LONGEST:,} characters. Paste the addresses here instead."
+                f" {xlsx_reader.MAX_CELL_LENGTH:,} characters. Paste the addresses here instead."
             )
     if sum(cell.count("@") for _, cells in table.rows for cell in cells) > MAX_ADDRESSES:
         raise Unreadable(f"A list may have at most {MAX_ADDRESSES:,} email addresses.")
@@ -414,19 +416,23 @@ def _table(rows: Rows) -> Table:
 
 
 def _lines_in(cells: list[str], column: int) -> str:
-    text = cells[column][: xlsx_reader.LONGEST] if column < len(cells) else ""
-    return "\n".join(filter(None, (text_in([line], 0) for line in text.split("\n"))))
+    text = cells[column][: xlsx_reader.MAX_CELL_LENGTH] if column < len(cells) else ""
+    return "\n".join(filter(None, (cell_text([line], 0) for line in text.split("\n"))))
 
 
 def _is_private(heading: str, cells: list[str]) -> bool:
-    is_mail = re.search("add?ress|direccion", key(heading)) and any("@" in cell for cell in cells)
-    is_known = meaning_of(heading) or (parse(heading).member and parse(heading).meaning)
-    return bool(PRIVATE.search(key(heading))) and not is_known and not is_mail
+    is_mail = re.search("add?ress|direccion", normalise(heading)) and any(
+        "@" in cell for cell in cells
+    )
+    is_known = meaning_of(heading) or (
+        parse_heading(heading).member and parse_heading(heading).meaning
+    )
+    return bool(PRIVATE.search(normalise(heading))) and not is_known and not is_mail
 
 
-def text_in(cells: list[str], column: int) -> str:
+def cell_text(cells: list[str], column: int) -> str:
     """Return the normalised text of a cell, with any spreadsheet formula escaping removed."""
-    text = cells[column][: xlsx_reader.LONGEST] if column < len(cells) else ""
+    text = cells[column][: xlsx_reader.MAX_CELL_LENGTH] if column < len(cells) else ""
     text = unicodedata.normalize("NFC", " ".join(_INVISIBLE_CHARACTERS.sub("", text).split()))
     if text.startswith('="') and text.endswith('"'):
         return text[2:-1].replace('""', '"')

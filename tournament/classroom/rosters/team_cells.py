@@ -15,7 +15,7 @@ from itertools import pairwise
 from tournament.core.plurals import counted
 from tournament.domain.accounts.names import same_name_key
 
-from .headings import IDENTIFYING, Meaning, is_total, key, words
+from .headings import IDENTIFYING, Meaning, is_total, normalise, normalised_words
 from .phrases import SECTION_WORDS, TEAM_WORDS
 from .questions import Questions, examples, field_name
 from .roles import is_exclusion
@@ -71,14 +71,14 @@ def team_key(name: str) -> str:
     if found := re.fullmatch(r"([^()]+) \(0*([^()]+)\)", name):  # with a section
         return f"{team_key(found[1])} ({found[2]})"
     found = re.fullmatch(r"([^\W\d_]*)[ #_]*0*(\d+)([.,]0)?", name)
-    if found and (not found[1] or key(found[1]) in TEAM_WORDS):
+    if found and (not found[1] or normalise(found[1]) in TEAM_WORDS):
         return f"{found[1] or 'team'} {found[2]}"
     return name
 
 
 def is_numbered(name: str) -> bool:
     """Return True for generic team names that any class section might use, such as "Team 1"."""
-    label = re.sub(f"^({'|'.join(sorted(TEAM_WORDS))})", "", key(name))
+    label = re.sub(f"^({'|'.join(sorted(TEAM_WORDS))})", "", normalise(name))
     return bool(re.fullmatch(r"[a-z]?\d*|\d+[a-z]", label))
 
 
@@ -123,7 +123,7 @@ def _use_subheadings_as_sections(cells: list[TeamCell], table: Table) -> None:
         is_team = (cell.team and not has_teams) or (texts and has_team_word(texts[0]))
         if len(texts) == 1 and "@" not in texts[0] and not is_team:
             # "Lab A" and "Monday lab" are sections, but "Lab Rats" is a team.
-            parts = words(texts[0])
+            parts = normalised_words(texts[0])
             rest = [word for word in parts if word not in SECTION_WORDS]
             if len(rest) < len(parts) and rest and any(map(_SECTION_LABEL.fullmatch, rest)):
                 section, cell.team, cell.is_person, cell.is_heading = texts[0], "", False, True
@@ -219,7 +219,7 @@ def _use_heading_rows(cells: list[TeamCell], table: Table, questions: Questions)
 
 
 def has_team_word(text: str) -> bool:
-    return key(re.split(r"[\s\d:]", text)[0]) in TEAM_WORDS
+    return normalise(re.split(r"[\s\d:]", text)[0]) in TEAM_WORDS
 
 
 def _fill(blocks: Sequence[Sequence[TeamCell]]) -> None:
@@ -243,7 +243,7 @@ def _fill(blocks: Sequence[Sequence[TeamCell]]) -> None:
 
 def _is_placeholder(team: str) -> bool:
     is_mark = re.fullmatch(r"[-\u2010-\u2015?./_*() ]+|(?i:\\n)", team)
-    return bool(is_mark or _NO_TEAM.fullmatch(key(team)))
+    return bool(is_mark or _NO_TEAM.fullmatch(normalise(team)))
 
 
 def _clear_placeholders(cells: list[TeamCell], questions: Questions) -> None:
@@ -256,13 +256,13 @@ def _clear_placeholders(cells: list[TeamCell], questions: Questions) -> None:
         if name not in is_team:
             is_team[name] = not _is_placeholder(name) and _confirm_team(cell.team, sizes, questions)
         if not is_team[name]:
-            cell.note = f"“{cell.team}” is taken to mean no team" if key(name) else ""
+            cell.note = f"“{cell.team}” is taken to mean no team" if normalise(name) else ""
             cell.team = ""
 
 
 def _confirm_team(team: str, sizes: Counter[str], questions: Questions) -> bool:
     name = team.casefold()
-    if not _PERHAPS_NO_TEAM.fullmatch(key(team)):
+    if not _PERHAPS_NO_TEAM.fullmatch(normalise(team)):
         return True
     others = [size for other, size in sizes.items() if other != name]
     counts_from_zero = (

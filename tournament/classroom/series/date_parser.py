@@ -14,7 +14,7 @@ from datetime import date, timedelta
 
 from django.core.exceptions import ValidationError
 
-from .date_text import MONTHS, WEEKDAYS, plain_dates
+from .date_text import MONTHS, WEEKDAYS, normalise_dates
 
 # If no years are given, a longer range across New Year was probably typed in reverse order.
 _MAX_WRAPPED = timedelta(days=183)
@@ -70,7 +70,7 @@ def parse_ranges(text: str, since: date) -> Iterator[tuple[date, date]]:
     An entry without a year means its first occurrence that does not end before `since`. Raises
     ValidationError if the text is invalid or ambiguous.
     """
-    text = plain_dates(text)
+    text = normalise_dates(text)
     if doubtful := _DAY_OR_YEAR.search(text):
         raise _unrecognised_error(doubtful[0])
     entries = list(_entries(text))

@@ -47,7 +47,7 @@ _MEANINGFUL = re.compile(
 )
 
 
-def plain_dates(text: str) -> str:
+def normalise_dates(text: str) -> str:
     """Translate month names to English, and remove bullets and labels such as "(spring break)"."""
     text = unicodedata.normalize("NFKC", text).translate(_DASHES).lower()
     text = "".join(unicodedata.normalize("NFD", one) if one < "\u0250" else one for one in text)

@@ -13,9 +13,9 @@ from django.utils.text import get_text_list
 from .date_parser import parse_ranges
 from .models import Series
 
-MOST_DAYS = 366
-TOO_LONG = f"A series can span at most {MOST_DAYS} days."
-TOO_MANY = f"Enter at most {MOST_DAYS} days in total."
+MAX_DAYS = 366
+TOO_LONG = f"A series can span at most {MAX_DAYS} days."
+TOO_MANY = f"Enter at most {MAX_DAYS} days in total."
 
 
 def read_dates(text: str, since: date | None = None) -> list[str]:
@@ -27,10 +27,10 @@ def read_dates(text: str, since: date | None = None) -> list[str]:
     found: set[date] = set()
     for first, last in parse_ranges(text, since or timezone.localdate()):
         days = (last - first).days + 1
-        if days > MOST_DAYS:
+        if days > MAX_DAYS:
             raise ValidationError(f"Check the years of {first} to {last}. {TOO_LONG}")
         found |= {first + timedelta(days=number) for number in range(days)}
-        if len(found) > MOST_DAYS:
+        if len(found) > MAX_DAYS:
             raise ValidationError(TOO_MANY)
     return [day.isoformat() for day in sorted(found)]
 
@@ -42,7 +42,7 @@ def write_dates(days: list[str]) -> str:
     return ", ".join(f"{span[0]} to {span[-1]}" if span[1:] else span[0] for span in spans)
 
 
-def rule_words(series: Series) -> str:
+def describe_schedule(series: Series) -> str:
     """Describe a series' schedule, as in "Every day at 02:00 (UTC) until 12 February 2027"."""
     at = f"at {series.at:%H:%M} ({series.course.zone})"
     if series.last_day is None or not series.weekdays:

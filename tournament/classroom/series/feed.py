@@ -17,14 +17,14 @@ from django.db.models import Count, Q
 from django.utils import timezone
 
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.audit import GIVEN_UP
+from tournament.domain.tournaments.audit import START_FAILED
 from tournament.domain.tournaments.deadlines import minute_of, team_deadline
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 _SALT = "tournament.series.feed"
-PAST = timedelta(days=14)
-CHANGES = ("edit", "cancel", "extend", "wait", "recall", GIVEN_UP, "start")
+MAX_EVENT_AGE = timedelta(days=14)
+CALENDAR_ACTIONS = ("edit", "cancel", "extend", "wait", "recall", START_FAILED, "start")
 """The audit actions that can change a calendar event. Each one increments the event's SEQUENCE."""
 
 
@@ -36,7 +36,7 @@ class Deadline(NamedTuple):
     is_cancelled: bool = False
 
 
-def address_of(course: Course, team: int | None) -> str:
+def feed_url(course: Course, team: int | None) -> str:
     """Return the URL of the course's calendar feed.
 
     With a team's primary key, the feed also includes that team's own deadlines. The URL then
@@ -46,14 +46,14 @@ def address_of(course: Course, team: int | None) -> str:
     return f"{course.link}calendar.ics{own}"
 
 
-def team_in(token: str) -> int | None:
+def team_from_token(token: str) -> int | None:
     try:
         return int(signing.Signer(salt=_SALT).unsign(token))
     except signing.BadSignature:
         return None
 
 
-def calendar_of(course: Course, team: int | None) -> bytes:
+def render_calendar(course: Course, team: int | None) -> bytes:
     from icalendar import (  # imported lazily: it is large and rarely needed
         Calendar,
         Event,
@@ -90,13 +90,17 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
     series = course.series.in_bulk()
     extensions = dict(Extension.objects.filter(team=team or 0).values_list("tournament", "until"))
     chosen = {*extensions, *Tournament.objects.filter(teams=team or 0).values_list("pk", flat=True)}
-    changes = Count("events", filter=Q(events__action__in=CHANGES))
+    changes = Count("events", filter=Q(events__action__in=CALENDAR_ACTIONS))
     now = timezone.now()
-    recent = Q(submissions_close_at__gt=now - PAST) | Q(pk__in=extensions)
+    recent = Q(submissions_close_at__gt=now - MAX_EVENT_AGE) | Q(pk__in=extensions)
     for one in course.tournaments.filter(recent).annotate(changes=changes):
         uid = _uid(one.series_id, one.night) if one.night else f"tournament-{one.pk}"
         at = team_deadline(one, extensions.get(one.pk))
-        if at is None or at <= now - PAST or (course.archived_at and at > course.archived_at):
+        if (
+            at is None
+            or at <= now - MAX_EVENT_AGE
+            or (course.archived_at and at > course.archived_at)
+        ):
             continue
         if one.all_ready or one.pk in chosen:
             sequence = one.changes + (series[one.series_id].revision if one.series_id else 0)

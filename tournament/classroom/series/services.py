@@ -15,7 +15,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 
 from pacman_engine.teams.limits import TimeLimits
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
@@ -24,7 +24,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
 
-from .feed import CHANGES
+from .feed import CALENDAR_ACTIONS
 from .models import Series
 
 _DEADLINE = "submissions_close_at"
@@ -47,7 +47,7 @@ def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
     A change to the visibility of results applies to its past tournaments too. Raises Refusal if the
     course is archived.
     """
-    make_nights(series)
+    create_due_tournaments(series)
     with transaction.atomic():
         row = _locked(series)
         before, old_visibility = copy(row), _visibility(row)
@@ -56,7 +56,7 @@ def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
         _reschedule(row, actor, timezone.now(), before=before)
     if old_visibility != _visibility(row):
         for night in row.nights.order_by("pk"):
-            controls.show(tournament=night, actor=actor, **_visibility(row))
+            controls.set_visibility(tournament=night, actor=actor, **_visibility(row))
 
 
 @transaction.atomic
@@ -65,7 +65,7 @@ def end(*, series: Series) -> None:
     _reschedule(_locked(series), None, None)
 
 
-def follow_zone(*, course: Course) -> None:
+def apply_time_zone(*, course: Course) -> None:
     """Reschedule the course's active series after its time zone has changed.
 
     The caller must hold the lock on the course.
@@ -74,7 +74,7 @@ def follow_zone(*, course: Course) -> None:
         _reschedule(series, None, min(timezone.now(), series.next_at or timezone.now()))
 
 
-def customised_nights(series: Series) -> list[Tournament]:
+def customised_drafts(series: Series) -> list[Tournament]:
     """Return the draft tournaments with a moved deadline, an extension or a grading scheme.
 
     These drafts are kept even if the series ends or no longer includes their date.
@@ -83,12 +83,12 @@ def customised_nights(series: Series) -> list[Tournament]:
     return [one for one in drafts if _is_customised(one, series)]
 
 
-def own_settings(series: Series) -> list[Tournament]:
+def drafts_with_overrides(series: Series) -> list[Tournament]:
     """Return the open draft tournaments that differ from the series in more than their deadline."""
     return [
         draft
         for draft in _open_drafts().filter(series=series).order_by("night")
-        if draft.night and _overridden(draft, _night(series, draft.night)) - {_DEADLINE}
+        if draft.night and _overridden(draft, _tournament_fields(series, draft.night)) - {_DEADLINE}
     ]
 
 
@@ -103,7 +103,7 @@ def due() -> QuerySet[Series]:
 
 
 @transaction.atomic
-def make_nights(series: Series) -> None:
+def create_due_tournaments(series: Series) -> None:
     _create_tournaments(_locked(series))
 
 
@@ -126,13 +126,17 @@ def _reschedule(
     """
     before, days = before or series, series.days_from(since)
     drafts = _open_drafts().filter(series=series)
-    hold(drafts)
+    lock_rows(drafts)
     dropped = []
     for draft in drafts:
         if draft.night not in days and not _is_customised(draft, before):
             dropped.append(draft.pk)
         elif draft.night and since:
-            fields = _merged(draft, _night(before, draft.night), _night(series, draft.night))
+            fields = _merged(
+                draft,
+                _tournament_fields(before, draft.night),
+                _tournament_fields(series, draft.night),
+            )
             follows = draft.night in days and not _was_moved(draft, before)
             fields[_DEADLINE] = (
                 series.moment(draft.night) if follows else draft.submissions_close_at
@@ -140,7 +144,9 @@ def _reschedule(
             update_draft(tournament=draft, actor=actor, **fields)
     # A calendar event's SEQUENCE counts these audit events. It must not decrease if the date is
     # added again.
-    lost_events = AuditEvent.objects.filter(tournament__in=dropped, action__in=CHANGES).count()
+    lost_events = AuditEvent.objects.filter(
+        tournament__in=dropped, action__in=CALENDAR_ACTIONS
+    ).count()
     Tournament.objects.filter(pk__in=dropped).delete()
     series.next_at = since
     series.revision += 1 + lost_events
@@ -188,7 +194,7 @@ def _create_tournaments(series: Series) -> None:
     series.next_at = None
     for day in days:
         if day not in existing:
-            fields = _night(series, day) | _visibility(series)
+            fields = _tournament_fields(series, day) | _visibility(series)
             create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
         if series.moment(day) > now and _open_drafts().filter(series=series, night=day).exists():
             series.next_at = series.moment(day)
@@ -196,7 +202,7 @@ def _create_tournaments(series: Series) -> None:
     series.save()
 
 
-def _night(series: Series, day: date) -> dict[str, Any]:
+def _tournament_fields(series: Series, day: date) -> dict[str, Any]:
     others = series.course.tournaments.exclude(series=series, night=day)
     names = (series.name_of(day) + (f" ({n})" if n > 1 else "") for n in count(1))
     return {

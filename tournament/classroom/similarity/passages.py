@@ -14,8 +14,8 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import combinations
 
-RUN, SAMPLE = 30, 3
-FEWEST, LEAST_SHARE, PLENTY = 15, 0.2, 100
+WINDOW_TOKENS, SAMPLE_MODULUS = 30, 3
+MIN_SHARED, MIN_SHARE, ALWAYS_REPORT_SHARED = 15, 0.2, 100
 """Thresholds for reporting a pair of teams.
 
 A pair needs at least `MIN_SHARED` common fingerprints, which must be at least `MIN_SHARE` of one
@@ -30,7 +30,7 @@ _TOKEN = re.compile(
 )
 
 Files = Mapping[str, str]
-Prints = dict[int, tuple[str, int, int]]
+Fingerprints = dict[int, tuple[str, int, int]]
 """A mapping from fingerprint hash to (file name, first line, last line)."""
 
 
@@ -55,15 +55,19 @@ class Passage:
     last: int
 
 
-def prints_of(files: Files) -> Prints:
-    found: Prints = {}
+def fingerprints_of(files: Files) -> Fingerprints:
+    found: Fingerprints = {}
     for name, text in files.items():
         tokens = list(_tokens(text))
         codes = tuple(code for code, _ in tokens)
-        for at in range(len(codes) - RUN + 1):
-            run = codes[at : at + RUN]
-            if (fingerprint := hash(run)) % SAMPLE == 0 and len(set(run)) >= _MIN_DISTINCT_TOKENS:
-                found.setdefault(fingerprint, (name, tokens[at][1], tokens[at + RUN - 1][1]))
+        for at in range(len(codes) - WINDOW_TOKENS + 1):
+            run = codes[at : at + WINDOW_TOKENS]
+            if (fingerprint := hash(run)) % SAMPLE_MODULUS == 0 and len(
+                set(run)
+            ) >= _MIN_DISTINCT_TOKENS:
+                found.setdefault(
+                    fingerprint, (name, tokens[at][1], tokens[at + WINDOW_TOKENS - 1][1])
+                )
     return found
 
 
@@ -85,20 +89,26 @@ def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> tuple[list
     }
     own = Counter(team for owners in rare.values() for team in owners)
     shared = Counter(pair for owners in rare.values() for pair in combinations(owners, 2))
-    pairs = [Pair(a, b, n / min(own[a], own[b]), n) for (a, b), n in shared.items() if n >= FEWEST]
-    listed = [pair for pair in pairs if pair.share >= LEAST_SHARE or pair.shared >= PLENTY]
+    pairs = [
+        Pair(a, b, n / min(own[a], own[b]), n) for (a, b), n in shared.items() if n >= MIN_SHARED
+    ]
+    listed = [
+        pair for pair in pairs if pair.share >= MIN_SHARE or pair.shared >= ALWAYS_REPORT_SHARED
+    ]
     listed.sort(key=lambda pair: (-pair.share, -pair.shared, pair.first, pair.second))
     return listed, {fingerprint for fingerprint, owners in rare.items() if len(owners) > 1}
 
 
-def passages(first: Prints, second: Prints, marks: set[int]) -> list[tuple[Passage, Passage]]:
+def shared_passages(
+    first: Fingerprints, second: Fingerprints, hashes: set[int]
+) -> list[tuple[Passage, Passage]]:
     """Return the pairs of passages in which two programs have the given hashes, longest first.
 
     Adjacent passages are merged.
     """
     found: list[tuple[Passage, Passage]] = []
     for fingerprint in first:
-        if fingerprint not in marks or fingerprint not in second:
+        if fingerprint not in hashes or fingerprint not in second:
             continue
         both = (Passage(*first[fingerprint]), Passage(*second[fingerprint]))
         if found and all(map(_continues, found[-1], both)):

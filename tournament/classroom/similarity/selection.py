@@ -12,12 +12,12 @@ from importlib import import_module
 from pathlib import PurePosixPath
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
-from pacman_engine.teams.loader.local_imports import names_taken
+from pacman_engine.teams.loader.local_imports import names_used_from
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.import_graph import imported_files, is_framework_file
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 
-MOST_TEXT = 200_000
+MAX_CHARACTERS = 200_000
 """Maximum characters compared from the main file, and separately from all other files together."""
 _DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
 
@@ -63,8 +63,8 @@ def _by_size(texts: dict[str, str]) -> list[tuple[str, str]]:
 
 
 def _within_limit(main: str, main_text: str, others: Iterable[tuple[str, str]]) -> Selection:
-    files, left = {main: main_text[:MOST_TEXT]}, MOST_TEXT
-    cut = [main] if len(main_text) > MOST_TEXT else []
+    files, left = {main: main_text[:MAX_CHARACTERS]}, MAX_CHARACTERS
+    cut = [main] if len(main_text) > MAX_CHARACTERS else []
     for path, text in others:
         files[path] = text[:left]
         if len(text) > left:
@@ -84,7 +84,7 @@ def _additions(module: str, text: str, own_code: str) -> str:
     provided = {*dir(import_module(FLAT_NAMES[module])), *_DEFINITION.findall(own_code)}
     code = without_literals(text).split("\n")
     blocks = {name: lines for name, lines in _blocks(code).items() if name not in provided}
-    taken = names_taken(module, own_code) | names_taken(f"contest.{module}", own_code)
+    taken = names_used_from(module, own_code) | names_used_from(f"contest.{module}", own_code)
     waiting, kept = list(taken & blocks.keys()), set[int]()
     while waiting:
         lines = blocks.pop(waiting.pop(), [])

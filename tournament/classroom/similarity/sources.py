@@ -12,13 +12,13 @@ from django.db.models import QuerySet
 
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
-from tournament.core.cache import remembered
+from tournament.core.cache import cached
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.public_sources import baselines
 from tournament.domain.tournaments.models import Entry, Tournament
 
-from .passages import Pair, compare, prints_of
+from .passages import Pair, compare, fingerprints_of
 from .selection import Selection, select
 
 
@@ -62,11 +62,11 @@ def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
     def make() -> Comparison:
         given: set[int] = set()
         for _, archive in _provided_code(published):
-            given.update(prints_of(select(archive, unused_too=True).files))
+            given.update(fingerprints_of(select(archive, unused_too=True).files))
         teams, cut = {}, {}
         for entry in entries:
             code = code_of(entry.agent)
-            teams[entry.number] = list(prints_of(code.files))
+            teams[entry.number] = list(fingerprints_of(code.files))
             if code.cut:
                 cut[entry.number] = code.cut
         return Comparison(*compare(teams, given), cut)
@@ -75,7 +75,7 @@ def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
         sorted((entry.number, entry.agent.sha256) for entry in entries),
         [agent.sha256 for agent in published],
     )
-    return remembered(f"similar-{tournament.pk}", version, make)
+    return cached(f"similar-{tournament.pk}", version, make)
 
 
 def code_of(agent: Agent) -> Selection:

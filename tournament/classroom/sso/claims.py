@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from tournament.classroom.rosters.rows import address_in
+from tournament.classroom.rosters.rows import extract_email
 from tournament.core import sso_membership
 from tournament.core.errors import Refusal
 from tournament.core.sso_settings import ALIASES, GIVEN_NAME, IDENTIFIERS, MAIL, SURNAME
@@ -51,7 +51,7 @@ class Claims:
     """The reason why `emails` is empty and how to fix it, for the operator's log."""
 
 
-def of_oidc(data: Mapping[str, Any], settings: Mapping[str, Any]) -> Claims:
+def from_oidc(data: Mapping[str, Any], settings: Mapping[str, Any]) -> Claims:
     """Build the claims from an OpenID Connect ID token and userinfo response.
 
     Raises ClaimsRejected if the subject is missing or inconsistent, or a required claim is not met.
@@ -80,7 +80,7 @@ def of_oidc(data: Mapping[str, Any], settings: Mapping[str, Any]) -> Claims:
     )
 
 
-def of_saml(attributes: Mapping[str, list[Any]], settings: Mapping[str, Any]) -> Claims:
+def from_saml(attributes: Mapping[str, list[Any]], settings: Mapping[str, Any]) -> Claims:
     """Build the claims from the attributes of a SAML assertion.
 
     The user is never identified by the NameID, which may change at each sign-in. Raises
@@ -144,7 +144,7 @@ def _names(received: Mapping[str, Any]) -> str:
 
 
 def _addresses(values: list[Any]) -> list[str]:
-    return [address for value in values if (address := address_in(_text(value)))]
+    return [address for value in values if (address := extract_email(_text(value)))]
 
 
 def _text(value: Any) -> str:

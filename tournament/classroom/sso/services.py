@@ -12,11 +12,11 @@ from django.db import transaction
 from django.db.models import F, Q
 from django.db.models.functions import Lower
 
-from tournament.classroom.courses.members import claim
-from tournament.core.database.locks import hold
+from tournament.classroom.courses.members import claim_roster_entry
+from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import Identity, User, no_address
-from tournament.domain.agents.people import open_places
+from tournament.domain.agents.people import unclaimed_entries
 from tournament.domain.courses.models import Course, Enrolment
 
 from .claims import Claims
@@ -31,7 +31,7 @@ def sign_in(claims: Claims) -> User | None:
     """
     user = _get_or_create_account(claims)
     if user is not None:
-        take_places(claims, user)
+        claim_roster_entries(claims, user)
     return user
 
 
@@ -59,28 +59,28 @@ def connect(claims: Claims, user: User) -> None:
     key = {"provider": claims.provider, "uid": claims.uid}
     if (owner or Identity.objects.get_or_create({"user": user}, **key)[0].user) != user:
         raise Refusal("That university account is already linked to another account on this site.")
-    take_places(claims, user)
+    claim_roster_entries(claims, user)
 
 
-def take_places(claims: Claims, user: User) -> None:
+def claim_roster_entries(claims: Claims, user: User) -> None:
     """Link the user to open roster entries, matching first by email address and then by login."""
     for condition in (Q(email__in=claims.emails), Q(login=claims.login) & ~Q(login="")):
-        for entry in open_places().filter(condition):
+        for entry in unclaimed_entries().filter(condition):
             with suppress(Refusal):  # the user is already on that course's roster
-                claim(place=entry, user=user)
+                claim_roster_entry(entry=entry, user=user)
 
 
 def is_missing_from_rosters(user: User) -> bool:
     """Return True if the user has no roster entry although some entries are still unclaimed."""
     has_entry = Enrolment.objects.filter(user=user, on_roster=True).exists()
-    return not has_entry and open_places().exists()
+    return not has_entry and unclaimed_entries().exists()
 
 
 @transaction.atomic
 def _get_or_create_account(claims: Claims) -> User | None:
     # A new account may join a course. The locks also stop two browser tabs from creating two
     # accounts.
-    hold(Course.objects.all())
+    lock_rows(Course.objects.all())
     user = owner_of(claims)
     if user is not None and not user.is_active:
         raise Refusal("This account has been deactivated. Contact your instructor.")

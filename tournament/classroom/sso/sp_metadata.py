@@ -11,7 +11,7 @@ from onelogin.saml2.constants import OneLogin_Saml2_Constants as Constants  # ty
 from onelogin.saml2.settings import OneLogin_Saml2_Settings  # type: ignore[import-untyped]
 from onelogin.saml2.xml_utils import OneLogin_Saml2_XML as Xml  # type: ignore[import-untyped]
 
-from tournament.core.sso_settings import GIVEN_NAME, MAIL, SHORT_NAMES, STABLE, SURNAME
+from tournament.core.sso_settings import GIVEN_NAME, MAIL, SHORT_NAMES, STABLE_IDENTIFIERS, SURNAME
 
 _FRIENDLY_NAMES = {name: short for short, name in SHORT_NAMES.items()}
 # The Subject Identifier Attributes profile requests its identifiers with an entity attribute.
@@ -41,7 +41,7 @@ def render(library_config: Mapping[str, Any], settings: Mapping[str, Any]) -> by
     }
     config = {**library_config, "sp": {**sp, "attributeConsumingService": service}}
     root = Xml.to_etree(OneLogin_Saml2_Settings(config, sp_validation_only=True).get_sp_metadata())
-    if uid in (STABLE["subject-id"], STABLE["pairwise-id"]):
+    if uid in (STABLE_IDENTIFIERS["subject-id"], STABLE_IDENTIFIERS["pairwise-id"]):
         root.insert(0, Xml.to_etree(_SUBJECT_ID_REQUEST.format(_FRIENDLY_NAMES[uid])))
     return bytes(Xml.to_string(root))
 

@@ -12,24 +12,24 @@ from itertools import count, cycle, islice
 from django.db import transaction
 from django.db.models import Count
 
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Invitation, Membership, Team
-from tournament.domain.agents.people import COUNTED, people
+from tournament.domain.agents.people import NOT_CLOSED, people
 from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.states import LIVE_STATES
-from tournament.volunteers.services.abandon import hold_hosts
-from tournament.volunteers.services.conflicts import keep_from_own_jobs
+from tournament.volunteers.services.abandon import lock_hosts
+from tournament.volunteers.services.conflicts import exclude_from_team_jobs
 
 from . import membership
 
 
-def place(course: Course, moves: Mapping[User, Team | None]) -> None:
+def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> None:
     """Move several users between teams at once. A team of None removes the user from their team.
 
     The caller must hold the lock on the course. This function also locks the course's tournaments,
@@ -39,21 +39,21 @@ def place(course: Course, moves: Mapping[User, Team | None]) -> None:
     current = Membership.objects.filter(course=course, user__in=list(moves))
     before = dict(current.values_list("user", "team"))
     joins = {user: team for user, team in moves.items() if team and before.get(user.pk) != team.pk}
-    hold_hosts(user__in=list(joins))
+    lock_hosts(user__in=list(joins))
     if course.tournaments.filter(state__in=LIVE_STATES).exists():
         for user in joins:
             if not user.is_placeholder:
-                keep_from_own_jobs(user=user, team=joins[user])
+                exclude_from_team_jobs(user=user, team=joins[user])
     touched = {*before.values(), *(team.pk for team in joins.values())}
-    hold(course.tournaments.all())
-    hold(Team.objects.filter(pk__in=touched))
-    hold(User.objects.filter(pk__in=[user.pk for user in moves]))
+    lock_rows(course.tournaments.all())
+    lock_rows(Team.objects.filter(pk__in=touched))
+    lock_rows(User.objects.filter(pk__in=[user.pk for user in moves]))
     current.filter(user__in=[user for user in moves if user in joins or not moves[user]]).delete()
     Membership.objects.bulk_create(
         Membership(course=course, user=user, team=team) for user, team in joins.items()
     )
     _check_team_sizes(touched)
-    membership.name_leads(touched)
+    membership.assign_missing_leads(touched)
 
 
 def move(*, course: Course, user: User, to: Team | str | None) -> None:
@@ -69,7 +69,10 @@ def move(*, course: Course, user: User, to: Team | str | None) -> None:
                 "Nothing was changed, because this person created an account or left the course"
                 " after you opened the page. Reload the page."
             )
-        place(course, {user: membership.new_teams(course, [to])[0] if isinstance(to, str) else to})
+        apply_moves(
+            course,
+            {user: membership.create_empty_teams(course, [to])[0] if isinstance(to, str) else to},
+        )
 
     atomically(change)
 
@@ -81,14 +84,14 @@ def merge(*, team: Team, into: Team) -> None:
     """
 
     def change() -> None:
-        place(lock(team.course_id), dict.fromkeys(team.members.all(), into))
+        apply_moves(lock(team.course_id), dict.fromkeys(team.members.all(), into))
         sent = Invitation.objects.filter(team=team, state=InvitationState.OPEN)
         sent.update(state=InvitationState.REVOKED)
 
     atomically(change)
 
 
-def draw(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
+def assign_randomly(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
     """Randomly assign all students without a team to new teams, and return those teams.
 
     The teams are as equal in size as possible. With a `size` of 2, an odd student joins a pair
@@ -96,7 +99,7 @@ def draw(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
     """
 
     def change() -> list[Team]:
-        alone = people(lock(course), "alone").filter(COUNTED)
+        alone = people(lock(course), "alone").filter(NOT_CLOSED)
         users = [one.user for one in alone if one.on_roster or not roster_only]
         if not users:
             raise Refusal(
@@ -106,8 +109,8 @@ def draw(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
         number = max(1, len(users) // 2) if size == 2 else -(-len(users) // size)
         taken = set(course.teams.values_list("name_key", flat=True))
         free = (name for n in count(1) if same_name_key(name := f"Team {n}") not in taken)
-        created = membership.new_teams(course, list(islice(free, number)))
-        place(course, dict(zip(users, cycle(created))))
+        created = membership.create_empty_teams(course, list(islice(free, number)))
+        apply_moves(course, dict(zip(users, cycle(created))))
         return created
 
     return atomically(change)

@@ -30,7 +30,7 @@ def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Ag
     Raises Refusal if the course is archived or a student team has the name.
     """
     known = lock(course).teams.filter(is_baseline=True, name_key=same_name_key(name)).first()
-    team = known or membership.new_teams(course, [name], is_baseline=True)[0]
+    team = known or membership.create_empty_teams(course, [name], is_baseline=True)[0]
     return uploads.add_version(team=team, user=None, filename=filename, archive=archive)
 
 

@@ -53,7 +53,7 @@ def compose(mail: TeamInvitationMail) -> EmailMessage | None:
 
 MAX_OPEN = 10
 MAX_PER_DAY = 30
-CLOSED = (
+NO_LONGER_VALID = (
     "This invitation is no longer valid. It has expired, or it was revoked or already answered."
     " Ask the team for a new one."
 )
@@ -85,10 +85,10 @@ def accept(*, invitation: Invitation, user: User) -> Team:
     """
 
     def join() -> Team:
-        team = _open(invitation, user).team
+        team = _reload_if_open(invitation, user).team
         membership.join(team=team, user=user)
         # Check again that the invitation is open, because the team is only now locked.
-        _set_state(_open(invitation, user), InvitationState.ACCEPTED)
+        _set_state(_reload_if_open(invitation, user), InvitationState.ACCEPTED)
         return team
 
     return atomically(join)  # retried after lock conflicts with the master or hosts
@@ -98,7 +98,7 @@ def accept(*, invitation: Invitation, user: User) -> Team:
 def decline(*, invitation: Invitation, user: User) -> None:
     """Decline an invitation. Raises Refusal if it is no longer valid."""
     lock_team(invitation.team_id)
-    _set_state(_open(invitation, user), InvitationState.DECLINED)
+    _set_state(_reload_if_open(invitation, user), InvitationState.DECLINED)
 
 
 @transaction.atomic
@@ -117,7 +117,7 @@ def from_token(token: str) -> Invitation | None:
     return found.select_related("team", "invited_by", "invitee").first()
 
 
-def words(invitation: Invitation) -> str:
+def invitation_text(invitation: Invitation) -> str:
     """Return the sentence that tells the invitee who invited them and to which team."""
     team = invitation.team
     into = f"{team} in {team.course}" if Course.objects.count() > 1 else team
@@ -174,16 +174,16 @@ def _reject_duplicate(team: Team, **to: object) -> None:
             raise Refusal("This person has already been invited to the team.")
 
 
-def _open(invitation: Invitation, user: User) -> Invitation:
+def _reload_if_open(invitation: Invitation, user: User) -> Invitation:
     fresh = Invitation.objects.get(pk=invitation.pk)
     if not fresh.is_open or fresh.invitee_id not in (None, user.pk):
-        raise Refusal(CLOSED)
+        raise Refusal(NO_LONGER_VALID)
     return fresh
 
 
 def _set_state(invitation: Invitation, state: InvitationState) -> None:
     if state not in INVITATION_TRANSITIONS[invitation.state]:
-        raise Refusal(CLOSED)
+        raise Refusal(NO_LONGER_VALID)
     invitation.state = state
     invitation.answered_at = timezone.now()
     invitation.save(update_fields=["state", "answered_at"])

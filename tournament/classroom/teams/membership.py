@@ -10,46 +10,50 @@ from django.utils import timezone
 
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
-from tournament.domain.accounts.names import clean_title, free_slug, same_name_key
+from tournament.domain.accounts.names import clean_title, same_name_key, unique_slug
 from tournament.domain.agents.models import MAX_TEAM_NAME, Invitation, Membership, Team
 from tournament.domain.agents.selectors import lock_team
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, AnyCourse, Course
 from tournament.domain.permissions import Resource, allowed
-from tournament.volunteers.services.abandon import hold_hosts
-from tournament.volunteers.services.conflicts import keep_from_own_jobs
+from tournament.volunteers.services.abandon import lock_hosts
+from tournament.volunteers.services.conflicts import exclude_from_team_jobs
 
 MAX_MEMBERS = 5
-WAY_BACK = timedelta(days=365)
+REJOIN_PERIOD = timedelta(days=365)
 """The period during which the last member to leave a team can rejoin it."""
-ALREADY = "You are already in a team. Leave your team before you create or join another one."
-TAKEN = "A team with this name already exists. Choose another name."
-BY_STAFF = "In this course, the staff assign the teams. Ask your instructor."
+ALREADY_IN_TEAM = (
+    "You are already in a team. Leave your team before you create or join another one."
+)
+NAME_TAKEN = "A team with this name already exists. Choose another name."
+ASSIGNED_BY_STAFF = "In this course, the staff assign the teams. Ask your instructor."
 
 
 @transaction.atomic
-def found_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
+def create_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
     """Create a team with `user` as its lead.
 
     Raises ValidationError if the name is invalid. Raises Refusal if the name is taken, the user is
     already in a team, or staff assign the teams in this course.
     """
-    name = clean_title(name, longest=MAX_TEAM_NAME)
+    name = clean_title(name, max_length=MAX_TEAM_NAME)
     course = lock_for_students(course)
     _check_and_enrol(user, course)
-    (team,) = new_teams(course, [name])
+    (team,) = create_empty_teams(course, [name])
     Membership.objects.create(team=team, user=user, is_lead=True)
     return team
 
 
-def new_teams(course: Course, names: Sequence[str], *, is_baseline: bool = False) -> list[Team]:
+def create_empty_teams(
+    course: Course, names: Sequence[str], *, is_baseline: bool = False
+) -> list[Team]:
     """Create an empty team for each name, and return the teams in the same order.
 
     The names must already be validated, and the caller must hold the lock on the course. Raises
     Refusal if a name is taken.
     """
     taken = set(Team.objects.order_by().values_list("slug", flat=True))
-    slugs = [free_slug(name, taken, "team") for name in names]
+    slugs = [unique_slug(name, taken, "team") for name in names]
     try:
         Team.objects.bulk_create(
             Team(
@@ -62,7 +66,7 @@ def new_teams(course: Course, names: Sequence[str], *, is_baseline: bool = False
             for name, slug in zip(names, slugs, strict=True)
         )
     except IntegrityError as error:
-        raise Refusal(TAKEN) from error
+        raise Refusal(NAME_TAKEN) from error
     made = Team.objects.in_bulk(slugs, field_name="slug")
     return [made[slug] for slug in slugs]
 
@@ -75,7 +79,7 @@ def rename(*, team: Team, name: str) -> None:
     """
     others = enrolment.lock(team.course_id).teams.exclude(pk=team.pk)
     if others.filter(name_key=same_name_key(name)).exists():
-        raise Refusal(TAKEN)
+        raise Refusal(NAME_TAKEN)
     row = lock_team(team.pk)
     row.name, row.former_key = name, row.former_key or row.name_key
     row.save()
@@ -87,8 +91,8 @@ def join(*, team: Team, user: User) -> Membership:
     Raises Refusal if the team is full, the user is already in a team, or staff assign the teams.
     """
     course = lock_for_students(team.course_id)
-    hold_hosts(user=user)
-    keep_from_own_jobs(user=user, team=team)
+    lock_hosts(user=user)
+    exclude_from_team_jobs(user=user, team=team)
     team = lock_team(team.pk)
     _check_and_enrol(user, course)
     if team.memberships.count() >= MAX_MEMBERS:
@@ -111,7 +115,7 @@ def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
     User.objects.select_for_update().get(pk=user.pk)
     _delete_membership(membership)
     if not team.memberships.exists():
-        until = timezone.now() + WAY_BACK
+        until = timezone.now() + REJOIN_PERIOD
         Invitation.objects.create(team=team, invitee=user, invited_by=user, expires_at=until)
     return team
 
@@ -132,11 +136,11 @@ def lock_for_students(course: AnyCourse) -> Course:
     """Lock and return the course. Raises Refusal unless its students may choose their own teams."""
     row = enrolment.lock(course)
     if not row.students_choose_teams:
-        raise Refusal(BY_STAFF)
+        raise Refusal(ASSIGNED_BY_STAFF)
     return row
 
 
-def name_leads(teams: Collection[int]) -> None:
+def assign_missing_leads(teams: Collection[int]) -> None:
     """Make the longest-standing member the lead in each of these teams that has no lead."""
     members = Membership.objects.filter(team__in=teams, user__is_placeholder=False)
     first = dict(members.order_by("is_lead", "-joined_at", "-pk").values_list("team", "pk"))
@@ -146,10 +150,10 @@ def name_leads(teams: Collection[int]) -> None:
 def _check_and_enrol(user: User, course: Course) -> None:
     User.objects.select_for_update().get(pk=user.pk)
     if Membership.objects.filter(user=user, course=course).exists():
-        raise Refusal(ALREADY)
+        raise Refusal(ALREADY_IN_TEAM)
     enrolment.enrol(course=course, user=user)
 
 
 def _delete_membership(member: Membership) -> None:
     member.delete()
-    name_leads([member.team_id])
+    assign_missing_leads([member.team_id])

@@ -18,10 +18,10 @@ from kombu import Connection
 from kombu.transport import TRANSPORT_ALIASES, filesystem
 from kombu.utils.json import dumps
 
-from pymw_bridge.celery.connections import verified
+from pymw_bridge.celery.connections import with_tls_verification
 from tournament.core import service_urls
 
-_NEXT = re.compile(r";(?=[a-z+]+://)")  # separates the URLs of failover brokers
+_FAILOVER_SEPARATOR = re.compile(r";(?=[a-z+]+://)")  # separates the URLs of failover brokers
 
 
 class Channel(filesystem.Channel):
@@ -58,14 +58,17 @@ def make_folders(root: Path) -> dict[str, Any]:
     }
 
 
-def address(variable: str, value: str) -> str:
+def validate_url(variable: str, value: str) -> str:
     """Validate a broker URL without connecting to it, and return it in the form that Celery needs.
 
     Raises ImproperlyConfigured, naming the environment `variable`, if the URL is malformed or its
     transport is not installed.
     """
     install()  # must come first, because kombu caches the transport of each scheme
-    parts = [verified(service_urls.encoded(variable, part)) for part in _NEXT.split(value)]
+    parts = [
+        with_tls_verification(service_urls.encode_credentials(variable, part))
+        for part in _FAILOVER_SEPARATOR.split(value)
+    ]
     for part in parts:
         scheme, found, _ = part.partition("://")
         try:

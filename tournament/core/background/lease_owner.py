@@ -18,7 +18,7 @@ def new_owner() -> str:
     """Return a unique token, at most `MAX_LENGTH` characters long, for a claim by this process."""
     host = socket.gethostname()[:64].replace("/", "_")
     pid = os.getpid()
-    return f"{host}/{_boot()}/{pid}/{_started(pid)}/{secrets.token_hex(8)}"
+    return f"{host}/{_boot_id()}/{pid}/{_start_time(pid)}/{secrets.token_hex(8)}"
 
 
 def is_dead(owner: str) -> bool:
@@ -29,17 +29,17 @@ def is_dead(owner: str) -> bool:
         return False
     if host != socket.gethostname()[:64].replace("/", "_"):
         return False
-    return boot != _boot() or not pid.isdigit() or _started(int(pid)) != started
+    return boot != _boot_id() or not pid.isdigit() or _start_time(int(pid)) != started
 
 
-def _boot() -> str:
+def _boot_id() -> str:
     try:
         return Path("/proc/sys/kernel/random/boot_id").read_text("ascii")[:8]
     except OSError:
         return "unknown"
 
 
-def _started(pid: int) -> str:
+def _start_time(pid: int) -> str:
     """Return a process's start time in clock ticks since boot, or "gone" if it has exited.
 
     The start time distinguishes processes that were given the same PID.

@@ -103,7 +103,7 @@ def register(
     model: type[M],
     compose: Callable[[M], EmailMessage | None],
     *,
-    words: str,
+    label: str,
     only: models.Q | None = None,
 ) -> None:
     """Register a kind of email as background work.
@@ -123,7 +123,7 @@ def register(
     def due(waiting: models.QuerySet[Any]) -> models.QuerySet[Any]:
         return waiting.filter(only or models.Q()).exclude(retry_at__gt=timezone.now())
 
-    work.register(kind, model, run, words=words, due=due)
+    work.register(kind, model, run, label=label, due=due)
 
 
 def send_now(kind: str, mail: Mail) -> None:
@@ -163,11 +163,11 @@ def _deliver(mail: Mail, message: EmailMessage | None, *, in_request: bool) -> N
         )
         return
     if not mail.message_id:
-        work.keep(mail, message_id=make_msgid(domain=str(DNS_NAME)))
+        work.renew_lease(mail, message_id=make_msgid(domain=str(DNS_NAME)))
     message.extra_headers |= {"Message-ID": mail.message_id, "Auto-Submitted": "auto-generated"}
     transfer = Transfer(
         reply_timeout=settings.EMAIL_TIMEOUT if in_request else REPLY_TIMEOUT,
-        before_end_of_data=lambda: work.keep(mail, handed_over=True),
+        before_end_of_data=lambda: work.renew_lease(mail, handed_over=True),
     )
     with ExitStack() as cleanup:
         cleanup.callback(transfer.close)
@@ -183,7 +183,7 @@ def _await_reply(transfer: Transfer, mail: Mail, *, waited: float) -> None:
     with closing(transfer):
         outcome = None
         while outcome is None and waited < FINAL_REPLY_TIMEOUT:
-            work.keep(mail)
+            work.renew_lease(mail)
             outcome = transfer.wait(WORKER_WAIT)
             waited += WORKER_WAIT
         timeout = f"The mail server did not reply within {FINAL_REPLY_TIMEOUT / 60:.0f} minutes."
@@ -199,7 +199,7 @@ def _record(mail: Mail, outcome: Outcome) -> None:
     if status is Status.SENT:
         work.finish(mail)
     elif status is Status.UNAVAILABLE:
-        work.rest(mail, f"The mail server is unavailable ({detail}).")
+        work.back_off(mail, f"The mail server is unavailable ({detail}).")
     elif status is Status.DEFERRED and now - since < GIVE_UP_AFTER:
         retry_at = now + retry_delay(now - since)
         work.postpone(
@@ -208,4 +208,4 @@ def _record(mail: Mail, outcome: Outcome) -> None:
     else:
         if status is Status.DEFERRED:
             detail = f"Gave up after {GIVE_UP_AFTER.days} days: {detail}"
-        work.fail(mail, detail, for_good=True, handed_over=status is Status.UNKNOWN)
+        work.fail(mail, detail, permanent=True, handed_over=status is Status.UNKNOWN)

@@ -20,7 +20,7 @@ class Backlog:
     """
 
     kind: str
-    words: str
+    label: str
     failed: int
     waiting: int
     reason: str
@@ -46,7 +46,7 @@ def _counts(kind: work.Kind) -> QuerySet[Any, Any]:
     waiting = Q(state=WorkState.QUEUED)
     states = (WorkState.QUEUED, WorkState.RUNNING, WorkState.FAILED)
     undone = kind.model._default_manager.filter(state__in=states)
-    rows = undone.order_by().values(kind=Value(kind.name), words=Value(kind.words))
+    rows = undone.order_by().values(kind=Value(kind.name), words=Value(kind.label))
     return rows.annotate(
         failed=Count("pk", filter=Q(state=WorkState.FAILED)),
         waiting=Count("pk", filter=waiting),

@@ -11,7 +11,7 @@ import re
 
 from django.db import InterfaceError, OperationalError
 
-_FILES = {
+_ERRNO_MESSAGES = {
     errno.ENOSPC: "The disk is full.",
     errno.EDQUOT: "The site has exceeded its disk quota.",
     errno.EROFS: "The disk is read-only.",
@@ -26,40 +26,40 @@ _FILES = {
 }
 
 
-_NUMBERED = re.compile(r"\[Errno (\d+)\]")
+_ERRNO_PATTERN = re.compile(r"\[Errno (\d+)\]")
 
 
-def trouble(error: BaseException | None) -> str:
+def transient_cause(error: BaseException | None) -> str:
     """Return a description of the transient problem behind `error`, or "" if there is none.
 
     The whole exception chain is checked.
     """
     while error is not None:
-        found = _trouble(error)
+        found = _describe(error)
         if found:
             return found
         error = error.__cause__ or error.__context__
     return ""
 
 
-def _trouble(error: BaseException) -> str:
+def _describe(error: BaseException) -> str:
     from pacman_engine.pinned_runtime import RuntimeMissing  # only workers load the engine
     from pacman_engine.teams.interface import BackendUnavailable
 
     if isinstance(error, (BackendUnavailable, RuntimeMissing)):
         return str(error)
     if isinstance(error, MemoryError):
-        return _FILES[errno.ENOMEM]
+        return _ERRNO_MESSAGES[errno.ENOMEM]
     if isinstance(error, (OperationalError, InterfaceError)):
         return f"Database error: {error}"
-    return _FILES.get(error.errno or 0, "") if isinstance(error, OSError) else ""
+    return _ERRNO_MESSAGES.get(error.errno or 0, "") if isinstance(error, OSError) else ""
 
 
-def trouble_elsewhere(message: str) -> str:
+def transient_cause_in_text(message: str) -> str:
     """Return a description of the transient problem in an error message, or "" if there is none.
 
     Use this when another process failed, or could not start, and only the text of the error is
     available.
     """
-    number = _NUMBERED.search(message)
-    return _FILES.get(int(number[1]), "") if number else ""
+    number = _ERRNO_PATTERN.search(message)
+    return _ERRNO_MESSAGES.get(int(number[1]), "") if number else ""

@@ -16,12 +16,12 @@ from tournament.core.background.celery import app
 log = logging.getLogger(__name__)
 
 TASK = "tournament.tasks.run_work"
-_AT_HAND = ("filesystem:", "memory:")
+_LOCAL_SCHEMES = ("filesystem:", "memory:")
 
 
 def send(kind: str, pk: int) -> None:
     """Notify a worker that the row of this `kind` with primary key `pk` is queued."""
-    if app.conf.broker_url.startswith(_AT_HAND):
+    if app.conf.broker_url.startswith(_LOCAL_SCHEMES):
         _publish([(kind, pk)])
     else:
         _sender(os.getpid()).add(kind, pk)
@@ -51,23 +51,23 @@ class _Sender:
 
     def __init__(self) -> None:
         self._waiting: dict[tuple[str, int], None] = {}
-        self._news = threading.Condition()
+        self._condition = threading.Condition()
         threading.Thread(target=self._run, name="wakes", daemon=True).start()
 
     def add(self, kind: str, pk: int) -> None:
-        with self._news:
+        with self._condition:
             self._waiting[kind, pk] = None
-            self._news.notify()
+            self._condition.notify()
 
     def _run(self) -> None:
         while True:
-            with self._news:
-                self._news.wait_for(lambda: self._waiting)
+            with self._condition:
+                self._condition.wait_for(lambda: self._waiting)
                 messages, self._waiting = self._waiting, {}
             _publish(messages)
 
 
 @cache
-def _sender(process: int) -> _Sender:
+def _sender(pid: int) -> _Sender:
     """Return the sender for a process ID. A forked child does not inherit its parent's threads."""
     return _Sender()

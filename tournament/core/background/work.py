@@ -25,7 +25,7 @@ from django.db import connections, models
 from django.utils import timezone
 
 from tournament.core.background import lease_owner, wakeups
-from tournament.core.background.transient_errors import trouble
+from tournament.core.background.transient_errors import transient_cause
 
 log = logging.getLogger(__name__)
 
@@ -35,11 +35,11 @@ MAX_FAILURES = 3
 """A row is marked as failed if its runner raises an exception on this attempt or a later one."""
 MAX_ATTEMPTS = 10
 """A row is marked as failed if its worker dies on this attempt or a later one."""
-PAUSE = timedelta(seconds=30)
+BACKOFF = timedelta(seconds=30)
 """Time for which all work of one kind is paused after a transient error."""
-_SKEW = timedelta(seconds=30)
+_MAX_CLOCK_SKEW = timedelta(seconds=30)
 """Maximum time by which another machine's clock may be ahead."""
-WAKES_PER_SWEEP = 20
+WAKEUPS_PER_SWEEP = 20
 """Maximum queued rows of each kind that one sweep wakes, so that the broker's queue stays short."""
 
 
@@ -111,10 +111,10 @@ def claim(model: type[W], pk: int) -> W | None:
     A row is available if it is queued and due, or if its previous worker has abandoned it.
     """
     row = model._default_manager.filter(pk=pk).first()
-    if row is None or not ((row.state == WorkState.QUEUED and row.is_due) or is_lost(row)):
+    if row is None or not ((row.state == WorkState.QUEUED and row.is_due) or is_abandoned(row)):
         return None
     now = timezone.now()
-    taken = _change(
+    taken = _transition(
         row,
         WorkState.RUNNING,
         attempt=row.attempt + 1,
@@ -128,12 +128,12 @@ def claim(model: type[W], pk: int) -> W | None:
     return row if taken else None
 
 
-def keep(row: Work, **fields: Any) -> None:
+def renew_lease(row: Work, **fields: Any) -> None:
     """Extend the lease on a claimed row by `LEASE` from now, and save `fields`. Raises
     LeaseLost.
     """
-    renewed = _change(row, WorkState.RUNNING, lease_until=timezone.now() + LEASE, **fields)
-    _require(renewed, row)
+    renewed = _transition(row, WorkState.RUNNING, lease_until=timezone.now() + LEASE, **fields)
+    _require_lease(renewed, row)
 
 
 def finish(row: Work, **fields: Any) -> None:
@@ -141,49 +141,53 @@ def finish(row: Work, **fields: Any) -> None:
 
     Call this in the transaction that writes the results, so that they are stored exactly once.
     """
-    done = _change(row, WorkState.DONE, finished_at=timezone.now(), lease_until=None, **fields)
-    _require(done, row)
+    done = _transition(row, WorkState.DONE, finished_at=timezone.now(), lease_until=None, **fields)
+    _require_lease(done, row)
 
 
-def fail(row: Work, error: str, *, for_good: bool = False, **fields: Any) -> None:
+def fail(row: Work, error: str, *, permanent: bool = False, **fields: Any) -> None:
     """Record an error on a claimed row and requeue the row.
 
     The row is marked as failed instead if `permanent` is true or it has had `MAX_FAILURES`
     attempts.
     """
     fields |= {"lease_until": None, "error": error}
-    if for_good or row.attempt >= MAX_FAILURES:
-        _require(_change(row, WorkState.FAILED, finished_at=timezone.now(), **fields), row)
+    if permanent or row.attempt >= MAX_FAILURES:
+        _require_lease(
+            _transition(row, WorkState.FAILED, finished_at=timezone.now(), **fields), row
+        )
     else:
-        _require(_change(row, WorkState.QUEUED, owner="", **fields), row)
+        _require_lease(_transition(row, WorkState.QUEUED, owner="", **fields), row)
 
 
-def rest(row: Work, reason: str) -> None:
+def back_off(row: Work, reason: str) -> None:
     """Requeue a claimed row after a transient error, without counting the attempt.
 
     All work of the same kind pauses for `BACKOFF`. After that, a few rows are tried again.
     """
-    postpone(row, error=reason, rests_until=timezone.now() + PAUSE)
+    postpone(row, error=reason, rests_until=timezone.now() + BACKOFF)
 
 
 def postpone(row: Work, **fields: Any) -> None:
     """Requeue a claimed row without counting the attempt. The next sweep will wake it again."""
     fields = {"owner": "", "lease_until": None, **fields}
-    _require(_change(row, WorkState.QUEUED, attempt=row.attempt - 1, **fields), row)
+    _require_lease(_transition(row, WorkState.QUEUED, attempt=row.attempt - 1, **fields), row)
 
 
-def rests(model: type[Work]) -> bool:
+def is_backing_off(model: type[Work]) -> bool:
     """Return True while the work stored in `model` is paused after a transient error."""
     waiting = model._default_manager.filter(state=WorkState.QUEUED)
     now = timezone.now()
-    return waiting.filter(rests_until__gt=now, rests_until__lte=now + PAUSE + _SKEW).exists()
+    return waiting.filter(
+        rests_until__gt=now, rests_until__lte=now + BACKOFF + _MAX_CLOCK_SKEW
+    ).exists()
 
 
 def retry(row: Work) -> bool:
     """Requeue a failed row and reset its attempt count. Return False if the row is not failed."""
     if row.state != WorkState.FAILED:
         return False
-    return _change(
+    return _transition(
         row, WorkState.QUEUED, attempt=0, owner="", finished_at=None, **row.RESET_ON_RETRY
     )
 
@@ -196,45 +200,45 @@ def retry_all(kind: str) -> int:
     """
     failed = _kinds[kind].model._default_manager.filter(state=WorkState.FAILED).order_by("pk")
     queued = [row.pk for row in failed.only("state", "attempt", "owner") if retry(row)]
-    for pk in queued[:WAKES_PER_SWEEP]:
+    for pk in queued[:WAKEUPS_PER_SWEEP]:
         wake(kind, pk)
     return len(queued)
 
 
-def is_lost(row: Work) -> bool:
+def is_abandoned(row: Work) -> bool:
     """Return True if the row is marked as running but its worker has died or its lease
     has expired.
     """
     if row.state != WorkState.RUNNING:
         return False
-    return not lasts(row.lease_until, LEASE) or lease_owner.is_dead(row.owner)
+    return not is_lease_valid(row.lease_until, LEASE) or lease_owner.is_dead(row.owner)
 
 
-def goes_before(other: Work, row: Work) -> bool:
+def started_before(other: Work, row: Work) -> bool:
     """Return True if `other` is still running and was started before `row`.
 
     Use this for kinds of work that must run one at a time.
     """
-    is_running = other.state == WorkState.RUNNING and not is_lost(other)
+    is_running = other.state == WorkState.RUNNING and not is_abandoned(other)
     return is_running and (other.started_at, other.pk) < (row.started_at, row.pk)
 
 
-def lasts(until: datetime | None, length: timedelta) -> bool:
+def is_lease_valid(until: datetime | None, length: timedelta) -> bool:
     """Return True if a lease of the given `length` that expires at `until` is still valid.
 
     A lease that expires further ahead than its length allows is invalid, because the clock must
     have been set back.
     """
-    return until is not None and timedelta(0) < until - timezone.now() <= length + _SKEW
+    return until is not None and timedelta(0) < until - timezone.now() <= length + _MAX_CLOCK_SKEW
 
 
-def expired(model: type[W]) -> list[W]:
+def abandoned_rows(model: type[W]) -> list[W]:
     """Return the running rows whose worker has died or whose lease has expired, oldest first."""
     running = model._default_manager.filter(state=WorkState.RUNNING).order_by("pk")
-    return [row for row in running if is_lost(row)]
+    return [row for row in running if is_abandoned(row)]
 
 
-def _change(row: Work, target: WorkState, **fields: Any) -> bool:
+def _transition(row: Work, target: WorkState, **fields: Any) -> bool:
     """Move `row` to the `target` state and save `fields`.
 
     Return False if another worker changed it.
@@ -255,7 +259,7 @@ def _change(row: Work, target: WorkState, **fields: Any) -> bool:
     return True
 
 
-def _require(changed: bool, row: Work) -> None:
+def _require_lease(changed: bool, row: Work) -> None:
     if not changed:
         raise LeaseLost(f"{row._meta.label} {row.pk} was taken over")
 
@@ -276,7 +280,7 @@ class Kind:
     name: str
     model: type[Work]
     runner: Callable[..., None]
-    words: str = ""
+    label: str = ""
     due: Callable[[models.QuerySet[Any]], models.QuerySet[Any]] = lambda waiting: waiting
 
 
@@ -284,12 +288,12 @@ _kinds: dict[str, Kind] = {}
 
 
 def register(
-    name: str, model: type[W], runner: Callable[[W], None], words: str = "", **more: Any
+    name: str, model: type[W], runner: Callable[[W], None], label: str = "", **more: Any
 ) -> None:
     """Register a kind of work under `name`, which is also its queue. Call from
     `AppConfig.ready()`.
     """
-    _kinds[name] = Kind(name, model, runner, words or name, **more)
+    _kinds[name] = Kind(name, model, runner, label or name, **more)
 
 
 def kinds() -> list[Kind]:
@@ -297,10 +301,10 @@ def kinds() -> list[Kind]:
     return [_kinds[name] for name in sorted(_kinds)]
 
 
-def waits(kind: Kind) -> bool:
+def has_due_rows(kind: Kind) -> bool:
     """Return True if this kind of work has queued rows that are due, and is not backing off."""
     waiting = kind.model._default_manager.filter(state=WorkState.QUEUED)
-    return kind.due(waiting).exists() and not rests(kind.model)
+    return kind.due(waiting).exists() and not is_backing_off(kind.model)
 
 
 def wake(kind: str, pk: int) -> None:
@@ -325,7 +329,7 @@ def wake_next(kind: str) -> None:
 def run(kind: str, pk: int, **options: Any) -> None:
     """Claim a row and call its runner with `options`. Errors are stored in the row, not raised."""
     entry = _kinds[kind]
-    row = None if rests(entry.model) else claim(entry.model, pk)
+    row = None if is_backing_off(entry.model) else claim(entry.model, pk)
     if row is not None:
         _run_claimed(kind, row, entry.runner, **options)
 
@@ -359,15 +363,15 @@ def _run_claimed(kind: str, row: Work, runner: Callable[..., None], **options: A
     except LeaseLost:
         log.warning("Task %s %s was taken over by another worker", kind, pk)
     except Exception as error:
-        _give_back(row, error)
+        _record_error(row, error)
 
 
-def _give_back(row: Work, error: Exception) -> None:
-    cause = trouble(error)
+def _record_error(row: Work, error: Exception) -> None:
+    cause = transient_cause(error)
     try:
         if cause:
             log.warning("Task %s %s postponed: %s", row._meta.label, row.pk, cause, exc_info=error)
-            rest(row, cause)
+            back_off(row, cause)
         else:
             log.error("Task %s %s failed", row._meta.label, row.pk, exc_info=error)
             fail(row, f"{type(error).__name__}: {error}")
@@ -383,25 +387,25 @@ def sweep(*, everything: bool = False) -> int:
     """
     sent = 0
     for kind in kinds():
-        for pk in _due(kind, None if everything else WAKES_PER_SWEEP):
+        for pk in _rows_to_wake(kind, None if everything else WAKEUPS_PER_SWEEP):
             wake(kind.name, pk)
             sent += 1
     return sent
 
 
-def _due(kind: Kind, limit: int | None) -> list[int]:
+def _rows_to_wake(kind: Kind, limit: int | None) -> list[int]:
     model = kind.model
-    abandoned = expired(model)
+    abandoned = abandoned_rows(model)
     for row in abandoned:
         if row.attempt >= MAX_ATTEMPTS:
-            _change(
+            _transition(
                 row,
                 WorkState.FAILED,
                 finished_at=timezone.now(),
                 error=f"Gave up after {row.attempt} attempts because the background worker kept "
                 "stopping.",
             )
-    if rests(model):
+    if is_backing_off(model):
         return []
     waiting = kind.due(model._default_manager.filter(state=WorkState.QUEUED)).order_by("pk")
     return [row.pk for row in abandoned if row.state == WorkState.RUNNING] + list(

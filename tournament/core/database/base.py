@@ -8,7 +8,7 @@ from typing import Any
 from django.db.backends.mysql import base
 
 from tournament.core.database import request_scope
-from tournament.core.database.pool import patiently
+from tournament.core.database.pool import connect_with_retry
 
 
 class DatabaseWrapper(base.DatabaseWrapper):
@@ -28,9 +28,9 @@ class DatabaseWrapper(base.DatabaseWrapper):
             return super(DatabaseWrapper, self).get_new_connection(conn_params)
 
         if request_scope.pool is None:
-            return patiently(connect)
+            return connect_with_retry(connect)
         try:
-            connection, self._is_new = request_scope.pool.take(connect)
+            connection, self._is_new = request_scope.pool.acquire(connect)
         except TimeoutError as error:
             raise self.Database.OperationalError(str(error)) from error
         return connection
@@ -43,6 +43,6 @@ class DatabaseWrapper(base.DatabaseWrapper):
         if request_scope.pool is None or self.connection is None:
             super()._close()
         elif self.autocommit and not self.errors_occurred:
-            request_scope.pool.give_back(self.connection)
+            request_scope.pool.release(self.connection)
         else:  # the connection is in an unknown state
             request_scope.pool.drop(self.connection)

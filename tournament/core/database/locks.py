@@ -105,6 +105,6 @@ EXCEPTIONS = {
 """Exceptions to `ORDER`: maps a model to the later models that may be locked before it."""
 
 
-def hold(rows: QuerySet[Any]) -> None:
+def lock_rows(rows: QuerySet[Any]) -> None:
     """Lock `rows` in primary key order until the end of the transaction."""
     list(rows.select_for_update().order_by("pk").values_list("pk"))

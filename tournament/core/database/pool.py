@@ -17,13 +17,13 @@ from typing import Any
 
 from django.conf import settings
 
-PATIENCE = 20.0
+ACQUIRE_TIMEOUT = 20.0
 """Seconds to wait for a connection before the request fails."""
-IDLE = 60.0
+IDLE_TIMEOUT = 60.0
 """Seconds after which an unused connection is closed."""
-RETRY = 0.2
+RETRY_INTERVAL = 0.2
 # MySQL and MariaDB error codes: too many connections in total, or for this user (two codes).
-_FULL = frozenset({1040, 1203, 1226})
+_TOO_MANY_CONNECTIONS = frozenset({1040, 1203, 1226})
 
 Connect = Callable[[], Any]
 
@@ -34,66 +34,66 @@ class Pool:
     `get_capacity` is called with each new connection and returns the maximum size of the pool.
     """
 
-    def __init__(self, room: Callable[[Any], int]) -> None:
-        self._room = room
-        self._most = 1  # until the first connection reports the real limit
+    def __init__(self, get_capacity: Callable[[Any], int]) -> None:
+        self._get_capacity = get_capacity
+        self._capacity = 1  # until the first connection reports the real limit
         self._open = 0
         self._idle: deque[tuple[Any, float]] = deque()
         self._queue: deque[object] = deque()
-        self._change = threading.Condition()
+        self._condition = threading.Condition()
 
-    def take(self, connect: Connect) -> tuple[Any, bool]:
+    def acquire(self, connect: Connect) -> tuple[Any, bool]:
         """Return a working connection, and a flag that is True if the connection is new.
 
         Waits up to `ACQUIRE_TIMEOUT` seconds, then raises TimeoutError or the error from `connect`.
         """
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + ACQUIRE_TIMEOUT
         while True:
             connection = self._next(deadline)
             if connection is None:
                 connection = self._new(connect, deadline)
                 if connection is not None:
                     return connection, True
-            elif _answers(connection):
+            elif _is_alive(connection):
                 return connection, False
             else:
                 self.drop(connection)
 
-    def give_back(self, connection: Any) -> None:
+    def release(self, connection: Any) -> None:
         """Return a connection to the pool. The connection must not be in a transaction."""
         now = time.monotonic()
-        with self._change:
+        with self._condition:
             self._idle.append((connection, now))
             old = []
-            while self._open > self._most or self._idle[0][1] < now - IDLE:
+            while self._open > self._capacity or self._idle[0][1] < now - IDLE_TIMEOUT:
                 old.append(self._idle.popleft()[0])
                 self._open -= 1
                 if not self._idle:
                     break
-            self._change.notify_all()
+            self._condition.notify_all()
         for each in old:
             _close(each)
 
     def drop(self, connection: Any) -> None:
         """Close a borrowed connection that must not be reused, and free its slot in the pool."""
         _close(connection)
-        self._leave()
+        self._free_slot()
 
     def _next(self, deadline: float) -> Any:
         """Wait for an idle connection and return it, or reserve a slot for a new one and return
         None.
         """
         ticket = object()
-        with self._change:
+        with self._condition:
             self._queue.append(ticket)
             try:
-                free = self._change.wait_for(
-                    lambda: self._is_turn(ticket), deadline - time.monotonic()
+                free = self._condition.wait_for(
+                    lambda: self._can_proceed(ticket), deadline - time.monotonic()
                 )
                 if not free:
                     raise TimeoutError(
                         "timed out waiting for a database connection (this process is limited "
-                        f"to {self._most})"
+                        f"to {self._capacity})"
                     )
                 if self._idle:
                     return self._idle.pop()[0]
@@ -101,56 +101,56 @@ class Pool:
                 return None
             finally:
                 self._queue.remove(ticket)
-                self._change.notify_all()
+                self._condition.notify_all()
 
-    def _is_turn(self, ticket: object) -> bool:
-        return self._queue[0] is ticket and bool(self._idle or self._open < self._most)
+    def _can_proceed(self, ticket: object) -> bool:
+        return self._queue[0] is ticket and bool(self._idle or self._open < self._capacity)
 
     def _new(self, connect: Connect, deadline: float) -> Any:
         """Open a connection. Return None if the server is full and there is still time to retry."""
         try:
             connection = connect()
         except Exception as error:
-            self._leave()
-            if not is_full(error) or time.monotonic() > deadline:
+            self._free_slot()
+            if not is_server_full(error) or time.monotonic() > deadline:
                 raise
-            with self._change:  # a connection that is returned to the pool will do as well
-                self._change.wait_for(lambda: self._idle, RETRY)
+            with self._condition:  # a connection that is returned to the pool will do as well
+                self._condition.wait_for(lambda: self._idle, RETRY_INTERVAL)
             return None
         try:
-            capacity = max(1, self._room(connection))
+            capacity = max(1, self._get_capacity(connection))
         except BaseException:
             self.drop(connection)
             raise
-        with self._change:
-            self._most = capacity
-            self._change.notify_all()
+        with self._condition:
+            self._capacity = capacity
+            self._condition.notify_all()
         return connection
 
-    def _leave(self) -> None:
-        with self._change:
+    def _free_slot(self) -> None:
+        with self._condition:
             self._open -= 1
-            self._change.notify_all()
+            self._condition.notify_all()
 
 
-def patiently(connect: Connect) -> Any:
+def connect_with_retry(connect: Connect) -> Any:
     """Open an unpooled connection, retrying for `ACQUIRE_TIMEOUT` seconds if the server is full."""
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + ACQUIRE_TIMEOUT
     while True:
         try:
             return connect()
         except Exception as error:
-            if not is_full(error) or time.monotonic() > deadline:
+            if not is_server_full(error) or time.monotonic() > deadline:
                 raise
-        time.sleep(RETRY)
+        time.sleep(RETRY_INTERVAL)
 
 
-def is_full(error: Exception) -> bool:
+def is_server_full(error: Exception) -> bool:
     """Return True if `error` means that the database server has too many connections."""
-    return bool(error.args) and error.args[0] in _FULL
+    return bool(error.args) and error.args[0] in _TOO_MANY_CONNECTIONS
 
 
-def _answers(connection: Any) -> bool:
+def _is_alive(connection: Any) -> bool:
     try:
         connection.ping()
     except Exception:
@@ -163,43 +163,47 @@ def _close(connection: Any) -> None:
         connection.close()
 
 
-ALLOWED = "SELECT @@max_connections, @@max_user_connections"
-SETS_OF_PAGES = 2
+LIMITS_QUERY = "SELECT @@max_connections, @@max_user_connections"
+WEB_PROCESS_SETS = 2
 """Allows for old and new web processes overlapping during a restart, or for a second machine."""
-LEAST = 4
+MIN_PER_PROCESS = 4
 """Connections needed to keep a web process busy. With fewer, its threads queue for connections."""
 # Connections reserved for the master and its threads, the sweeper, `doctor`, other commands and an
 # operator's own database client.
-OTHERS = 20
+RESERVED_CONNECTIONS = 20
 
 
 @dataclass(frozen=True)
-class Room:
+class ConnectionLimit:
     """The database server's connection limit for this site, and each web process's share of it."""
 
     allowed: int
 
     @classmethod
-    def of(cls, most: int, most_of_user: int) -> Room:
+    def of(cls, max_connections: int, max_user_connections: int) -> ConnectionLimit:
         """Build the limit from the server's `max_connections` and `max_user_connections` variables.
 
         A per-user limit of 0 means unlimited.
         """
-        return cls(min(int(most), int(most_of_user) or int(most)))
+        return cls(min(int(max_connections), int(max_user_connections) or int(max_connections)))
 
     @property
-    def each(self) -> int:
+    def per_process(self) -> int:
         """Connections available to each web process.
 
         Zero or negative if the server's limit is too low.
         """
-        for_web = self.allowed - OTHERS - settings.WORKER_PROCESSES
-        return min(for_web // (SETS_OF_PAGES * settings.WEB_PROCESSES), settings.WEB_THREADS)
+        for_web = self.allowed - RESERVED_CONNECTIONS - settings.WORKER_PROCESSES
+        return min(for_web // (WEB_PROCESS_SETS * settings.WEB_PROCESSES), settings.WEB_THREADS)
 
     @property
     def needed(self) -> int:
         """Minimum connection limit that the database server should have for the current
         settings.
         """
-        minimum = min(LEAST, settings.WEB_THREADS)
-        return OTHERS + settings.WORKER_PROCESSES + SETS_OF_PAGES * settings.WEB_PROCESSES * minimum
+        minimum = min(MIN_PER_PROCESS, settings.WEB_THREADS)
+        return (
+            RESERVED_CONNECTIONS
+            + settings.WORKER_PROCESSES
+            + WEB_PROCESS_SETS * settings.WEB_PROCESSES * minimum
+        )

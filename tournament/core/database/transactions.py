@@ -12,8 +12,8 @@ from django.db import OperationalError, connection, transaction
 
 T = TypeVar("T")
 
-ATTEMPTS = 5
-PAUSE = 0.05  # maximum seconds before the first retry; later retries wait longer
+MAX_ATTEMPTS = 5
+RETRY_DELAY = 0.05  # maximum seconds before the first retry; later retries wait longer
 # MySQL and MariaDB: lock wait timeout, deadlock, row changed since it was read.
 _LOCK_CODES = frozenset({1205, 1213, 1020})
 
@@ -25,23 +25,23 @@ def atomically(work: Callable[[], T]) -> T:
     """
     # The database may have rolled back the outer transaction too, so only the outer one can be
     # retried.
-    attempts = 1 if connection.in_atomic_block else ATTEMPTS
+    attempts = 1 if connection.in_atomic_block else MAX_ATTEMPTS
     for attempt in range(1, attempts):
         try:
             return transaction.atomic(work)()
         except OperationalError as error:
-            if not _is_lock(error):
+            if not _is_lock_error(error):
                 raise
-            time.sleep(random.uniform(0, PAUSE * attempt))  # noqa: S311 - not a secret
+            time.sleep(random.uniform(0, RETRY_DELAY * attempt))  # noqa: S311 - not a secret
     return transaction.atomic(work)()
 
 
-def _is_lock(error: Exception) -> bool:
+def _is_lock_error(error: Exception) -> bool:
     code = error.args[0] if error.args else 0
     return code in _LOCK_CODES or "is locked" in str(error)
 
 
-BEGIN = {
+BEGIN_SNAPSHOT = {
     # Django's own transactions would block all other writers (see DATABASES in the settings).
     "sqlite": ["BEGIN DEFERRED"],
     "mysql": [
@@ -62,7 +62,7 @@ def snapshot() -> Iterator[None]:
         yield
         return
     with connection.cursor() as cursor:
-        for statement in BEGIN[connection.vendor]:
+        for statement in BEGIN_SNAPSHOT[connection.vendor]:
             cursor.execute(statement)
         try:
             yield

@@ -13,9 +13,15 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
 from tournament.core.database.transactions import snapshot
-from tournament.core.http.concurrency import DOWNLOADING, Crowded, Held, limit_silence, slots
+from tournament.core.http.concurrency import (
+    USER_DOWNLOADS,
+    SlotFile,
+    TooBusy,
+    set_socket_timeout,
+    slots,
+)
 
-COME_BACK = 60  # seconds
+RETRY_AFTER = 60  # seconds
 
 
 def download(
@@ -25,23 +31,23 @@ def download(
 
     `kind` is the content type. `open_file` is called only if a download slot is free.
     """
-    free = slots(DOWNLOADING)
+    free = slots(USER_DOWNLOADS)
     try:
-        free.take()
-    except Crowded:
+        free.acquire()
+    except TooBusy:
         response = render(request, "crowded.html", status=503)
-        response["Retry-After"] = str(COME_BACK)
+        response["Retry-After"] = str(RETRY_AFTER)
         return response
     try:
-        file = Held(open_file(), free)
+        file = SlotFile(open_file(), free)
     except BaseException:
-        free.give_back()
+        free.release()
         raise
-    limit_silence(request)
+    set_socket_timeout(request)
     return FileResponse(file, as_attachment=True, filename=name, content_type=kind)
 
 
-def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
+def build_temp_file(fill: Callable[[BinaryIO], None]) -> BinaryIO:
     """Return a temporary file that `fill` has written from one consistent database snapshot.
 
     The file is complete before the download starts, so a slow client holds neither a database
@@ -49,7 +55,7 @@ def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
     """
     file = tempfile.TemporaryFile(dir=settings.VAR)  # noqa: SIM115 - the caller closes it
     try:
-        with _one_at_a_time, snapshot():
+        with _build_lock, snapshot():
             fill(file)
     except BaseException:
         file.close()
@@ -59,4 +65,4 @@ def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
 
 
 # Building several files at once would only slow down each of them and every page.
-_one_at_a_time = threading.Lock()
+_build_lock = threading.Lock()

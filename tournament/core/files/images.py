@@ -6,7 +6,7 @@ from django.conf import settings
 
 from pymw_bridge.interpreter.images import ImageStore
 
-BRING_IMAGE = (
+MISSING_IMAGE_ADVICE = (
     "Copy the image's .wasm file into IMAGES_DIR, then resume the tournament. You can get the "
     "file from a backup, from the previous server, or from anyone who downloaded it from the "
     "Runtime image page."

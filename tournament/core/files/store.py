@@ -15,10 +15,10 @@ from pathlib import Path
 
 from django.conf import settings
 
-from pymw_bridge.atomic_file import UNFINISHED, write_whole
+from pymw_bridge.atomic_file import TEMP_PREFIX, write_atomically
 
-_SURELY_DEAD = 3600.0  # seconds; no write takes an hour
-_REST = 62  # hex digits left after the two that name the folder
+_STALE_AFTER = 3600.0  # seconds; no write takes an hour
+_FILE_NAME_LENGTH = 62  # hex digits left after the two that name the folder
 _NAME = re.compile(r"[0-9a-f]{64}")
 
 
@@ -29,11 +29,11 @@ class Missing(Exception):
 def put(data: bytes) -> str:
     """Store `data` and return its SHA-256 hex digest. Storing the same data again has no effect."""
     name = hashlib.sha256(data).hexdigest()
-    target = _place(name)
+    target = _path_for(name)
     if not target.exists():
         target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        _sweep(target.parent)
-        write_whole(target, data)
+        _delete_stale_files(target.parent)
+        write_atomically(target, data)
     return name
 
 
@@ -44,7 +44,7 @@ def get(sha256: str) -> bytes:
 
 def path(sha256: str) -> Path:
     """Return the path of the stored file with this digest, for reading only. Raises Missing."""
-    target = _place(sha256)
+    target = _path_for(sha256)
     if not target.is_file():
         raise Missing(f"file {sha256} is missing from the store")
     return target
@@ -52,7 +52,7 @@ def path(sha256: str) -> Path:
 
 def has(sha256: str) -> bool:
     """Return True if the store has a file with this digest. An empty digest returns False."""
-    return bool(sha256) and _place(sha256).is_file()
+    return bool(sha256) and _path_for(sha256).is_file()
 
 
 def names() -> set[str]:
@@ -65,19 +65,19 @@ def names() -> set[str]:
         for folder in os.scandir(root)
         if folder.is_dir()
         for file in os.scandir(folder)
-        if len(file.name) == _REST
+        if len(file.name) == _FILE_NAME_LENGTH
     }
 
 
-def _place(name: str) -> Path:
+def _path_for(name: str) -> Path:
     if not _NAME.fullmatch(name):
         raise Missing(f"{name!r} is not a hexadecimal SHA-256 hash")
     return settings.VAR / "store" / name[:2] / name[2:]
 
 
-def _sweep(directory: Path) -> None:
+def _delete_stale_files(directory: Path) -> None:
     """Delete old temporary files that killed writers left in `directory`."""
-    for left in directory.glob(f"{UNFINISHED}*"):
+    for left in directory.glob(f"{TEMP_PREFIX}*"):
         with contextlib.suppress(FileNotFoundError):
-            if left.stat().st_mtime < time.time() - _SURELY_DEAD:
+            if left.stat().st_mtime < time.time() - _STALE_AFTER:
                 left.unlink()

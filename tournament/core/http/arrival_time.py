@@ -20,28 +20,28 @@ from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from django.utils import timezone
 
-LONGEST = timedelta(minutes=10)
+MAX_REQUEST_AGE = timedelta(minutes=10)
 """Maximum age credited to a request, so that a slow request cannot hold a deadline open."""
 
 _arrived: ContextVar[datetime | None] = ContextVar("arrived", default=None)
 
 
-def arrived() -> datetime:
+def arrival_time() -> datetime:
     """Return the time when the current request arrived, but at most `MAX_REQUEST_AGE` ago.
 
     Outside a request, return the current time.
     """
     now = timezone.now()
     at = _arrived.get()
-    return now if at is None else min(now, max(at, now - LONGEST))
+    return now if at is None else min(now, max(at, now - MAX_REQUEST_AGE))
 
 
-def began() -> datetime:
+def uncapped_arrival_time() -> datetime:
     """Return the time when the current request arrived, even if it exceeds `MAX_REQUEST_AGE`."""
     return _arrived.get() or timezone.now()
 
 
-class PunctualityMiddleware:
+class ArrivalTimeMiddleware:
     """Middleware that records a request's arrival time.
 
     List it first, as other middleware takes time.
@@ -52,18 +52,20 @@ class PunctualityMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         connection = request.META.get("gunicorn.socket")
-        received_at = _arrived.get() or timezone.now() - _age(connection)
-        with _as_of(received_at - _at_the_proxy(request)):
+        received_at = _arrived.get() or timezone.now() - _time_since_last_data(connection)
+        with _as_of(received_at - _time_at_proxy(request)):
             return self._get_response(request)
 
 
 @contextmanager
-def taken(connection: socket.socket) -> Iterator[None]:
+def track_arrival(connection: socket.socket) -> Iterator[None]:
     """Record the arrival time of request data that is already waiting on `connection`.
 
     A server thread enters this context just before it reads the request.
     """
-    with _as_of(timezone.now() - _age(connection) if _has_data(connection) else None):
+    with _as_of(
+        timezone.now() - _time_since_last_data(connection) if _has_data(connection) else None
+    ):
         yield
 
 
@@ -76,7 +78,7 @@ def _as_of(at: datetime | None) -> Iterator[None]:
         _arrived.reset(before)
 
 
-def _at_the_proxy(request: HttpRequest) -> timedelta:
+def _time_at_proxy(request: HttpRequest) -> timedelta:
     """Return the time that our reverse proxy spent receiving the request before forwarding it."""
     header = request.META.get("HTTP_X_REQUEST_TIME", "") if settings.PROXY_REQUEST_TIME else ""
     return timedelta(seconds=float(header) if _SECONDS.fullmatch(header) else 0)
@@ -92,17 +94,17 @@ def _has_data(connection: socket.socket) -> bool:
         return False
 
 
-_LAST_DATA = 52
+_LAST_DATA_OFFSET = 52
 """Byte offset of `tcpi_last_data_recv` (in milliseconds) in Linux's `tcp_info` struct."""
 
 
-def _age(connection: Any) -> timedelta:
+def _time_since_last_data(connection: Any) -> timedelta:
     """Return the time since `connection` last received data, or zero if that is unknown.
 
     The current request is at least this old.
     """
     try:
-        tcp_info = connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _LAST_DATA + 4)
-        return timedelta(milliseconds=struct.unpack_from("=I", tcp_info, _LAST_DATA)[0])
+        tcp_info = connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _LAST_DATA_OFFSET + 4)
+        return timedelta(milliseconds=struct.unpack_from("=I", tcp_info, _LAST_DATA_OFFSET)[0])
     except (AttributeError, OSError, struct.error):  # not gunicorn, not TCP or not Linux
         return timedelta()

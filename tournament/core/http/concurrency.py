@@ -15,42 +15,42 @@ from django.conf import settings
 from django.http import HttpRequest
 
 # Kinds of transfer: BOINC uploads, BOINC downloads, and downloads by users.
-SENDING, TAKING, DOWNLOADING = "sending", "taking", "downloading"
+BOINC_UPLOADS, BOINC_DOWNLOADS, USER_DOWNLOADS = "sending", "taking", "downloading"
 # Fraction of all threads that each kind may use. The rest is kept for pages and short requests.
-SHARES = {SENDING: 0.5, TAKING: 0.25, DOWNLOADING: 0.125}
+THREAD_SHARES = {BOINC_UPLOADS: 0.5, BOINC_DOWNLOADS: 0.25, USER_DOWNLOADS: 0.125}
 
-SILENCE = 10.0  # seconds within which a client must send or receive some data
+SOCKET_TIMEOUT = 10.0  # seconds within which a client must send or receive some data
 
 
-class Crowded(Exception):
+class TooBusy(Exception):
     """All slots are in use, so the response should ask the client to retry later."""
 
 
 class Slots:
     """A non-blocking semaphore that allows at most `limit` concurrent transfers."""
 
-    def __init__(self, most: int) -> None:
-        self._free = threading.BoundedSemaphore(most)
+    def __init__(self, limit: int) -> None:
+        self._free = threading.BoundedSemaphore(limit)
 
-    def take(self) -> None:
+    def acquire(self) -> None:
         """Take a slot, or raise TooBusy. The caller must free the slot with `release`."""
         if not self._free.acquire(blocking=False):
-            raise Crowded
+            raise TooBusy
 
-    def give_back(self) -> None:
+    def release(self) -> None:
         self._free.release()
 
     @contextmanager
-    def one(self) -> Iterator[None]:
+    def hold(self) -> Iterator[None]:
         """Hold a slot for the duration of the block, or raise TooBusy."""
-        self.take()
+        self.acquire()
         try:
             yield
         finally:
-            self.give_back()
+            self.release()
 
 
-class Held:
+class SlotFile:
     """A file wrapper that releases its slot when closed. Every WSGI server closes it
     after sending.
     """
@@ -67,10 +67,10 @@ class Held:
     def close(self) -> None:
         if not self._file.closed:
             self._file.close()
-            self._slots.give_back()
+            self._slots.release()
 
 
-def limit_silence(request: HttpRequest) -> None:
+def set_socket_timeout(request: HttpRequest) -> None:
     """Set a socket timeout, so that reads and writes raise OSError if the client stalls.
 
     Gunicorn reads request bodies without a timeout, and resets the timeout for every request.
@@ -78,7 +78,7 @@ def limit_silence(request: HttpRequest) -> None:
     socket = request.META.get("gunicorn.socket")
     if socket is not None:
         with suppress(OSError):
-            socket.settimeout(SILENCE)
+            socket.settimeout(SOCKET_TIMEOUT)
 
 
 _slots: dict[str, Slots] = {}
@@ -89,5 +89,5 @@ def slots(kind: str) -> Slots:
     """Return this process's slots for one kind of transfer. `kind` is a key of `THREAD_SHARES`."""
     with _lock:
         if kind not in _slots:
-            _slots[kind] = Slots(max(1, int(settings.WEB_THREADS * SHARES[kind])))
+            _slots[kind] = Slots(max(1, int(settings.WEB_THREADS * THREAD_SHARES[kind])))
         return _slots[kind]

@@ -14,20 +14,20 @@ from csp.decorators import csp_update
 
 # Pages only pass compiled modules on to Workers, but Firefox will not let a page receive one
 # without this permission.
-SCRIPTS = [SELF, WASM_UNSAFE_EVAL]
-_COMPILES = f"default-src 'none'; script-src {' '.join(SCRIPTS)}"
-OF_WORKERS = {
-    "/static/js/host/loader.js": f"{_COMPILES}; connect-src {SELF}",
-    "/static/js/host/worker.js": _COMPILES,
+SCRIPT_SOURCES = [SELF, WASM_UNSAFE_EVAL]
+_WASM_POLICY = f"default-src 'none'; script-src {' '.join(SCRIPT_SOURCES)}"
+WORKER_POLICIES = {
+    "/static/js/host/loader.js": f"{_WASM_POLICY}; connect-src {SELF}",
+    "/static/js/host/worker.js": _WASM_POLICY,
 }
 """Policy for each Web Worker script, by URL. A Worker uses the policy sent with its own script."""
 
 Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
-with_sandbox: Decorator = csp_update({"script-src": SCRIPTS})
-with_editor: Decorator = csp_update({"script-src": SCRIPTS, "style-src": [SELF, NONCE]})
+with_sandbox: Decorator = csp_update({"script-src": SCRIPT_SOURCES})
+with_editor: Decorator = csp_update({"script-src": SCRIPT_SOURCES, "style-src": [SELF, NONCE]})
 
 
 def add_policy(headers: Headers, path: str, url: str) -> None:
     """Add the policy header to Web Worker scripts. WhiteNoise calls this for every static file."""
-    if url in OF_WORKERS:
-        headers["Content-Security-Policy"] = OF_WORKERS[url]
+    if url in WORKER_POLICIES:
+        headers["Content-Security-Policy"] = WORKER_POLICIES[url]

@@ -10,7 +10,7 @@ from django.db import models
 from tournament.core.background.mail import Mail
 from tournament.core.database.fields import ExactField
 
-from .names import MAX_USERNAME, clean_email, clean_username
+from .names import MAX_USERNAME_LENGTH, clean_email, clean_username
 
 MAX_SHOWN_NAME = 40
 _NOWHERE = "@nobody.invalid"
@@ -45,7 +45,7 @@ class User(AbstractUser):
     """
 
     username = models.CharField(
-        max_length=MAX_USERNAME,
+        max_length=MAX_USERNAME_LENGTH,
         unique=True,
         error_messages={"unique": "This username is taken. Choose another one."},
     )

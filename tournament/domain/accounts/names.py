@@ -14,7 +14,7 @@ from itertools import count
 from django.core.exceptions import ValidationError
 from django.utils.text import slugify
 
-UNSEEN = re.compile(
+INVISIBLE = re.compile(
     "[\u00ad\u034f\u061c\u115f\u1160\u17b4\u17b5\u180b-\u180f\u200b-\u200f\u202a-\u202e\u2060-\u206f"
     "\u2800\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff0-\ufff8"
     "\U0001bca0-\U0001bca3\U0001d173-\U0001d17a\U000e0000-\U000e001f\U000e0080-\U000e0fff]"
@@ -26,7 +26,7 @@ _SELECTOR = re.compile("[\u180b-\u180d\u180f\ufe00-\ufe0f\U000e0100-\U000e01ef]"
 _JOINERS = "\u200c\u200d"
 _KEYCAP = "\u20e3"
 _FLAG = re.compile("\U0001f3f4[\U000e0030-\U000e0039\U000e0061-\U000e007a]{3,6}\U000e007f")
-_JOINED = re.compile(
+_JOINING_SCRIPTS = re.compile(
     "ARABIC|SYRIAC|MANDAIC|MONGOLIAN|NKO|ADLAM|DEVANAGARI|BENGALI|GURMUKHI|GUJARATI|ORIYA|TAMIL"
     "|TELUGU|KANNADA|MALAYALAM|SINHALA|KHMER|MYANMAR|TIBETAN|BALINESE|JAVANESE"
 )
@@ -39,35 +39,35 @@ def without_stray_selectors(text: str) -> str:
     return _SELECTOR.sub(lambda found: found[0] if _selects(text, found.start()) else "", text)
 
 
-def all_seen(text: str) -> bool:
+def is_all_visible(text: str) -> bool:
     """Return True if every character is visible or modifies a visible character."""
     text = _FLAG.sub("\U0001f3f4", text)
-    return all(_is_seen(text, at) for at in range(len(text)))
+    return all(_is_visible(text, at) for at in range(len(text)))
 
 
-def is_picture(character: str) -> bool:
+def is_symbol(character: str) -> bool:
     """Return True for an emoji or other symbol, including emoji too new for this Python version."""
     if "\U0001f000" <= character <= "\U0001faff" or character == "\u2194":
         return True
-    return unicodedata.category(character) == "So" and not UNSEEN.match(character)
+    return unicodedata.category(character) == "So" and not INVISIBLE.match(character)
 
 
 def _selects(text: str, at: int) -> bool:
     before, after = text[at - 1 : at], text[at + 1 : at + 2]
     if not before:
         return False
-    return after == _KEYCAP or is_picture(before) or unicodedata.category(before) == "Lo"
+    return after == _KEYCAP or is_symbol(before) or unicodedata.category(before) == "Lo"
 
 
-def _is_seen(text: str, at: int) -> bool:
+def _is_visible(text: str, at: int) -> bool:
     character = text[at]
     if character in _JOINERS:
         return _joins(text[:at], text[at + 1 : at + 2])
     if _SELECTOR.match(character):
         return _selects(text, at)
-    if UNSEEN.match(character):
+    if INVISIBLE.match(character):
         return False
-    return character.isprintable() or is_picture(character)
+    return character.isprintable() or is_symbol(character)
 
 
 def _joins(before: str, after: str) -> bool:
@@ -77,11 +77,11 @@ def _joins(before: str, after: str) -> bool:
     last = _SELECTOR.sub("", before[-2:])[-1:]
     if not last:
         return False
-    if after and is_picture(last) and is_picture(after):
+    if after and is_symbol(last) and is_symbol(after):
         return True
     script = _script(last)
     is_end = not after.strip() and unicodedata.combining(last) == _VIRAMA
-    return bool(_JOINED.fullmatch(script)) and (is_end or _script(after) == script)
+    return bool(_JOINING_SCRIPTS.fullmatch(script)) and (is_end or _script(after) == script)
 
 
 def _script(character: str) -> str:
@@ -92,7 +92,7 @@ def _script(character: str) -> str:
 
 
 USERNAME = re.compile(r"[a-z0-9](?:[a-z0-9._-]{0,28}[a-z0-9])?")
-MAX_USERNAME = 30
+MAX_USERNAME_LENGTH = 30
 
 
 def clean_username(text: str) -> str:
@@ -115,7 +115,7 @@ def clean_email(text: str) -> str:
     return unicodedata.normalize("NFKC", text).strip().lower()
 
 
-def clean_title(text: str, *, longest: int) -> str:
+def clean_title(text: str, *, max_length: int) -> str:
     """Normalise a display name to NFKC with single spaces, and raise ValidationError if invalid.
 
     The name must contain a letter, digit or emoji. Invisible characters are allowed only as part of
@@ -123,28 +123,28 @@ def clean_title(text: str, *, longest: int) -> str:
     """
     plain = without_stray_selectors(unicodedata.normalize("NFKC", text))
     name = " ".join(unicodedata.normalize("NFKC", plain).split())
-    if not all_seen(name):
+    if not is_all_visible(name):
         raise ValidationError(
             "This name contains invisible characters. Type it again without them.", code="invisible"
         )
-    if not any(c.isalnum() or is_picture(c) for c in name):
+    if not any(c.isalnum() or is_symbol(c) for c in name):
         raise ValidationError("Use at least one letter or digit.", code="empty")
-    if len(name) > longest:
-        raise ValidationError(f"Use at most {longest} characters.", code="long")
+    if len(name) > max_length:
+        raise ValidationError(f"Use at most {max_length} characters.", code="long")
     return name
 
 
 def same_name_key(name: str) -> str:
     """Return a key for detecting duplicate names. The key ignores case and invisible characters."""
-    return unicodedata.normalize("NFKC", UNSEEN.sub("", name)).casefold()
+    return unicodedata.normalize("NFKC", INVISIBLE.sub("", name)).casefold()
 
 
-def free_slug(name: str, taken: set[str], otherwise: str, longest: int = 50) -> str:
+def unique_slug(name: str, taken: set[str], fallback: str, max_length: int = 50) -> str:
     """Return a URL slug for `name` that is not in `taken`, and add the slug to `taken`.
 
     `fallback` is used if `name` has no characters that are valid in a slug.
     """
-    stem = slugify(name)[:longest] or otherwise
+    stem = slugify(name)[:max_length] or fallback
     slugs = (f"{stem}-{number}" if number > 1 else stem for number in count(1))
     taken.add(slug := next(one for one in slugs if one not in taken))
     return slug

@@ -19,7 +19,9 @@ from django.utils import timezone
 
 from .models import Attempts
 
-_SKEW = timedelta(minutes=1)  # a counter that starts later than this means the clock was set back
+_MAX_CLOCK_SKEW = timedelta(
+    minutes=1
+)  # a counter that starts later than this means the clock was set back
 
 
 @dataclass(frozen=True)
@@ -34,15 +36,15 @@ class Limit:
         return hashlib.sha256(f"{self.kind}|{subject}".encode()).hexdigest()
 
 
-SIGN_IN_NAME_AND_PLACE = Limit("sign-in of a name from a place", 5)
-SIGN_IN_NAME = Limit("sign-in of a name", 30)
-SIGN_IN_PLACE = Limit("sign-in from a place", 100)
-RESET_PLACE = Limit("password reset from a place", 10)
-RESET_ADDRESS = Limit("password reset for an address", 3)
-SIGN_UP_PLACE = Limit("sign-up from a place", 200, timedelta(hours=1))
+SIGN_IN_PER_NAME_AND_IP = Limit("sign-in of a name from a place", 5)
+SIGN_IN_PER_NAME = Limit("sign-in of a name", 30)
+SIGN_IN_PER_IP = Limit("sign-in from a place", 100)
+RESET_PER_IP = Limit("password reset from a place", 10)
+RESET_PER_EMAIL = Limit("password reset for an address", 3)
+SIGN_UP_PER_IP = Limit("sign-up from a place", 200, timedelta(hours=1))
 
 
-def place(request: HttpRequest) -> str:
+def client_address(request: HttpRequest) -> str:
     """Return the client's IP address, as seen by our reverse proxy if there is one.
 
     For IPv6, return the /64 network, because a client can use any number of addresses within it.
@@ -60,7 +62,7 @@ def place(request: HttpRequest) -> str:
     return address
 
 
-def wait(*tried: tuple[Limit, str]) -> timedelta | None:
+def retry_after(*tried: tuple[Limit, str]) -> timedelta | None:
     """Return the time left on the first exhausted (limit, subject) pair, or None if
     there is none.
     """
@@ -70,27 +72,27 @@ def wait(*tried: tuple[Limit, str]) -> timedelta | None:
         left = row.since + limits[row.key].window - now
         if (
             row.count >= limits[row.key].tries
-            and timedelta(0) < left <= limits[row.key].window + _SKEW
+            and timedelta(0) < left <= limits[row.key].window + _MAX_CLOCK_SKEW
         ):
             return left
     return None
 
 
 @transaction.atomic
-def count(*tried: tuple[Limit, str]) -> None:
+def record_attempt(*tried: tuple[Limit, str]) -> None:
     """Count one attempt against each (limit, subject) pair. Expired counters restart from zero."""
     now = timezone.now()
     for limit, subject in tried:
         row, _ = Attempts.objects.select_for_update().get_or_create(
             key=limit.key(subject), defaults={"since": now}
         )
-        if not -_SKEW <= now - row.since < limit.window:
+        if not -_MAX_CLOCK_SKEW <= now - row.since < limit.window:
             row.count, row.since = 0, now
         row.count += 1
         row.save()
 
 
-def forget(*tried: tuple[Limit, str]) -> None:
+def reset(*tried: tuple[Limit, str]) -> None:
     """Delete the given counters after a success, along with all counters older than a day."""
     keys = [limit.key(subject) for limit, subject in tried]
     Attempts.objects.filter(key__in=keys).delete()

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 _CHOSEN, _UPLOADED_SINCE = 10**10, 2 * 10**10
 
 
-def by_turn(agents: QuerySet[Agent], until: datetime | None = None) -> QuerySet[AgentInTurn]:
+def by_priority(agents: QuerySet[Agent], until: datetime | None = None) -> QuerySet[AgentInTurn]:
     """Order `agents` by their priority for playing, highest first.
 
     Each row is annotated with `turn`, its priority, and `chosen`, the primary key of the version
@@ -49,12 +49,12 @@ def by_turn(agents: QuerySet[Agent], until: datetime | None = None) -> QuerySet[
     return with_choice.annotate(turn=F("version") + bonus).order_by("-turn")
 
 
-def playing(
+def active_versions(
     teams: QuerySet[Team], agents: QuerySet[Agent], until: datetime | None = None
 ) -> QuerySet[AgentInTurn]:
     """Return each team's active submission among `agents`, annotated with its priority
     as `turn`.
     """
-    first = by_turn(agents.filter(team=OuterRef("pk")), until).values("pk")[:1]
+    first = by_priority(agents.filter(team=OuterRef("pk")), until).values("pk")[:1]
     found = teams.order_by().annotate(first=Subquery(first)).values("first")
-    return by_turn(Agent.objects.filter(pk__in=found).select_related("team"), until)
+    return by_priority(Agent.objects.filter(pk__in=found).select_related("team"), until)

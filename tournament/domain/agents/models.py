@@ -14,7 +14,7 @@ from django.utils import timezone
 from tournament.core.background.mail import Mail
 from tournament.core.background.work import Work
 from tournament.core.database.fields import ExactField
-from tournament.core.http.arrival_time import arrived
+from tournament.core.http.arrival_time import arrival_time
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.models import FIRST, Course
 
@@ -119,7 +119,7 @@ class Invitation(models.Model):
 
     @property
     def is_open(self) -> bool:
-        return self.state == InvitationState.OPEN and self.expires_at > arrived()
+        return self.state == InvitationState.OPEN and self.expires_at > arrival_time()
 
     @property
     def address(self) -> str:

@@ -16,15 +16,15 @@ FILTERS = {
     "staff": ("Staff", Q(has_left=False) & ~_STUDENT),
     "left": ("Left the course", Q(has_left=True)),
 }
-COUNTED = Q(user__is_active=True) | Q(user__is_placeholder=True)
+NOT_CLOSED = Q(user__is_active=True) | Q(user__is_placeholder=True)
 """Filter that excludes enrolments whose account has been closed."""
-_SEARCHED = (
+_SEARCH_FIELDS = (
     *("first_name", "last_name", "email", "login", "number"),
     *(f"user__{name}" for name in ("username", "shown_name", "email", "first_name", "last_name")),
 )
 
 
-def people(course: AnyCourse, show: str = "", words: str = "") -> QuerySet[Enrolment]:
+def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enrolment]:
     """Return a course's enrolments, staff first, annotated with `team_name` and `team_slug`.
 
     `show` is a key of `FILTERS`. `search` is matched against names, email addresses, logins and
@@ -34,32 +34,32 @@ def people(course: AnyCourse, show: str = "", words: str = "") -> QuerySet[Enrol
     found = Enrolment.objects.filter(course=course).annotate(
         team_name=Subquery(own.values("team__name")), team_slug=Subquery(own.values("team__slug"))
     )
-    for word in words.split()[:5]:
-        anywhere = [(f"{name}__icontains", word) for name in _SEARCHED]
+    for word in search.split()[:5]:
+        anywhere = [(f"{name}__icontains", word) for name in _SEARCH_FIELDS]
         found = found.filter(Q(*anywhere, _connector=Q.OR))
     order = (Case(When(_STUDENT, then=1), default=0), "last_name", "first_name", "user__username")
     return found.filter(FILTERS[show][1]).select_related("user", "mail").order_by(*order)
 
 
-def open_places() -> QuerySet[Enrolment]:
+def unclaimed_entries() -> QuerySet[Enrolment]:
     """Return the roster entries in all active courses that no registered user has claimed yet."""
     waiting = Enrolment.objects.filter(FILTERS["absent"][1], course__archived_at=None)
     return waiting.select_related("course", "user")
 
 
-def places_for(user: User) -> QuerySet[Enrolment]:
+def unclaimed_entries_for(user: User) -> QuerySet[Enrolment]:
     """Return the unclaimed roster entries that have the same email address as `user`.
 
     A match is no proof of identity, because anyone can sign up with any address.
     """
-    return open_places().filter(email=user.email)
+    return unclaimed_entries().filter(email=user.email)
 
 
 def team_of(person: Enrolment) -> Team | None:
     return Team.objects.filter(course=person.course_id, members=person.user_id).first()
 
 
-def invitation_words(person: Enrolment) -> str:
+def invitation_text(person: Enrolment) -> str:
     """Return the invitation message for a roster entry, naming the inviter, course and team."""
     by, team = person.invited_by, team_of(person)
     who = f"{by.get_full_name() or by} invited you" if by and by.is_active else "You are invited"

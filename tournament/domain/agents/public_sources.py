@@ -8,13 +8,13 @@ from django.urls import reverse
 
 from pacman_engine.agents import team_names
 from pacman_engine.earlier_teams import earlier_teams
-from pacman_engine.teams.upload.archive import TeamArchive, our_team
+from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST, AnyCourse
 
 
-def images() -> dict[str, str]:
+def image_digests() -> dict[str, str]:
     """Return the SHA-256 digests of the current runtime images under "plain" and "numpy".
 
     The digest is "" for an image that has not been built.
@@ -27,7 +27,7 @@ def images() -> dict[str, str]:
 @cache
 def baselines() -> dict[str, TeamArchive]:
     """Return the built-in teams that ship with the engine, by name."""
-    return {name: our_team(name) for name in team_names()}
+    return {name: builtin_team(name) for name in team_names()}
 
 
 def baseline_of(sha256: str) -> TeamArchive | None:
@@ -43,7 +43,7 @@ def is_public(sha256: str) -> bool:
     return bool(baseline_of(sha256)) or Agent.objects.filter(sha256=sha256, published=True).exists()
 
 
-def address_of(sha256: str) -> str:
+def download_url(sha256: str) -> str:
     """Return the download URL of a public team archive."""
     return reverse("play:team", args=[sha256])
 

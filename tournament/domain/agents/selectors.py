@@ -15,7 +15,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.people import people
 from tournament.domain.courses.models import FIRST, AnyCourse, Enrolment
 
-from .active_version import by_turn, playing
+from .active_version import active_versions, by_priority
 from .models import PLAYS, Agent, Check, Invitation, Membership, Team
 from .states import AgentState, InvitationState
 
@@ -30,18 +30,18 @@ def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
     """
     teams = Team.objects.filter(PLAYS, course=course).distinct()
     ready = Agent.objects.filter(state=AgentState.READY)
-    return playing(teams, ready).order_by("team__name")
+    return active_versions(teams, ready).order_by("team__name")
 
 
 def latest_agent(team: Team) -> AgentInTurn | None:
     """Return the team's newest submission with its check, trial and priority loaded. One query."""
     known = team.agents.select_related("check_row", "trial", "team")
-    return by_turn(known).order_by("-version").first()
+    return by_priority(known).order_by("-version").first()
 
 
 def playing_agent(team: Team) -> AgentInTurn | None:
     """Return the team's active submission, which is the version that would play now. One query."""
-    return by_turn(team.agents.filter(state=AgentState.READY)).first()
+    return by_priority(team.agents.filter(state=AgentState.READY)).first()
 
 
 def latest_ready_agent(team: Team) -> Agent | None:
@@ -104,7 +104,7 @@ def _open(invitations: QuerySet[Invitation]) -> QuerySet[Invitation]:
 
 
 @dataclass(frozen=True)
-class TeamLine:
+class TeamRow:
     """A row in the instructor's list of teams: a team, its members and its newest submission."""
 
     team: Team
@@ -112,7 +112,7 @@ class TeamLine:
     latest: Agent | None
 
 
-def team_lines(teams: Iterable[Team]) -> list[TeamLine]:
+def team_rows(teams: Iterable[Team]) -> list[TeamRow]:
     """Return a `TeamRow` for each of `teams`, in the same order. Two queries."""
     teams = list(teams)
     members: dict[int, list[Enrolment]] = {team.pk: [] for team in teams}
@@ -125,15 +125,15 @@ def team_lines(teams: Iterable[Team]) -> list[TeamLine]:
     agents = Agent.objects.filter(team__in=teams, pk=Subquery(newest))
     agents = agents.select_related("check_row").defer("check_row__report")
     latest = {agent.team_id: agent for agent in agents}
-    return [TeamLine(team, members[team.pk], latest.get(team.pk)) for team in teams]
+    return [TeamRow(team, members[team.pk], latest.get(team.pk)) for team in teams]
 
 
-def teams_matching(words: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
+def teams_matching(search: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
     """Search a course's teams by team name or member name. An empty search returns all teams."""
     teams = Team.objects.filter(course=course, is_baseline=False).order_by("name_key")
-    if not words:
+    if not search:
         return teams
-    found = Q(name__icontains=words) | Q(members__in=people(course, words=words).values("user"))
+    found = Q(name__icontains=search) | Q(members__in=people(course, search=search).values("user"))
     return teams.filter(found).distinct()
 
 

@@ -31,7 +31,7 @@ def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
     return row
 
 
-def into_the_only_course(*, instance: User, created: bool, raw: bool, **_: Any) -> None:
+def enrol_in_only_course(*, instance: User, created: bool, raw: bool, **_: Any) -> None:
     """Enrol a new user automatically if the site has only one active course and anyone may join it.
 
     This is a `post_save` receiver for `User`.
@@ -41,7 +41,7 @@ def into_the_only_course(*, instance: User, created: bool, raw: bool, **_: Any) 
         Enrolment.objects.create(course=courses[0], user=instance, role=instance.role)
 
 
-def why_not_in(course: Course, user: User) -> str:
+def exclusion_reason(course: Course, user: User) -> str:
     """Return the reason why `user` cannot take part in `course`, or "" if they can. One query."""
     known = course.enrolments.filter(user=user).first()
     if known and known.has_left:
@@ -57,7 +57,7 @@ def why_not_in(course: Course, user: User) -> str:
 @transaction.atomic
 def enrol(*, course: Course, user: User) -> None:
     """Enrol `user` in `course` at their own request. Raises Refusal if they may not join."""
-    if why := why_not_in(lock(course), user):
+    if why := exclusion_reason(lock(course), user):
         raise Refusal(why)
     Enrolment.objects.get_or_create(course=course, user=user)
 
@@ -73,13 +73,13 @@ def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None)
     person, _ = Enrolment.objects.get_or_create(course=course, user=user)
     if role == CourseRole.OWNER and not user.is_active:
         raise Refusal(f"{person} has no active account and cannot be made an owner.")
-    check_change(person, role, by)
+    check_role_change(person, role, by)
     person.role, person.has_left = role, False
     person.save(update_fields=["role", "has_left"])
-    mirror_role(user)
+    sync_user_role(user)
 
 
-def check_change(person: Enrolment, role: str, by: User | None) -> None:
+def check_role_change(person: Enrolment, role: str, by: User | None) -> None:
     """Raise Refusal if a role change removes the last owner, or if a non-owner changes
     the owners.
     """
@@ -98,7 +98,7 @@ def owners_of(course: AnyCourse) -> set[int]:
     return set(owners.values_list("user", flat=True))
 
 
-def mirror_role(user: User) -> None:
+def sync_user_role(user: User) -> None:
     """Set `user.role` to instructor if the user teaches or owns any course, and otherwise to
     student.
     """

@@ -10,7 +10,7 @@ from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import COMING_STATES, LIVE_STATES
+from tournament.domain.tournaments.states import LIVE_STATES, UPCOMING_STATES
 
 
 def offered_layouts(
@@ -23,19 +23,19 @@ def offered_layouts(
     """
     kept, own = set(keep), list(CourseLayout.objects.filter(course=course))
     chosen = [row.layout for row in own if retired or not row.retired or row.name in kept]
-    return chosen + shipped(own)
+    return chosen + built_in_layouts(own)
 
 
-def shipped(own: Iterable[CourseLayout]) -> list[Layout]:
+def built_in_layouts(own: Iterable[CourseLayout]) -> list[Layout]:
     """Return the built-in layouts, except those that share a name with one of the
     course's `own`.
     """
     taken = {row.name for row in own}
-    return [layout for layout in _of_the_game() if layout.name not in taken]
+    return [layout for layout in _load_built_in() if layout.name not in taken]
 
 
 @cache
-def _of_the_game() -> list[Layout]:
+def _load_built_in() -> list[Layout]:
     return [load_layout(name) for name in layout_names()]
 
 
@@ -49,13 +49,13 @@ def layouts_named(names: Iterable[str], course: AnyCourse = FIRST) -> list[Layou
     return [own.get(name) or load_layout(name) for name in wanted]
 
 
-def layouts_ahead(course: AnyCourse = FIRST) -> list[Layout]:
+def upcoming_layouts(course: AnyCourse = FIRST) -> list[Layout]:
     """Return the layouts of running and upcoming tournaments, with the course's own layouts first.
 
     Layouts that no longer exist are skipped.
     """
     ahead = Tournament.objects.filter(
-        course=course, state__in=(*LIVE_STATES, *COMING_STATES)
+        course=course, state__in=(*LIVE_STATES, *UPCOMING_STATES)
     ).order_by("pk")
     names = {name: None for layouts in ahead.values_list("layouts", flat=True) for name in layouts}
     own = {
@@ -68,7 +68,7 @@ def layouts_ahead(course: AnyCourse = FIRST) -> list[Layout]:
     return found
 
 
-def tournaments_on(
+def tournaments_using(
     names: Iterable[str], *, drafts: bool = True, course: AnyCourse = FIRST
 ) -> dict[str, list[Tournament]]:
     """Map each layout name to the tournaments that use the layout, newest first. One query."""

@@ -10,9 +10,9 @@ from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import FIRST, AnyCourse, key_of
 from tournament.domain.layouts.models import MAX_NAME, CourseLayout
-from tournament.domain.layouts.selectors import offered_layouts, tournaments_on
+from tournament.domain.layouts.selectors import offered_layouts, tournaments_using
 
-_NO_FILE_HAS = '/\\:*?"<>|,'
+_FORBIDDEN_CHARACTERS = '/\\:*?"<>|,'
 """Characters that are invalid in file names, and the comma, which separates names in lists."""
 
 
@@ -22,8 +22,8 @@ class InUse(Exception):
 
 def clean_name(text: str, course: AnyCourse = FIRST) -> str:
     """Normalise the name of a new layout. Raises ValidationError if it is invalid or taken."""
-    name = clean_title(text, longest=MAX_NAME)
-    forbidden = next((char for char in name if char in _NO_FILE_HAS), "")
+    name = clean_title(text, max_length=MAX_NAME)
+    forbidden = next((char for char in name if char in _FORBIDDEN_CHARACTERS), "")
     if forbidden:
         raise ValidationError(
             f"The name cannot contain “{forbidden}”, because it is also used as a file name."
@@ -39,7 +39,7 @@ def clean_name(text: str, course: AnyCourse = FIRST) -> str:
     return name
 
 
-def refuse_twin(layout: Layout, course: AnyCourse = FIRST) -> None:
+def reject_duplicate(layout: Layout, course: AnyCourse = FIRST) -> None:
     """Raise ValidationError if an identical layout already exists under another name.
 
     A job is played on two different layouts. A tournament that listed one layout under two names
@@ -83,6 +83,6 @@ def retire(layout: CourseLayout, *, retired: bool = True) -> None:
 
 def remove(layout: CourseLayout) -> None:
     """Delete a layout. Raises InUse if a tournament uses it."""
-    if tournaments_on([layout.name], course=layout.course_id)[layout.name]:
+    if tournaments_using([layout.name], course=layout.course_id)[layout.name]:
         raise InUse(f"{layout} cannot be deleted, because a tournament uses it. Retire it instead.")
     CourseLayout.objects.filter(pk=layout.pk).delete()

@@ -5,9 +5,9 @@ from __future__ import annotations
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import AuditEvent, Job, Tournament
 
-MAX_SENTENCE = 500
+MAX_MESSAGE_LENGTH = 500
 # The action that is logged when the site could not start a tournament.
-GIVEN_UP = "no_start"
+START_FAILED = "no_start"
 
 
 def record(
@@ -22,7 +22,7 @@ def record(
     return AuditEvent.objects.create(
         tournament=tournament,
         action=action,
-        sentence=sentence[:MAX_SENTENCE],
+        sentence=sentence[:MAX_MESSAGE_LENGTH],
         actor=actor,
         job=job,
     )

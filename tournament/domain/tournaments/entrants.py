@@ -26,10 +26,10 @@ if TYPE_CHECKING:
     from tournament.domain.agents.active_version import AgentInTurn
 
 
-class Reason(StrEnum):
+class NotPlayingReason(StrEnum):
     """The reason why a submission does not play, worded to follow a version number such as "v4"."""
 
-    WAITS = "is being checked"
+    CHECKING = "is being checked"
     BROKEN = "could not be checked because of a server error"
     REJECTED = "did not pass its check"
     NATIVE = "can play only in native tournaments"
@@ -38,10 +38,10 @@ class Reason(StrEnum):
     NOTHING = "no code has been submitted"
 
 
-AWAITED = (Reason.WAITS, Reason.BROKEN)
+PENDING_REASONS = (NotPlayingReason.CHECKING, NotPlayingReason.BROKEN)
 
 
-class Version(NamedTuple):
+class AgentVersion(NamedTuple):
     """The few columns of an `Agent` that planning needs, cheap to load for hundreds of teams.
 
     Use `agents_of` to load the full rows.
@@ -55,7 +55,7 @@ class Version(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Place:
+class Entrant:
     """A team that may enter a tournament, with the submission that will play (`agent`), if any.
 
     `other` is a submission that the team might expect to play instead, and `reason` explains why it
@@ -63,19 +63,19 @@ class Place:
     """
 
     team: Team
-    agent: Version | None
+    agent: AgentVersion | None
     other: Agent | None = None
-    reason: Reason | None = None
+    reason: NotPlayingReason | None = None
 
     @property
     def is_awaited(self) -> bool:
         """True while a submission that was made on time is still waiting for the result of its
         check.
         """
-        return self.reason in AWAITED
+        return self.reason in PENDING_REASONS
 
     @property
-    def why(self) -> str:
+    def explanation(self) -> str:
         """Text that explains why `other` does not play, such as "v4 did not pass its check".
 
         Empty if there is nothing to explain.
@@ -85,18 +85,18 @@ class Place:
         return f"v{self.other.version} {self.reason}"
 
     @property
-    def words(self) -> str:
+    def status_text(self) -> str:
         """Status text for the team, such as "v3 will play (v4 was submitted after the
         deadline)".
         """
         plays = f"v{self.agent.version} will play" if self.agent else "your team will not take part"
         if self.other and self.is_awaited:
             return f"v{self.other.version} will play if it passes its check (otherwise {plays})"
-        own_choice = self.reason == Reason.NOT_CHOSEN
-        return f"{plays} ({self.why})" if self.why and not own_choice else plays
+        own_choice = self.reason == NotPlayingReason.NOT_CHOSEN
+        return f"{plays} ({self.explanation})" if self.explanation and not own_choice else plays
 
 
-def places_of(tournament: Tournament, team: Team | None = None) -> list[Place]:
+def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entrant]:
     """Return an entrant for every eligible team, or only for `team` if given, sorted by name.
 
     Runs at most five queries, plus four for each extended deadline.
@@ -105,18 +105,18 @@ def places_of(tournament: Tournament, team: Team | None = None) -> list[Place]:
     if team is not None:
         teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
     parts = _by_deadline(tournament, teams, extensions)
-    entrants = [entrant for part in parts for entrant in _places(*part)]
+    entrants = [entrant for part in parts for entrant in _entrants(*part)]
     return sorted(entrants, key=lambda entrant: (entrant.team.name.casefold(), entrant.team.pk))
 
 
-def place_after(extension: Extension) -> Place:
+def entrant_after_extension(extension: Extension) -> Entrant:
     """Return the team's entrant as of the end of its extension, even if the tournament
     has started.
     """
     extended = copy(extension.tournament)
     extended.submissions_close_at = extension.until
     extended.start_asked_at = extended.started_at = None
-    return _places(extended, Team.objects.filter(pk=extension.team_id))[0]
+    return _entrants(extended, Team.objects.filter(pk=extension.team_id))[0]
 
 
 def may_take_part(tournament: Tournament, team: Team) -> bool:
@@ -139,32 +139,34 @@ def _by_deadline(
         yield extended, teams.filter(pk__in=[key for key in later if later[key] == until])
 
 
-def _places(tournament: Tournament, teams: QuerySet[Team]) -> list[Place]:
-    found = active_version.playing(teams, _eligible(tournament), cutoff(tournament))
-    playing = {one.team: one for one in map(Version._make, found.values_list(*Version._fields))}
+def _entrants(tournament: Tournament, teams: QuerySet[Team]) -> list[Entrant]:
+    found = active_version.active_versions(teams, _eligible(tournament), cutoff(tournament))
+    playing = {
+        one.team: one for one in map(AgentVersion._make, found.values_list(*AgentVersion._fields))
+    }
     others: dict[int, list[AgentInTurn]] = {}
-    for agent in _others(tournament, teams, playing):
+    for agent in _other_versions(tournament, teams, playing):
         others.setdefault(agent.team_id, []).append(agent)
     return [
-        _place(tournament, team, playing.get(team.pk), others.get(team.pk, [])) for team in teams
+        _entrant(tournament, team, playing.get(team.pk), others.get(team.pk, [])) for team in teams
     ]
 
 
-def agents_of(places: Iterable[Place]) -> list[Agent]:
+def agents_of(entrants: Iterable[Entrant]) -> list[Agent]:
     """Return the `Agent` that plays for each entrant, in order and with its team
     loaded. One query.
     """
-    keys = [entrant.agent.pk for entrant in places if entrant.agent]
+    keys = [entrant.agent.pk for entrant in entrants if entrant.agent]
     rows = Agent.objects.select_related("team").in_bulk(keys)
     return [rows[key] for key in keys]
 
 
-def field_of(tournament: Tournament) -> list[Agent]:
+def playing_agents(tournament: Tournament) -> list[Agent]:
     """Return the submission that plays for each team in the tournament, ordered by team name."""
-    return agents_of(places_of(tournament))
+    return agents_of(entrants_of(tournament))
 
 
-def awaited(tournament: Tournament) -> list[Agent]:
+def awaited_agents(tournament: Tournament) -> list[Agent]:
     """Return the unchecked submissions that the tournament's start must wait for, one per team."""
     parts = _by_deadline(tournament, _candidates(tournament), tournament.extensions.all())
     agents = [agent for part in parts for agent in _awaited(*part)]
@@ -173,12 +175,14 @@ def awaited(tournament: Tournament) -> list[Agent]:
 
 def _awaited(tournament: Tournament, teams: QuerySet[Team]) -> Iterable[Agent]:
     closed = cutoff(tournament)
-    eligible = active_version.by_turn(_eligible(tournament).filter(team=OuterRef("team")), closed)
+    eligible = active_version.by_priority(
+        _eligible(tournament).filter(team=OuterRef("team")), closed
+    )
     playing = Coalesce(Subquery(eligible.values("turn")[:1]), 0)
     undecided = Agent.objects.filter(_UNDECIDED, _in_time(tournament))
     undecided = undecided.filter(team__in=teams.order_by().values("pk"))
     sooner = (
-        active_version.by_turn(undecided, closed)
+        active_version.by_priority(undecided, closed)
         .annotate(playing=playing)
         .filter(turn__gt=F("playing"))
     )
@@ -186,33 +190,35 @@ def _awaited(tournament: Tournament, teams: QuerySet[Team]) -> Iterable[Agent]:
     return {agent.team_id: agent for agent in found.order_by("version")}.values()
 
 
-def _place(
-    tournament: Tournament, team: Team, agent: Version | None, others: Iterable[AgentInTurn]
-) -> Place:
+def _entrant(
+    tournament: Tournament, team: Team, agent: AgentVersion | None, others: Iterable[AgentInTurn]
+) -> Entrant:
     """Build a team's entrant. `others` are submissions it might expect to play, newest first."""
     reasons = [(other, _reason(tournament, other, agent)) for other in others]
     # A submission with a pending check can still change who plays, so it is reported first.
-    reasons.sort(key=lambda pair: pair[1] not in AWAITED)
+    reasons.sort(key=lambda pair: pair[1] not in PENDING_REASONS)
     if reasons:
-        return Place(team, agent, *reasons[0])
-    return Place(team, agent, None, None if agent else Reason.NOTHING)
+        return Entrant(team, agent, *reasons[0])
+    return Entrant(team, agent, None, None if agent else NotPlayingReason.NOTHING)
 
 
-def _reason(tournament: Tournament, agent: AgentInTurn, playing: Version | None) -> Reason:
+def _reason(
+    tournament: Tournament, agent: AgentInTurn, playing: AgentVersion | None
+) -> NotPlayingReason:
     """Return the reason why `agent` does not play. `playing` is the version that does, if any."""
     closed = cutoff(tournament)
     if closed is not None and agent.uploaded_at > closed:
-        return Reason.LATE
+        return NotPlayingReason.LATE
     if agent.state == AgentState.REJECTED:
-        return Reason.REJECTED
+        return NotPlayingReason.REJECTED
     if playing is not None and agent.turn < playing.turn:
-        return Reason.NOT_CHOSEN
+        return NotPlayingReason.NOT_CHOSEN
     if agent.state == AgentState.READY:
-        return Reason.NATIVE
-    return Reason.BROKEN if is_broken(agent) else Reason.WAITS
+        return NotPlayingReason.NATIVE
+    return NotPlayingReason.BROKEN if has_check_error(agent) else NotPlayingReason.CHECKING
 
 
-def is_broken(agent: Agent) -> bool:
+def has_check_error(agent: Agent) -> bool:
     """Return True if the submission's check failed with a server error and needs attention."""
     return bool(agent.check_row.state == WorkState.FAILED)
 
@@ -241,8 +247,8 @@ def _eligible(tournament: Tournament) -> QuerySet[Agent]:
 _UNDECIDED = Q(state=AgentState.CHECKING, check_row__isnull=False)
 
 
-def _others(
-    tournament: Tournament, teams: QuerySet[Team], playing: Mapping[int, Version]
+def _other_versions(
+    tournament: Tournament, teams: QuerySet[Team], playing: Mapping[int, AgentVersion]
 ) -> Iterable[AgentInTurn]:
     """Return the submissions that teams might expect to play instead of those in `playing`.
 
@@ -252,7 +258,7 @@ def _others(
     same_team = Agent.objects.filter(team=OuterRef("team")).order_by("-version")
     newest = Q(version=Subquery(same_team.values("version")[:1])) & ~Q(state=AgentState.CHECKING)
     agents = Agent.objects.filter(team__in=teams.order_by().values("pk"))
-    agents = active_version.by_turn(agents, cutoff(tournament))
+    agents = active_version.by_priority(agents, cutoff(tournament))
     known = agents.filter(newest | _UNDECIDED | Q(pk=F("chosen")))
     relevant = [
         key

@@ -13,7 +13,7 @@ from typing import Any
 
 from django.db.models import Avg, Count, StdDev
 
-from tournament.core.cache import remembered
+from tournament.core.cache import cached
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import JobState
 
@@ -32,7 +32,7 @@ class Estimate:
     spread: float
 
 
-def workers() -> int:
+def parallel_jobs() -> int:
     """Return the number of jobs that run in parallel: the master's workers, or else the
     CPU count.
     """
@@ -56,7 +56,7 @@ def estimate_jobs(
     return Estimate(jobs * mean / lanes, unknown / lanes)
 
 
-def before_start(*, jobs: int, length: int) -> Estimate:
+def estimate_duration(*, jobs: int, length: int) -> Estimate:
     """Estimate the duration of a tournament that has not started, from recent times per move.
 
     Most matches end before the move limit `length`, so the estimate tends to be too high.
@@ -70,16 +70,16 @@ def before_start(*, jobs: int, length: int) -> Estimate:
     mean = DEFAULT_SECONDS_PER_JOB / 10 + MATCHES_PER_JOB * length * per_move
     measured = len(seen) // MATCHES_PER_JOB
     return estimate_jobs(
-        jobs=jobs, mean=mean, deviation=mean / 2, measured=measured, side_by_side=workers()
+        jobs=jobs, mean=mean, deviation=mean / 2, measured=measured, side_by_side=parallel_jobs()
     )
 
 
-def remaining(tournament: Tournament, *, open_jobs: int, done: int) -> Estimate | None:
+def estimate_remaining(tournament: Tournament, *, open_jobs: int, done: int) -> Estimate | None:
     """Estimate the time until the last open job is done. Return None if no job has been timed yet.
 
     `done` is the number of finished jobs. Their durations are cached until that number changes.
     """
-    times = remembered(f"times-{tournament.pk}", done, lambda: _times(tournament))
+    times = cached(f"times-{tournament.pk}", done, lambda: _times(tournament))
     if not times["measured"] or times["mean"] is None:
         return None
     return estimate_jobs(
@@ -87,7 +87,7 @@ def remaining(tournament: Tournament, *, open_jobs: int, done: int) -> Estimate 
         mean=times["mean"],
         deviation=times["deviation"] or 0.0,
         measured=times["measured"],
-        side_by_side=workers(),
+        side_by_side=parallel_jobs(),
     )
 
 

@@ -54,7 +54,7 @@ class Schedule:
     def groups(self, teams: int) -> int:
         return -(-teams // self.group_size)
 
-    def most_teams(self, baselines: int = 0) -> int:
+    def max_teams(self, baselines: int = 0) -> int:
         sizes = range(1, MAX_TEAMS + 1)
         return bisect_right(sizes, MAX_JOBS, key=lambda teams: self.jobs(teams, baselines))
 
@@ -64,9 +64,9 @@ def job_count(teams: int, rounds: int) -> int:
     return rounds * teams * (teams - 1) // 2
 
 
-def most_teams(rounds: int = 1) -> int:
+def max_teams(rounds: int = 1) -> int:
     """Return the maximum number of teams in a round-robin tournament with `rounds` rounds."""
-    return Schedule(rounds=rounds).most_teams()
+    return Schedule(rounds=rounds).max_teams()
 
 
 def round_robin(teams: int, number: int) -> Iterator[Pairing]:

@@ -11,15 +11,15 @@ from django.db.models import Q
 from tournament.domain.tournaments.estimate import Estimate
 from tournament.domain.tournaments.models import Backend, ComputedBy, Tournament
 
-TO_VOLUNTEERS = frozenset({"boinc", "fallback"})
+VOLUNTEER_INTERFACES = frozenset({"boinc", "fallback"})
 """The PyMW interfaces that send jobs to volunteers' hosts."""
-TO_PROJECT = "official"
+PROJECT_INTERFACE = "official"
 """The PyMW interface that sends jobs to an external BOINC project."""
 STILL_PRIVATE = Q(series__next_at__isnull=False) | Q(extensions__outcome="") | ~Q(shown_until=None)
 """Filter for tournaments whose code or results must stay private even after the deadline."""
 REASSIGNED = "reassign"
 """The action in the activity log when an instructor changes who may compute."""
-CHOICES = {
+COMPUTED_BY_DESCRIPTIONS = {
     ComputedBy.DEADLINE: "Trusted hosts until the deadline, then all volunteers. If the"
     " tournament has no deadline, only trusted hosts are used",
     ComputedBy.TRUSTED: "Trusted hosts: this server and volunteers' computers that an instructor"
@@ -32,7 +32,7 @@ CHOICES = {
     " their own team's matches",
     ComputedBy.SERVER: "This server only: submitted code never leaves this server",
 }
-LEADS = {
+COMPUTED_BY_PHRASES = {
     ComputedBy.DEADLINE: "computed by trusted hosts until the deadline, then by all volunteers",
     ComputedBy.TRUSTED: "computed by trusted hosts",
     ComputedBy.VOLUNTEERS: "computed by volunteers",
@@ -41,54 +41,62 @@ LEADS = {
 }
 
 
-def volunteers_help() -> bool:
+def uses_volunteers() -> bool:
     """Return True if this site sends jobs to volunteers' hosts."""
-    return settings.PYMW_INTERFACE in TO_VOLUNTEERS
+    return settings.PYMW_INTERFACE in VOLUNTEER_INTERFACES
 
 
-def to_project() -> bool:
+def uses_external_project() -> bool:
     """Return True if this site sends jobs to an external BOINC project."""
-    return settings.PYMW_INTERFACE == TO_PROJECT
+    return settings.PYMW_INTERFACE == PROJECT_INTERFACE
 
 
-def choices_here() -> dict[str, str]:
+def computed_by_choices() -> dict[str, str]:
     """Return the `ComputedBy` values that this site offers, with descriptions, default first.
 
     The result is empty if only this server computes jobs.
     """
-    if to_project():  # code leaves the server only if an instructor has read the warning
-        return {one: CHOICES[one] for one in (ComputedBy.SERVER, ComputedBy.PROJECT)}
-    if volunteers_help():
-        return {one: text for one, text in CHOICES.items() if one != ComputedBy.PROJECT}
+    if uses_external_project():  # code leaves the server only if an instructor has read the warning
+        return {
+            one: COMPUTED_BY_DESCRIPTIONS[one] for one in (ComputedBy.SERVER, ComputedBy.PROJECT)
+        }
+    if uses_volunteers():
+        return {
+            one: text for one, text in COMPUTED_BY_DESCRIPTIONS.items() if one != ComputedBy.PROJECT
+        }
     return {}
 
 
-def who_computes(tournament: Tournament) -> ComputedBy:
+def effective_computed_by(tournament: Tournament) -> ComputedBy:
     """Return which machines actually compute the tournament under the current settings.
 
     The answer is this server if the backend is not `wasm`, or if the site does not offer the
     tournament's `computed_by` value.
     """
-    if tournament.backend == Backend.WASM and tournament.computed_by in choices_here():
+    if tournament.backend == Backend.WASM and tournament.computed_by in computed_by_choices():
         return ComputedBy(tournament.computed_by)
     return ComputedBy.SERVER
 
 
-def alternatives(tournament: Tournament) -> list[ComputedBy]:
+def computed_by_alternatives(tournament: Tournament) -> list[ComputedBy]:
     """Return the machines that an instructor can hand the tournament's remaining jobs to."""
     if tournament.has_ended or tournament.backend != Backend.WASM:
         return []
     offered = (ComputedBy.SERVER, ComputedBy.VOLUNTEERS)
-    return [one for one in offered if one in choices_here() and one != who_computes(tournament)]
+    return [
+        one
+        for one in offered
+        if one in computed_by_choices() and one != effective_computed_by(tournament)
+    ]
 
 
-ENDS = {
+END_LABELS = {
     "returned": "enough food was brought home",
     "length": "move limit reached",
     "fault": "decided by forfeit",
     "void": "void (neither team could be loaded)",
 }
-FAULTS = {
+FAULT_LABELS = {
     "load": "could not be loaded",
     "create_team": "failed in createTeam()",
     "start": "failed in registerInitialState()",
@@ -104,16 +112,16 @@ FAULTS = {
 }
 
 
-def fault_words(kind: str) -> str:
+def fault_label(kind: str) -> str:
     """Return a phrase for a kind of fault, such as "crashed", worded to follow a team's name."""
-    return FAULTS.get(kind, kind.replace("_", " "))
+    return FAULT_LABELS.get(kind, kind.replace("_", " "))
 
 
-def end_words(end: str) -> str:
-    return ENDS.get(end, end)
+def end_label(end: str) -> str:
+    return END_LABELS.get(end, end)
 
 
-def duration(seconds: float) -> str:
+def format_duration(seconds: float) -> str:
     """Format a duration in a suitable unit, such as "40 s", "6 min" or "2 h 10 min"."""
     if seconds < 90:
         return f"{max(1, round(seconds))} s"
@@ -124,11 +132,11 @@ def duration(seconds: float) -> str:
     return f"{hours} h {minutes} min" if minutes else f"{hours} h"
 
 
-def about(estimate: Estimate | None) -> str:
+def format_estimate(estimate: Estimate | None) -> str:
     """Format an estimate as "about 6 min ± 1 min". Return "" if there is no estimate."""
     if estimate is None or estimate.seconds <= 0:
         return ""
-    text = f"about {duration(estimate.seconds)}"
+    text = f"about {format_duration(estimate.seconds)}"
     if estimate.spread >= 1 and estimate.spread >= estimate.seconds / 20:
-        text += f" ± {duration(estimate.spread)}"
+        text += f" ± {format_duration(estimate.spread)}"
     return text

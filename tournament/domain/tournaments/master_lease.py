@@ -8,17 +8,17 @@ from django.db import transaction
 from django.utils import timezone
 
 from tournament.core.background import lease_owner
-from tournament.core.background.work import lasts
+from tournament.core.background.work import is_lease_valid
 from tournament.domain.tournaments.models import MasterSeat
 
 LEASE = timedelta(seconds=30)
 
 
-class SeatTaken(Exception):
+class LeaseHeld(Exception):
     """Another master holds the lease. The message names that process and says what to do."""
 
 
-def take(*, interface: str, workers: int) -> str:
+def acquire(*, interface: str, workers: int) -> str:
     """Acquire the master lease, and return the owner token that the master puts on its jobs.
 
     Raises LeaseHeld if another master is alive. A master on this host counts as dead as soon as its
@@ -29,9 +29,9 @@ def take(*, interface: str, workers: int) -> str:
     with transaction.atomic():
         seat = MasterSeat.row(lock=True)
         if is_held(seat):
-            raise SeatTaken(
-                f"Another master is running ({_who(seat.owner)}). Only one `manage.py master`"
-                " process can run at a time, so stop the other one first."
+            raise LeaseHeld(
+                f"Another master is running ({_describe_owner(seat.owner)}). Only one `manage.py "
+                "master` process can run at a time, so stop the other one first."
             )
         seat.owner, seat.interface, seat.workers = owner, interface, workers
         seat.taken_at, seat.lease_until = now, now + LEASE
@@ -39,20 +39,22 @@ def take(*, interface: str, workers: int) -> str:
     return owner
 
 
-def hold(owner: str) -> bool:
+def renew(owner: str) -> bool:
     """Renew the master lease. Return False if `owner` no longer holds it."""
     until = timezone.now() + LEASE
     return bool(MasterSeat.objects.filter(pk=1, owner=owner).update(lease_until=until))
 
 
-def leave(owner: str) -> None:
+def release(owner: str) -> None:
     """Release the master lease if `owner` still holds it."""
     MasterSeat.objects.filter(pk=1, owner=owner).update(owner="", lease_until=None, workers=0)
 
 
 def is_held(seat: MasterSeat) -> bool:
     return (
-        bool(seat.owner) and lasts(seat.lease_until, LEASE) and not lease_owner.is_dead(seat.owner)
+        bool(seat.owner)
+        and is_lease_valid(seat.lease_until, LEASE)
+        and not lease_owner.is_dead(seat.owner)
     )
 
 
@@ -62,6 +64,6 @@ def current_master() -> MasterSeat | None:
     return seat if seat is not None and is_held(seat) else None
 
 
-def _who(owner: str) -> str:
+def _describe_owner(owner: str) -> str:
     host, _, pid, *_ = [*owner.split("/"), "", "", ""]
     return f"process {pid} on {host}"

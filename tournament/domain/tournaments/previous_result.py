@@ -8,7 +8,7 @@ from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import JobState, JobWinner
 
 
-def former(job: Job) -> dict[str, Any] | None:
+def result_summary(job: Job) -> dict[str, Any] | None:
     """Return the summary of a job's result that is stored in `Job.former` when it is requeued.
 
     If the job is not done, return the summary that is already stored.
@@ -27,19 +27,19 @@ def former(job: Job) -> dict[str, Any] | None:
     }
 
 
-def compared(job: Job) -> str:
+def describe_change(job: Job) -> str:
     """Return a message comparing a re-run job's result with its previous one, or "" if
     it had none.
     """
     before = job.former
     if before is None:
         return ""
-    now = former(job) or {}
+    now = result_summary(job) or {}
     if now["evidence"] == before["evidence"]:
         return f"Pairing {job.key} was re-run with identical matches."
     if (now["outcome"], now["wins"], now["score"]) == _outcome(before):
         return f"Pairing {job.key} was re-run with different moves but the same result."
-    old, new = (_words(each) for each in (before, now))
+    old, new = (_format_result(each) for each in (before, now))
     return f"Pairing {job.key} was re-run and its result changed. Before: {old}. Now: {new}."
 
 
@@ -47,7 +47,7 @@ def _outcome(before: dict[str, Any]) -> tuple[Any, Any, Any]:
     return before["outcome"], before["wins"], before["score"]
 
 
-def _words(document: dict[str, Any]) -> str:
+def _format_result(document: dict[str, Any]) -> str:
     first, second = document["wins"]
     word = JobWinner(document["outcome"]).label.lower()
     return f"{word} ({first}\N{EN DASH}{second}, score {document['score']:+})"

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from django.db.models import Count, Subquery, Sum
 
 from tournament.domain.courses.models import FIRST, AnyCourse
-from tournament.domain.tournaments.estimate import MATCHES_PER_JOB, Estimate, remaining
-from tournament.domain.tournaments.labels import about
+from tournament.domain.tournaments.estimate import MATCHES_PER_JOB, Estimate, estimate_remaining
+from tournament.domain.tournaments.labels import format_estimate
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 
@@ -42,12 +42,12 @@ class Progress:
         return self.total * MATCHES_PER_JOB
 
     @property
-    def words(self) -> str:
+    def label(self) -> str:
         return f"{self.matches} of {self.all_matches} matches"
 
     @property
     def eta(self) -> str:
-        time = about(self.estimate)
+        time = format_estimate(self.estimate)
         return f"{time} left" if time else ""
 
 
@@ -65,11 +65,11 @@ def progress(tournament: Tournament) -> Progress:
     return Progress(
         **{state.value: counts.get(state, 0) for state in JobState},
         share=(over + (in_progress["part"] or 0)) / (over + open_jobs) if over + open_jobs else 0.0,
-        estimate=remaining(tournament, open_jobs=open_jobs, done=done) if live else None,
+        estimate=estimate_remaining(tournament, open_jobs=open_jobs, done=done) if live else None,
     )
 
 
-def version_of(tournament: Tournament) -> str:
+def cache_version(tournament: Tournament) -> str:
     """Return a cache version that changes when a job starts or ends, or an event is logged.
 
     Pages poll for it every two seconds, so it is a single query that uses only indexes.
@@ -90,7 +90,7 @@ def _counts(tournament: Tournament) -> dict[str, int]:
 
 
 @dataclass(frozen=True)
-class Strip:
+class LiveStrip:
     """Data for the banner that shows a running tournament. `done` and `total` count matches."""
 
     name: str
@@ -100,14 +100,14 @@ class Strip:
     eta: str
 
 
-def live_strip(course: AnyCourse = FIRST) -> Strip | None:
+def live_strip(course: AnyCourse = FIRST) -> LiveStrip | None:
     """Return the banner data for the course's oldest running tournament. At most five queries."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("started_at", "pk")
     tournament = running.filter(course=course).first()
     if tournament is None:
         return None
     found = progress(tournament)
-    return Strip(
+    return LiveStrip(
         name=tournament.name,
         url=tournament.get_absolute_url(),
         done=found.matches,

@@ -9,11 +9,11 @@ from pacman_engine.job_outcome import job_outcome, representative
 from tournament.domain.tournaments.models import Job, Match, Ruling
 from tournament.domain.tournaments.states import JobWinner
 
-FIELDS = ("outcome", "first_wins", "second_wins", "score", "representative")
+RESULT_FIELDS = ("outcome", "first_wins", "second_wins", "score", "representative")
 _SCORES: dict[str, int] = {Ruling.RED: 1, Ruling.BLUE: -1, Ruling.DRAW: 0}
 
 
-def add_up(job: Job, matches: Sequence[Match]) -> None:
+def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
     """Set the job's `RESULT_FIELDS` from its matches and their rulings, without saving the job."""
     counted = [one for one in matches if one.ruling != Ruling.ANNULLED]
     outcome = job_outcome([_as_ruled(one) for one in counted])
@@ -25,7 +25,7 @@ def add_up(job: Job, matches: Sequence[Match]) -> None:
     job.representative = representative([_as_played(one) for one in counted or matches], outcome)
 
 
-def carry_over(job: Job, matches: Sequence[Match]) -> None:
+def restore_rulings(job: Job, matches: Sequence[Match]) -> None:
     """Reapply the earlier rulings to those matches of a re-run job that came out identically."""
     before = (job.former or {}).get("rulings", {})
     for match in matches:
@@ -33,8 +33,8 @@ def carry_over(job: Job, matches: Sequence[Match]) -> None:
             match.ruling, match.reason = before[match.evidence_digest]
             match.save(update_fields=["ruling", "reason"])
     if before:
-        add_up(job, matches)
-        job.save(update_fields=FIELDS)
+        apply_rulings(job, matches)
+        job.save(update_fields=RESULT_FIELDS)
 
 
 def _as_played(match: Match) -> dict[str, Any]:

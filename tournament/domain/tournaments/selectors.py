@@ -13,8 +13,8 @@ from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST, AnyCourse
-from tournament.domain.tournaments.audit import GIVEN_UP
-from tournament.domain.tournaments.entrants import awaited, is_broken
+from tournament.domain.tournaments.audit import START_FAILED
+from tournament.domain.tournaments.entrants import awaited_agents, has_check_error
 from tournament.domain.tournaments.models import AuditEvent, Entry, Job, Tournament
 from tournament.domain.tournaments.progress import Progress
 from tournament.domain.tournaments.states import (
@@ -23,14 +23,14 @@ from tournament.domain.tournaments.states import (
     JobState,
     TournamentState,
 )
-from tournament.domain.tournaments.visibility import not_hidden, shown, shown_of
+from tournament.domain.tournaments.visibility import not_hidden, public_jobs, visible_jobs_of
 
-UNDER_WAY = (TournamentState.STARTING, TournamentState.RUNNING, TournamentState.PAUSED)
+IN_PROGRESS_STATES = (TournamentState.STARTING, TournamentState.RUNNING, TournamentState.PAUSED)
 # Number of a team's most recent tournaments that are searched for its latest jobs.
 RECENT_TOURNAMENTS = 5
 # Activity log actions that stop a tournament or get it going again, manually or automatically.
-HELD = "hold"
-TURNS = ("pause", "resume", HELD, "edit", "wait", "recall", GIVEN_UP)
+AUTO_PAUSED = "hold"
+STOP_AND_RESUME_ACTIONS = ("pause", "resume", AUTO_PAUSED, "edit", "wait", "recall", START_FAILED)
 
 
 def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[Tournament]:
@@ -53,7 +53,7 @@ def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> Query
 
     Pass `state` or a team's slug as `team` to filter the jobs.
     """
-    jobs = Job.objects.filter(shown_of(tournament)).defer("spec").order_by("pk")
+    jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec").order_by("pk")
     jobs = jobs.select_related("first__team", "second__team")
     if state:
         jobs = jobs.filter(state=state)
@@ -86,7 +86,7 @@ def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
     done = [
         ended
         for side in sides
-        for ended in side.filter(shown(), outcome__gt="").values_list("finished_at", "pk")
+        for ended in side.filter(public_jobs(), outcome__gt="").values_list("finished_at", "pk")
     ]
     newest = [pk for _, pk in sorted(done, reverse=True)[:limit]]
     jobs = Job.objects.select_related("tournament", "first__team", "second__team").defer("spec")
@@ -95,7 +95,7 @@ def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
 
 
 @dataclass(frozen=True)
-class Need:
+class TodoItem:
     """An item that needs an instructor's attention.
 
     `sentence` describes the problem, and `advice` suggests a fix. `url` is an optional page to
@@ -108,56 +108,58 @@ class Need:
     link: str = "Open"
 
 
-def needs_of(tournament: Tournament, found: Progress) -> list[Need]:
+def tournament_todos(tournament: Tournament, found: Progress) -> list[TodoItem]:
     """Return the instructor's to-do items for one tournament. At most three queries."""
-    needs = _undecided(tournament, found.undecided) + _start_needs(tournament)
+    needs = _undecided(tournament, found.undecided) + _start_todos(tournament)
     if tournament.state in (TournamentState.PAUSED, TournamentState.DRAFT):
-        held = _held(Tournament.objects.filter(pk=tournament.pk))
-        needs += [Need(sentence) for _, sentence in held]
+        held = _auto_stopped(Tournament.objects.filter(pk=tournament.pk))
+        needs += [TodoItem(sentence) for _, sentence in held]
     return needs
 
 
-def _start_needs(tournament: Tournament) -> list[Need]:
+def _start_todos(tournament: Tournament) -> list[TodoItem]:
     """Return a to-do item for each failed check that blocks the start. At most three queries."""
     if tournament.state != TournamentState.STARTING:
         return []
     return [
-        Need(
+        TodoItem(
             f"The check of {agent} failed because of a server error. Run the check again, or start"
             " without waiting.",
             url,
         )
-        for agent in awaited(tournament)
-        if is_broken(agent)
+        for agent in awaited_agents(tournament)
+        if has_check_error(agent)
         for url in [agent.get_absolute_url()]
     ]
 
 
-def _undecided(tournament: Tournament, jobs: int) -> list[Need]:
+def _undecided(tournament: Tournament, jobs: int) -> list[TodoItem]:
     if not jobs:
         return []
     subject = "1 pairing needs" if jobs == 1 else f"{jobs} pairings need"
     url = f"{tournament.get_absolute_url()}jobs/?state={JobState.UNDECIDED}"
-    return [Need(f"{subject} your decision.", url)]
+    return [TodoItem(f"{subject} your decision.", url)]
 
 
-def _held(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
+def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
     """Return (tournament, reason) pairs for tournaments that the site paused or could not start.
 
     Runs one query.
     """
     found = tournaments.filter(state__in=(TournamentState.PAUSED, TournamentState.DRAFT))
-    events = AuditEvent.objects.filter(tournament=OuterRef("pk"), action__in=TURNS).order_by("-pk")
+    events = AuditEvent.objects.filter(
+        tournament=OuterRef("pk"), action__in=STOP_AND_RESUME_ACTIONS
+    ).order_by("-pk")
     last = {
         "last_action": Subquery(events.values("action")[:1]),
         "last_sentence": Subquery(events.values("sentence")[:1]),
     }
-    paused = Q(state=TournamentState.PAUSED, last_action=HELD)
-    given_up = Q(state=TournamentState.DRAFT, last_action=GIVEN_UP)
+    paused = Q(state=TournamentState.PAUSED, last_action=AUTO_PAUSED)
+    given_up = Q(state=TournamentState.DRAFT, last_action=START_FAILED)
     return [(t, t.last_sentence) for t in found.annotate(**last).filter(paused | given_up)]
 
 
-def attention(course: AnyCourse = FIRST) -> list[Need]:
+def course_todos(course: AnyCourse = FIRST) -> list[TodoItem]:
     """Return the instructor's to-do items for all tournaments in a course.
 
     Runs a fixed number of queries, plus at most three for each tournament that is waiting to start.
@@ -174,12 +176,13 @@ def attention(course: AnyCourse = FIRST) -> list[Need]:
         .order_by("-started_at")
     )
     needs = [
-        Need(f"{t.name}: {need.sentence}", need.url)
+        TodoItem(f"{t.name}: {need.sentence}", need.url)
         for t in found
-        for need in _undecided(t, t.undecided) + _start_needs(t)
+        for need in _undecided(t, t.undecided) + _start_todos(t)
     ]
     needs += [
-        Need(f"{t.name}: {sentence}", t.get_absolute_url()) for t, sentence in _held(tournaments)
+        TodoItem(f"{t.name}: {sentence}", t.get_absolute_url())
+        for t, sentence in _auto_stopped(tournaments)
     ]
     return needs
 
@@ -201,7 +204,7 @@ def pinned_images(*, under_way: bool = False) -> defaultdict[str, list[str]]:
     found: defaultdict[str, list[str]] = defaultdict(list)
     rows = Tournament.objects.exclude(image="").order_by("-started_at")
     if under_way:
-        rows = rows.filter(state__in=UNDER_WAY)
+        rows = rows.filter(state__in=IN_PROGRESS_STATES)
     late = Entry.objects.filter(tournament__in=rows).exclude(image="").order_by().distinct()
     pins = (*rows.values_list("image", "name"), *late.values_list("image", "tournament__name"))
     for image, name in pins:

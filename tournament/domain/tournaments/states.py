@@ -48,7 +48,7 @@ class JobWinner(models.TextChoices):
 FINAL_JOB_STATES = (JobState.DONE, JobState.UNDECIDED, JobState.CANCELLED)
 OPEN_JOB_STATES = (JobState.WAITING, JobState.RUNNING)
 LIVE_STATES = (TournamentState.RUNNING, TournamentState.PAUSED)
-COMING_STATES = (TournamentState.DRAFT, TournamentState.STARTING)
+UPCOMING_STATES = (TournamentState.DRAFT, TournamentState.STARTING)
 # Tournaments in these states have standings to show.
 STARTED_STATES = (*LIVE_STATES, TournamentState.FINISHED)
 

@@ -12,19 +12,19 @@ from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.entrants import Place, place_after, places_of
+from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
-from tournament.domain.tournaments.selectors import UNDER_WAY
+from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
 from tournament.domain.tournaments.states import TournamentState
 
 # A draft tournament is not shown to teams once its deadline is this far in the past.
-FORGOTTEN = timedelta(days=30)
+STALE_DRAFT_AGE = timedelta(days=30)
 # An upload made within this time after a deadline may have been meant for that tournament.
-JUST_MISSED = timedelta(hours=6)
+NEAR_MISS_WINDOW = timedelta(hours=6)
 
 
 @dataclass(frozen=True)
-class Cup:
+class TeamDeadline:
     """One team's deadline and submission for one tournament.
 
     `entrant` is set while the team's submission can still change. After that, `played` is the
@@ -32,7 +32,7 @@ class Cup:
     """
 
     tournament: Tournament
-    place: Place | None = None
+    entrant: Entrant | None = None
     played: int | None = None
     extension: Extension | None = None
     extended_until: datetime | None = None  # set even if the extension has ended
@@ -62,14 +62,14 @@ class Cup:
 
 
 @dataclass(frozen=True)
-class Late:
+class LateSubmission:
     """The tournament that a late submission `missed`, and the one in which it `plays`, if any."""
 
     missed: Tournament
     plays: Tournament | None
 
 
-def cups_of(team: Team, newest: Agent | None) -> list[Cup]:
+def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
     """Return the deadlines of the tournaments that are relevant to a team, earliest first.
 
     These are drafts with a deadline, tournaments that are waiting to start or for the team's
@@ -78,12 +78,12 @@ def cups_of(team: Team, newest: Agent | None) -> list[Cup]:
     """
     own = {"tournament": OuterRef("pk"), "team": team}
     now = timezone.now()
-    relevant = Q(state=TournamentState.DRAFT, submissions_close_at__gt=now - FORGOTTEN)
-    relevant |= Q(state__in=UNDER_WAY)
+    relevant = Q(state=TournamentState.DRAFT, submissions_close_at__gt=now - STALE_DRAFT_AGE)
+    relevant |= Q(state__in=IN_PROGRESS_STATES)
     if newest is not None and newest.uploaded_at > now - timedelta(days=1):
         uploaded_at = newest.uploaded_at
-        relevant |= Q(submissions_close_at__range=(uploaded_at - JUST_MISSED, uploaded_at))
-        relevant |= Q(extended_until__range=(uploaded_at - JUST_MISSED, uploaded_at))
+        relevant |= Q(submissions_close_at__range=(uploaded_at - NEAR_MISS_WINDOW, uploaded_at))
+        relevant |= Q(extended_until__range=(uploaded_at - NEAR_MISS_WINDOW, uploaded_at))
     chosen = Exists(Tournament.teams.through.objects.filter(**own))
     found = (
         Tournament.objects.filter(course=team.course_id, course__archived_at=None)
@@ -99,13 +99,13 @@ def cups_of(team: Team, newest: Agent | None) -> list[Cup]:
     team_deadlines = (
         _extended(one, team)
         if one.extended
-        else _cup(one, team, newest, one.played, one.extended_until)
+        else _team_deadline(one, team, newest, one.played, one.extended_until)
         for one in found
     )
     return sorted(filter(None, team_deadlines), key=lambda deadline: deadline.closes or now)
 
 
-def open_cups(course: Course, team: int | None) -> list[Cup]:
+def open_deadlines(course: Course, team: int | None) -> list[TeamDeadline]:
     """Return the deadlines that a team, or a visitor without a team, can still meet, in order."""
     if course.archived_at:
         return []
@@ -114,51 +114,64 @@ def open_cups(course: Course, team: int | None) -> list[Cup]:
     drafts = course.tournaments.filter(
         is_open_to_team, state=TournamentState.DRAFT, submissions_close_at__gte=since
     )
-    team_deadlines = {one.pk: Cup(one) for one in drafts}
+    team_deadlines = {one.pk: TeamDeadline(one) for one in drafts}
     if team:
         extensions = deadlines.active_extensions().filter(team=team, until__gte=since)
         extensions = extensions.exclude(tournament__state=TournamentState.CANCELLED)
         for one in extensions.select_related("tournament"):
-            team_deadlines[one.tournament_id] = Cup(one.tournament, extension=one)
+            team_deadlines[one.tournament_id] = TeamDeadline(one.tournament, extension=one)
     return sorted(
         team_deadlines.values(), key=lambda deadline: (deadline.closes, deadline.tournament.pk)
     )
 
 
-def too_late(cups: list[Cup], newest: Agent | None) -> Late | None:
+def late_submission(
+    team_deadlines: list[TeamDeadline], newest: Agent | None
+) -> LateSubmission | None:
     """Return the tournament that the team's `newest` submission was too late for, if there is one.
 
     The result also names the tournament in which that submission plays instead.
     """
     if newest is None or newest.state == AgentState.REJECTED:
         return None
-    missed = [deadline.tournament for deadline in cups if deadline.was_missed_by(newest)]
-    plays = next((deadline.tournament for deadline in cups if _takes(deadline.place, newest)), None)
-    return Late(missed[-1], plays) if missed else None
+    missed = [deadline.tournament for deadline in team_deadlines if deadline.was_missed_by(newest)]
+    plays = next(
+        (
+            deadline.tournament
+            for deadline in team_deadlines
+            if _will_play(deadline.entrant, newest)
+        ),
+        None,
+    )
+    return LateSubmission(missed[-1], plays) if missed else None
 
 
-def _takes(entrant: Place | None, agent: Agent) -> bool:
+def _will_play(entrant: Entrant | None, agent: Agent) -> bool:
     expected = (entrant.other if entrant.is_awaited else entrant.agent) if entrant else None
     return expected is not None and expected.pk == agent.pk
 
 
-def _extended(tournament: Tournament, team: Team) -> Cup | None:
+def _extended(tournament: Tournament, team: Team) -> TeamDeadline | None:
     extension = tournament.extensions.filter(team=team).first()
-    return Cup(tournament, place_after(extension), extension=extension) if extension else None
+    return (
+        TeamDeadline(tournament, entrant_after_extension(extension), extension=extension)
+        if extension
+        else None
+    )
 
 
-def _cup(
+def _team_deadline(
     tournament: Tournament,
     team: Team,
     newest: Agent | None,
     played: int | None,
     extended_until: datetime | None,
-) -> Cup | None:
+) -> TeamDeadline | None:
     if tournament.started_at is None:
-        entrant = next(iter(places_of(tournament, team)), None)
-        return Cup(tournament, entrant) if entrant else None
+        entrant = next(iter(entrants_of(tournament, team)), None)
+        return TeamDeadline(tournament, entrant) if entrant else None
     if newest is None or played == newest.version:
         return None
-    deadline = Cup(tournament, played=played, extended_until=extended_until)
+    deadline = TeamDeadline(tournament, played=played, extended_until=extended_until)
     was_submitted = newest.uploaded_at <= tournament.started_at
     return deadline if played or was_submitted or deadline.was_missed_by(newest) else None

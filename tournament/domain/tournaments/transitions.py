@@ -37,7 +37,7 @@ def may_move(row: Stateful, new: str) -> bool:
     return new in row.TRANSITIONS[row.state]
 
 
-def refuse_move(row: Stateful, new: str) -> None:
+def check_transition(row: Stateful, new: str) -> None:
     """Raise IllegalTransition unless `row` may change to the state `new`."""
     if not may_move(row, new):
         raise IllegalTransition(what=str(row), old=row.state, new=new)
@@ -50,20 +50,20 @@ def move(row: Stateful, new: str, **fields: Any) -> None:
     against the stored state. If the transition is not allowed, raises IllegalTransition and changes
     nothing.
     """
-    refuse_move(row, new)
+    check_transition(row, new)
     row.state = new
     for name, value in fields.items():
         setattr(row, name, value)
     row.save(update_fields=["state", *fields])
 
 
-def move_all(rows: QuerySet[Any], olds: Iterable[str], new: str, **fields: Any) -> int:
+def move_all(rows: QuerySet[Any], old_states: Iterable[str], new: str, **fields: Any) -> int:
     """Change all `rows` that are in one of `old_states` to `new` in one UPDATE. Return
     the count.
     """
     model = rows.model
-    olds = list(olds)
-    for old in olds:
+    old_states = list(old_states)
+    for old in old_states:
         if new not in model.TRANSITIONS[old]:
             raise IllegalTransition(what=model._meta.verbose_name_plural, old=old, new=new)
-    return rows.filter(state__in=olds).update(state=new, **fields)
+    return rows.filter(state__in=old_states).update(state=new, **fields)

@@ -17,33 +17,33 @@ SETTLED = Q(
 """Filter for finished tournaments with no hidden results. Only these have stored totals."""
 
 
-def shown(way: str = "") -> Q:
+def public_jobs(prefix: str = "") -> Q:
     """Return a filter for jobs, in any tournament, whose results are public."""
-    until = f"{way}tournament__shown_until"
-    return Q(**{until: None}) | Q(**{f"{way}finished_at__lte": F(until)})
+    until = f"{prefix}tournament__shown_until"
+    return Q(**{until: None}) | Q(**{f"{prefix}finished_at__lte": F(until)})
 
 
-def shown_of(*tournaments: Tournament, way: str = "") -> Q:
+def visible_jobs_of(*tournaments: Tournament, prefix: str = "") -> Q:
     """Return a filter for the visible jobs of the given tournaments.
 
     For a tournament object that came from `in_full()`, all jobs are visible.
     """
-    found = Q(**{f"{way}tournament__in": [one for one in tournaments if not one.cutoff]})
+    found = Q(**{f"{prefix}tournament__in": [one for one in tournaments if not one.cutoff]})
     for one in tournaments:
         if one.cutoff:
-            found |= Q(**{f"{way}tournament": one, f"{way}finished_at__lte": one.cutoff})
+            found |= Q(**{f"{prefix}tournament": one, f"{prefix}finished_at__lte": one.cutoff})
     return found
 
 
-def not_hidden(way: str = "tournament__") -> Q:
+def not_hidden(prefix: str = "tournament__") -> Q:
     """Return a filter for tournaments that are public, or were frozen only after they started.
 
     `prefix` is the lookup path from the queried model to the tournament.
     """
-    until = f"{way}shown_until"
-    return Q(**{until: None}) | Q(**{f"{way}started_at__lte": F(until)})
+    until = f"{prefix}shown_until"
+    return Q(**{until: None}) | Q(**{f"{prefix}started_at__lte": F(until)})
 
 
-def unsettled() -> QuerySet[Tournament]:
+def unsettled_tournaments() -> QuerySet[Tournament]:
     """Return the live and frozen tournaments, whose public results are not in the stored totals."""
     return Tournament.objects.filter(not_hidden(""), ~SETTLED, state__in=STARTED_STATES)

@@ -20,16 +20,16 @@ from tournament.core.files import store
 from tournament.domain.tournaments import rulings
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Failure, Fault, Job, Match, Tournament
-from tournament.domain.tournaments.previous_result import compared
+from tournament.domain.tournaments.previous_result import describe_change
 from tournament.domain.tournaments.states import JobState, JobWinner
 from tournament.domain.tournaments.transitions import move
 from tournament.results.fault_groups import source_location
-from tournament.results.notices.results import tell_errors
+from tournament.results.notices.results import notify_repeated_errors
 from tournament.results.replays.services import request_gif
 
 MAX_FAILURES = 3
-MAX_REASON = 500
-MAX_HOST = 100
+MAX_REASON_LENGTH = 500
+MAX_HOST_LENGTH = 100
 Result = dict[str, Any]
 
 
@@ -55,7 +55,7 @@ class Claim:
 
 
 @dataclass(frozen=True)
-class _Stored:
+class _StoredFiles:
     """The SHA-256 digests of a result's replays and logs, which are kept in the file store."""
 
     replays: list[str]
@@ -72,43 +72,53 @@ def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[
     """
     # Store the files first. They are named by their content, so they do no harm if the result is
     # then rejected as too late.
-    stored = _store(result)
+    stored = _store_files(result)
     with transaction.atomic():
-        job = _claimed(claim)
+        job = _lock_claimed_job(claim)
         if job is None:
             return False
         written = [_write_match(job, match, stored) for match in result["matches"]]
         matches = [match for match, _ in written]
         faults = [fault for _, faults in written for fault in faults]
-        move(job, JobState.DONE, **_outcome(result), **_ending(seconds), hosts=list(hosts),
-             first_logs=stored.first_logs, second_logs=stored.second_logs)  # fmt: skip
-        rulings.carry_over(job, matches)
+        move(
+            job,
+            JobState.DONE,
+            **_outcome_fields(result),
+            **_finished_fields(seconds),
+            hosts=list(hosts),
+            first_logs=stored.first_logs,
+            second_logs=stored.second_logs,
+        )
+        rulings.restore_rulings(job, matches)
         if job.tournament.night is None:
             request_gif(match=next(m for m in matches if m.number == job.representative))
-        tell_errors(job, faults)
-        message = compared(job)
+        notify_repeated_errors(job, faults)
+        message = describe_change(job)
         if message:
             record(tournament=job.tournament, action="replayed", sentence=message, job=job)
     return True
 
 
-def give_back(*, claim: Claim, reason: str, for_good: bool = False, host: str = "") -> bool:
+def record_failure(*, claim: Claim, reason: str, permanent: bool = False, host: str = "") -> bool:
     """Record a host or engine failure and requeue the job.
 
     After `MAX_FAILURES` failures the job becomes undecided instead. Pass `for_good` to make it
     undecided at once, when retrying cannot help. The failure is attributed to `host`, by default
     the master's own machine. Return False if the claim is no longer valid.
     """
-    reason = reason[:MAX_REASON]
+    reason = reason[:MAX_REASON_LENGTH]
     with transaction.atomic():
-        job = _claimed(claim)
+        job = _lock_claimed_job(claim)
         if job is None:
             return False
         failures = job.failures + 1
         Failure.objects.create(
-            job=job, attempt=claim.attempt, host=(host or claim.host)[:MAX_HOST], message=reason
+            job=job,
+            attempt=claim.attempt,
+            host=(host or claim.host)[:MAX_HOST_LENGTH],
+            message=reason,
         )
-        if not for_good and failures < MAX_FAILURES:
+        if not permanent and failures < MAX_FAILURES:
             generation = job.generation + 1
             move(
                 job,
@@ -116,22 +126,27 @@ def give_back(*, claim: Claim, reason: str, for_good: bool = False, host: str = 
                 failures=failures,
                 reason=reason,
                 generation=generation,
-                **UNOWNED,
+                **UNOWNED_FIELDS,
             )
             return True
         ended = timezone.now()
         move(
-            job, JobState.UNDECIDED, failures=failures, reason=reason, finished_at=ended, **UNOWNED
+            job,
+            JobState.UNDECIDED,
+            failures=failures,
+            reason=reason,
+            finished_at=ended,
+            **UNOWNED_FIELDS,
         )
         message = f"Pairing {job.key} needs a decision. {reason}"
         record(tournament=job.tournament, action="undecided", sentence=message, job=job)
     return True
 
 
-UNOWNED = {"owner": "", "lease_until": None, "progress": 0.0}
+UNOWNED_FIELDS = {"owner": "", "lease_until": None, "progress": 0.0}
 
 
-def _claimed(claim: Claim) -> Job | None:
+def _lock_claimed_job(claim: Claim) -> Job | None:
     """Lock and return the claimed job, or return None if the claim is no longer valid."""
     # Lock the tournament first (see `locks`), because a log entry about the job refers to both
     # rows.
@@ -143,9 +158,9 @@ def _claimed(claim: Claim) -> Job | None:
     return job if (job.attempt, job.owner) == (claim.attempt, claim.owner) else None
 
 
-def _store(result: Result) -> _Stored:
+def _store_files(result: Result) -> _StoredFiles:
     matches = result["matches"]
-    return _Stored(
+    return _StoredFiles(
         replays=[store.put(_json(match["replay"])) for match in matches],
         first_logs=store.put(_json([match["logs"][_side(match, 0)] for match in matches])),
         second_logs=store.put(_json([match["logs"][_side(match, 1)] for match in matches])),
@@ -160,7 +175,9 @@ def _json(document: Any) -> bytes:
     return json.dumps(document, sort_keys=True, separators=(",", ":")).encode()
 
 
-def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> tuple[Match, list[Fault]]:
+def _write_match(
+    job: Job, match: dict[str, Any], stored: _StoredFiles
+) -> tuple[Match, list[Fault]]:
     red_is_first = match["red"] == 0
     row = Match.objects.create(
         job=job,
@@ -197,10 +214,10 @@ def _fuel(record: dict[str, Any] | None) -> dict[str, Any] | None:
     return None if record is None else {side: record[side] for side in ("red", "blue")}
 
 
-def _outcome(result: Result) -> dict[str, Any]:
+def _outcome_fields(result: Result) -> dict[str, Any]:
     outcome = result["outcome"]
     return {
-        "outcome": _word(result),
+        "outcome": _winner(result),
         "first_wins": outcome["wins"][0],
         "second_wins": outcome["wins"][1],
         "score": outcome["score"],
@@ -208,13 +225,13 @@ def _outcome(result: Result) -> dict[str, Any]:
     }
 
 
-def _word(result: Result) -> JobWinner:
+def _winner(result: Result) -> JobWinner:
     if all(match["end"] == "void" for match in result["matches"]):
         return JobWinner.VOID
     winner = result["outcome"]["winner"]
     return JobWinner.DRAW if winner is None else (JobWinner.FIRST, JobWinner.SECOND)[winner]
 
 
-def _ending(seconds: float) -> dict[str, Any]:
-    return {**UNOWNED, "progress": 1.0, "reason": "", "seconds": seconds,
+def _finished_fields(seconds: float) -> dict[str, Any]:
+    return {**UNOWNED_FIELDS, "progress": 1.0, "reason": "", "seconds": seconds,
             "finished_at": timezone.now()}  # fmt: skip

@@ -14,7 +14,7 @@ from tournament.pipeline.dispatch import claims
 from tournament.pipeline.dispatch.assimilate import Claim
 
 
-def hold(*, claim: Claim, reason: str) -> None:
+def pause_and_requeue(*, claim: Claim, reason: str) -> None:
     """Pause the tournament of a claimed job, if it is still running, and requeue the job.
 
     No failure is recorded, because the problem is not specific to this job.
@@ -23,7 +23,7 @@ def hold(*, claim: Claim, reason: str) -> None:
     claims.release(job=claim.job_id, owner=claim.owner)
 
 
-def others_go_on(*, claim: Claim) -> bool:
+def master_can_continue(*, claim: Claim) -> bool:
     """Return True if the master should keep running although this job's backend is unavailable.
 
     That is the case if another running tournament uses a different backend or runtime image, or if

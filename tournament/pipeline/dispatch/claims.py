@@ -12,7 +12,7 @@ from django.utils import timezone
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.transitions import move, move_all
-from tournament.pipeline.dispatch.assimilate import UNOWNED
+from tournament.pipeline.dispatch.assimilate import UNOWNED_FIELDS
 
 LEASE = timedelta(seconds=60)
 
@@ -46,26 +46,26 @@ def claim_jobs(*, owner: str, limit: int) -> list[Job]:
     return jobs
 
 
-def anything_waits() -> bool:
+def has_waiting_jobs() -> bool:
     """Return True if a running tournament has jobs that are waiting or not yet created."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
     waiting = Job.objects.filter(state=JobState.WAITING, tournament__in=running)
     return running.exclude(unpaired=0).exists() or waiting.exists()
 
 
-def held(*, owner: str) -> set[int]:
+def owned_job_ids(*, owner: str) -> set[int]:
     """Return the primary keys of the jobs that `owner` is running."""
     owned = Job.objects.filter(state=JobState.RUNNING, owner=owner)
     return set(owned.values_list("pk", flat=True))
 
 
-def keep(*, owner: str, jobs: Iterable[int]) -> None:
+def renew_leases(*, owner: str, jobs: Iterable[int]) -> None:
     """Renew `owner`'s leases on the jobs with these primary keys."""
     owned = Job.objects.filter(pk__in=list(jobs), state=JobState.RUNNING, owner=owner)
     owned.update(lease_until=timezone.now() + LEASE)
 
 
-def show_progress(*, owner: str, progress: Mapping[int, float]) -> None:
+def save_progress(*, owner: str, progress: Mapping[int, float]) -> None:
     """Store the progress of `owner`'s jobs for display on the site.
 
     `progress` maps each job's primary key to the fraction completed.
@@ -75,10 +75,10 @@ def show_progress(*, owner: str, progress: Mapping[int, float]) -> None:
         owned.update(progress=fraction, progressed_at=timezone.now())
 
 
-def give_up(*, owner: str) -> int:
+def release_all(*, owner: str) -> int:
     """Requeue all of `owner`'s running jobs without recording a failure. Return their number."""
     owned = Job.objects.filter(owner=owner)
-    return move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED)
+    return move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS)
 
 
 def release(*, job: int, owner: str, reason: str = "") -> None:
@@ -87,7 +87,7 @@ def release(*, job: int, owner: str, reason: str = "") -> None:
     `reason` is a message that is shown on the job's page.
     """
     owned = Job.objects.filter(pk=job, owner=owner)
-    move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED, reason=reason)
+    move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS, reason=reason)
 
 
 def recover(*, owner: str) -> int:
@@ -98,4 +98,4 @@ def recover(*, owner: str) -> int:
     no longer matches.
     """
     lost = Job.objects.filter(~Q(owner=owner) | Q(lease_until__lte=timezone.now()))
-    return move_all(lost, [JobState.RUNNING], JobState.WAITING, **UNOWNED)
+    return move_all(lost, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS)

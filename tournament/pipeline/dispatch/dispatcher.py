@@ -24,34 +24,34 @@ from django.db import (
 )
 
 from pymw_bridge.interpreter.wasm import WALL_FACTOR
-from tournament.core.background.transient_errors import trouble_elsewhere
+from tournament.core.background.transient_errors import transient_cause_in_text
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.selectors import completed_tournaments
-from tournament.pipeline.blockers import obstacle
+from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import finish_if_complete
 from tournament.pipeline.dispatch import auto_pause, claims
-from tournament.pipeline.dispatch.assimilate import Claim, assimilate, give_back
-from tournament.pipeline.dispatch.starter import Beginner
-from tournament.pipeline.planning.start import will_begin
+from tournament.pipeline.dispatch.assimilate import Claim, assimilate, record_failure
+from tournament.pipeline.dispatch.starter import Starter
+from tournament.pipeline.planning.start import has_pending_start
 
 log = logging.getLogger(__name__)
 
-PLAY = "pacman_engine.job:play_job"
+PLAY_JOB_TASK = "pacman_engine.job:play_job"
 JOBS_PER_WORKER = 4
 # Volunteer hosts poll at most every few seconds, so enough jobs must be queued in advance.
-JOBS_FOR_HOSTS = 2_000
-POLL = 1.0
-HOUSEKEEPING = 5.0
+MAX_JOBS_WITH_VOLUNTEERS = 2_000
+POLL_INTERVAL = 1.0
+HOUSEKEEPING_INTERVAL = 5.0
 # Seconds during which no job is started after a transient error such as a full disk.
-PAUSE = 30.0
+BACKOFF_SECONDS = 30.0
 # The validator of volunteers' outputs shares the same processes, so limit this loop's share.
-MOST_CHECKS = 16
+MAX_VALIDATIONS = 16
 STARTS_PER_MATCH = 4
-MATCHES = 3
-SPARE_SECONDS = 60.0
+MATCHES_PER_JOB = 3
+TIMEOUT_MARGIN = 60.0
 # Wall-clock seconds allowed per reference second of sandbox fuel before the machine is blamed.
 WALL_PER_SECOND = {"wasm": float(WALL_FACTOR)}
 
@@ -62,11 +62,11 @@ AGENT_MISSING = (
 )
 
 
-class Stopped(Exception):
+class MasterStopped(Exception):
     """The master process cannot continue. `str()` explains why and what to do."""
 
 
-class Played(Protocol):
+class PymwTask(Protocol):
     """The part of a PyMW task's interface that the dispatcher uses."""
 
     progress: float
@@ -78,7 +78,7 @@ class Played(Protocol):
     def add_done_callback(self, call: Any) -> None: ...
 
 
-class Pymw(Protocol):
+class PymwMaster(Protocol):
     """The part of the `pymw_bridge.Master` interface that the dispatcher uses."""
 
     def submit_task(self, executable: Any, *arguments: Any, **options: Any) -> Any: ...
@@ -90,7 +90,7 @@ class Checker(Protocol):
     def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]: ...
 
 
-class Duty(Protocol):
+class LoopTask(Protocol):
     """Additional work that the dispatcher advances in every iteration of its loop."""
 
     def step(self) -> bool:
@@ -98,15 +98,15 @@ class Duty(Protocol):
 
 
 @dataclass
-class Flight:
+class InFlightJob:
     """A claimed job that is being played or, once `task` is done, validated."""
 
     claim: Claim
     spec: dict[str, Any]
-    task: Played
+    task: PymwTask
     result: Any = None
     check: Future[list[str]] | None = None
-    shown: float = 0.0
+    saved_progress: float = 0.0
 
 
 class Dispatcher:
@@ -120,24 +120,26 @@ class Dispatcher:
     def __init__(
         self,
         *,
-        pymw: Pymw,
+        pymw: PymwMaster,
         checker: Checker,
         owner: str,
         workers: int,
         computed_by: Callable[[str], list[int]] | None = None,
-        duties: Sequence[Duty] = (),
+        loop_tasks: Sequence[LoopTask] = (),
     ) -> None:
-        self._duties = duties
+        self._loop_tasks = loop_tasks
         self._pymw = pymw
         self._checker = checker
         self._owner = owner
-        self._window = JOBS_PER_WORKER * workers if computed_by is None else JOBS_FOR_HOSTS
+        self._window = (
+            JOBS_PER_WORKER * workers if computed_by is None else MAX_JOBS_WITH_VOLUNTEERS
+        )
         self._computed_by = computed_by or (lambda key: [])
-        self._flights: dict[int, Flight] = {}
+        self._jobs: dict[int, InFlightJob] = {}
         self._wake = threading.Event()
         self._next_housekeeping = 0.0
-        self._beginner = Beginner()
-        self._rests_until = 0.0
+        self._starter = Starter()
+        self._backoff_until = 0.0
 
     def run(self, stop: threading.Event, *, until_idle: bool = False) -> None:
         """Run the loop until `stop` is set, then requeue the jobs that are still in flight.
@@ -151,18 +153,23 @@ class Dispatcher:
                 self._step_safely()
                 if until_idle and self._is_idle():
                     break
-                self.rest(POLL)
+                self.wait(POLL_INTERVAL)
         finally:
             self.abandon()
 
     def _is_idle(self) -> bool:
-        if self._flights or will_begin() or claims.anything_waits() or completed_tournaments():
+        if (
+            self._jobs
+            or has_pending_start()
+            or claims.has_waiting_jobs()
+            or completed_tournaments()
+        ):
             return False
         # Check the loop tasks last. Practice matches yield to a tournament, which may have only
         # just finished.
-        return not any(loop_task.step() for loop_task in self._duties)
+        return not any(loop_task.step() for loop_task in self._loop_tasks)
 
-    def rest(self, seconds: float) -> None:
+    def wait(self, seconds: float) -> None:
         """Block until `wake` is called or `seconds` have passed. Finished tasks call `wake`."""
         self._wake.wait(seconds)
         self._wake.clear()
@@ -177,32 +184,32 @@ class Dispatcher:
         An iteration drops jobs whose lease was lost, collects results, submits new jobs, and starts
         or finishes tournaments.
         """
-        self._forget_lost()
+        self._cancel_lost_jobs()
         self._advance_all()
-        self._fill()
+        self._fill_window()
         if time.monotonic() >= self._next_housekeeping:
-            self._next_housekeeping = time.monotonic() + HOUSEKEEPING
-            self._keep_house()
-        self._show_progress()
-        for loop_task in self._duties:
+            self._next_housekeeping = time.monotonic() + HOUSEKEEPING_INTERVAL
+            self._maintain_leases()
+        self._save_progress()
+        for loop_task in self._loop_tasks:
             loop_task.step()
-        self._beginner.look()
+        self._starter.poll()
         for tournament in completed_tournaments():
             finish_if_complete(tournament=tournament)
 
     @property
     def in_flight(self) -> int:
-        return len(self._flights)
+        return len(self._jobs)
 
     def abandon(self) -> None:
         """Requeue all jobs in flight.
 
         The owner of the PyMW master decides what happens to their tasks.
         """
-        self._beginner.end()
-        self._flights.clear()
+        self._starter.join()
+        self._jobs.clear()
         try:
-            claims.give_up(owner=self._owner)
+            claims.release_all(owner=self._owner)
         except OperationalError:
             log.warning(
                 "Could not requeue the running jobs; they will be requeued when `manage.py"
@@ -220,134 +227,134 @@ class Dispatcher:
         except OSError:
             log.warning("A disk operation failed (is the disk full?); retrying", exc_info=True)
 
-    def _forget_lost(self) -> None:
+    def _cancel_lost_jobs(self) -> None:
         """Cancel the tasks of jobs that were cancelled or requeued while they were being played."""
-        if not self._flights:
+        if not self._jobs:
             return
-        owned = claims.held(owner=self._owner)
-        for pk in self._flights.keys() - owned:
-            self._flights.pop(pk).task.cancel()
+        owned = claims.owned_job_ids(owner=self._owner)
+        for pk in self._jobs.keys() - owned:
+            self._jobs.pop(pk).task.cancel()
 
     def _advance_all(self) -> None:
         """Collect finished validations, then start validating newly played jobs.
 
         Any number of jobs may finish at once, so at most `MAX_VALIDATIONS` are validated at a time.
         """
-        for job in list(self._flights.values()):
+        for job in list(self._jobs.values()):
             if job.check is not None:
-                self._take_check(job, job.check)
-        checks = sum(job.check is not None for job in self._flights.values())
-        for job in list(self._flights.values()):
-            if checks < MOST_CHECKS and job.check is None and job.task.done():
-                self._take_result(job)
+                self._collect_validation(job, job.check)
+        checks = sum(job.check is not None for job in self._jobs.values())
+        for job in list(self._jobs.values()):
+            if checks < MAX_VALIDATIONS and job.check is None and job.task.done():
+                self._collect_result(job)
                 checks += job.check is not None
 
-    def _take_result(self, flight: Flight) -> None:
+    def _collect_result(self, job: InFlightJob) -> None:
         try:
-            flight.result = flight.task.result()
+            job.result = job.task.result()
         except CancelledError:
-            self._return(flight, "The task was cancelled.")
+            self._record_failure(job, "The task was cancelled.")
         except Exception as error:
-            self._failed(flight, error)
+            self._handle_failure(job, error)
         else:
-            flight.check = self._checker.submit(flight.spec, flight.result)
-            flight.check.add_done_callback(lambda _: self.wake())
+            job.check = self._checker.submit(job.spec, job.result)
+            job.check.add_done_callback(lambda _: self.wake())
 
-    def _failed(self, flight: Flight, error: Exception) -> None:
+    def _handle_failure(self, job: InFlightJob, error: Exception) -> None:
         kind = getattr(error, "exc_type", None) or type(error).__name__
         message = getattr(error, "message", "") or str(error)
         if str(kind).endswith("BackendUnavailable"):
-            self._hold(flight, message)
+            self._pause_tournament(job, message)
             return
-        cause = trouble_elsewhere(message)
+        cause = transient_cause_in_text(message)
         if cause:
-            self._rest(flight, cause)
+            self._back_off(job, cause)
             return
-        log.warning("Job %s failed: %s: %s", flight.spec["job"], kind, message)
-        self._return(flight, f"The worker failed with {kind}: {message}")
+        log.warning("Job %s failed: %s: %s", job.spec["job"], kind, message)
+        self._record_failure(job, f"The worker failed with {kind}: {message}")
 
-    def _hold(self, flight: Flight, message: str) -> None:
+    def _pause_tournament(self, job: InFlightJob, message: str) -> None:
         """Pause the job's tournament because its backend is unavailable.
 
         All similar jobs would fail in the same way, so no failure is counted. Raise MasterStopped
         if no running tournament uses a different runtime.
         """
-        if not auto_pause.others_go_on(claim=flight.claim):
-            raise Stopped(message)
-        auto_pause.hold(claim=flight.claim, reason=message)
-        del self._flights[flight.claim.job_id]
+        if not auto_pause.master_can_continue(claim=job.claim):
+            raise MasterStopped(message)
+        auto_pause.pause_and_requeue(claim=job.claim, reason=message)
+        del self._jobs[job.claim.job_id]
 
-    def _rest(self, flight: Flight, reason: str) -> None:
+    def _back_off(self, job: InFlightJob, reason: str) -> None:
         """Back off after an error that would hit every job.
 
         Requeue this job without counting a failure, and start no jobs for `BACKOFF_SECONDS`.
         """
-        log.warning("Job %s was postponed: %s", flight.spec["job"], reason)
-        self._rests_until = time.monotonic() + PAUSE
-        claims.release(job=flight.claim.job_id, owner=flight.claim.owner, reason=reason)
-        del self._flights[flight.claim.job_id]
+        log.warning("Job %s was postponed: %s", job.spec["job"], reason)
+        self._backoff_until = time.monotonic() + BACKOFF_SECONDS
+        claims.release(job=job.claim.job_id, owner=job.claim.owner, reason=reason)
+        del self._jobs[job.claim.job_id]
 
-    def _take_check(self, flight: Flight, check: Future[list[str]]) -> None:
+    def _collect_validation(self, job: InFlightJob, check: Future[list[str]]) -> None:
         if not check.done():
             return
         try:
             problems = check.result()
         except (TimeoutError, BrokenProcessPool, CancelledError) as error:
-            self._return(flight, f"The result could not be validated: {type(error).__name__}.")
+            self._record_failure(job, f"The result could not be validated: {type(error).__name__}.")
             return
         if problems:
-            log.warning("Rejected the result of job %s: %s", flight.spec["job"], problems[0])
-            self._return(flight, f"The result failed validation: {problems[0]}")
+            log.warning("Rejected the result of job %s: %s", job.spec["job"], problems[0])
+            self._record_failure(job, f"The result failed validation: {problems[0]}")
         else:
-            self._write_down(flight)
+            self._store_result(job)
 
-    def _write_down(self, flight: Flight) -> None:
+    def _store_result(self, job: InFlightJob) -> None:
         try:
-            hosts = self._computed_by(flight.claim.task_key)
+            hosts = self._computed_by(job.claim.task_key)
             assimilate(
-                claim=flight.claim, result=flight.result, seconds=_seconds(flight), hosts=hosts
+                claim=job.claim, result=job.result, seconds=_execution_seconds(job), hosts=hosts
             )
         except (IntegrityError, DataError) as error:
             # A result that the database rejects must not crash the master on every restart.
-            log.exception("Could not store the result of job %s", flight.spec["job"])
-            self._return(flight, f"The result could not be stored: {error}")
+            log.exception("Could not store the result of job %s", job.spec["job"])
+            self._record_failure(job, f"The result could not be stored: {error}")
         else:
-            del self._flights[flight.claim.job_id]
+            del self._jobs[job.claim.job_id]
 
-    def _return(self, flight: Flight, reason: str, *, for_good: bool = False) -> None:
-        give_back(claim=flight.claim, reason=reason, for_good=for_good)
-        self._flights.pop(flight.claim.job_id, None)
+    def _record_failure(self, job: InFlightJob, reason: str, *, for_good: bool = False) -> None:
+        record_failure(claim=job.claim, reason=reason, permanent=for_good)
+        self._jobs.pop(job.claim.job_id, None)
 
-    def _fill(self) -> None:
-        if time.monotonic() < self._rests_until:
+    def _fill_window(self) -> None:
+        if time.monotonic() < self._backoff_until:
             return
-        free = self._window - len(self._flights)
+        free = self._window - len(self._jobs)
         for job in claims.claim_jobs(owner=self._owner, limit=free):
             self._submit(job)
 
     def _submit(self, job: Job) -> None:
-        previous = self._flights.pop(job.pk, None)
+        previous = self._jobs.pop(job.pk, None)
         if previous is not None:  # the job was requeued and claimed again within this step
             previous.task.cancel()
         claim = Claim.of(job)
-        reason = obstacle(job.spec)
+        reason = blocking_reason(job.spec)
         if reason:
-            auto_pause.hold(claim=claim, reason=reason)
+            auto_pause.pause_and_requeue(claim=claim, reason=reason)
             return
         try:
             task = submit(self._pymw, job.spec, claim.task_key)
         except store.Missing:
-            auto_pause.hold(claim=claim, reason=AGENT_MISSING)
+            auto_pause.pause_and_requeue(claim=claim, reason=AGENT_MISSING)
             return
-        self._flights[job.pk] = Flight(claim, job.spec, task)
+        self._jobs[job.pk] = InFlightJob(claim, job.spec, task)
         task.add_done_callback(lambda _: self.wake())
 
-    def _keep_house(self) -> None:
-        if not master_lease.hold(self._owner):
-            raise Stopped(
+    def _maintain_leases(self) -> None:
+        if not master_lease.renew(self._owner):
+            raise MasterStopped(
                 "Another master process (manage.py master) has taken over, so this one is stopping."
             )
-        claims.keep(owner=self._owner, jobs=self._flights)
+        claims.renew_leases(owner=self._owner, jobs=self._jobs)
         lost = claims.recover(owner=self._owner)
         if lost:
             log.warning(
@@ -355,40 +362,44 @@ class Dispatcher:
                 counted(lost, "job"),
             )
 
-    def _show_progress(self) -> None:
+    def _save_progress(self) -> None:
         changed = {
             pk: job.task.progress
-            for pk, job in self._flights.items()
-            if job.task.progress != job.shown
+            for pk, job in self._jobs.items()
+            if job.task.progress != job.saved_progress
         }
-        claims.show_progress(owner=self._owner, progress=changed)
+        claims.save_progress(owner=self._owner, progress=changed)
         for pk, fraction in changed.items():
-            self._flights[pk].shown = fraction
+            self._jobs[pk].saved_progress = fraction
 
 
-def submit(pymw: Pymw, spec: dict[str, Any], key: str) -> Played:
+def submit(pymw: PymwMaster, spec: dict[str, Any], key: str) -> PymwTask:
     """Submit a job spec to PyMW. Raise `store.Missing` if a team's archive is not in the store."""
-    task: Played = pymw.submit_task(
-        PLAY, input_data=(spec,), data_files=_files(spec), timeout=deadline_of(spec), key=key
+    task: PymwTask = pymw.submit_task(
+        PLAY_JOB_TASK,
+        input_data=(spec,),
+        data_files=_data_files(spec),
+        timeout=job_timeout(spec),
+        key=key,
     )
     return task
 
 
-def _files(spec: dict[str, Any]) -> list[tuple[str, str]]:
+def _data_files(spec: dict[str, Any]) -> list[tuple[str, str]]:
     """Return the teams' archives as (path in the file store, file name in the spec) pairs."""
     wanted = {team["file"]: team["sha256"] for team in spec["teams"]}
     return [(str(store.path(sha256)), name) for name, sha256 in wanted.items()]
 
 
-def deadline_of(spec: dict[str, Any], matches: int = MATCHES) -> float:
+def job_timeout(spec: dict[str, Any], matches: int = MATCHES_PER_JOB) -> float:
     """Return the number of seconds after which a job must be stuck.
 
     The timeout is the total time that the job's agents may use, plus a margin.
     """
     limits = spec["limits"]
     agents: float = STARTS_PER_MATCH * (limits["startup"] + limits["total"] + limits["final"])
-    return matches * agents * WALL_PER_SECOND.get(spec["backend"], 1.0) + SPARE_SECONDS
+    return matches * agents * WALL_PER_SECOND.get(spec["backend"], 1.0) + TIMEOUT_MARGIN
 
 
-def _seconds(flight: Flight) -> float:
-    return float(flight.task.times.execution or 0.0)
+def _execution_seconds(job: InFlightJob) -> float:
+    return float(job.task.times.execution or 0.0)

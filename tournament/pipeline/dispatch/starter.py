@@ -9,16 +9,16 @@ from threading import Thread
 
 from django.db import connections
 
-from tournament.pipeline.planning.jobs import add_due_jobs, out_of_jobs
-from tournament.pipeline.planning.start import begin_decided, decided
+from tournament.pipeline.planning.jobs import add_due_jobs, tournaments_needing_jobs
+from tournament.pipeline.planning.start import ready_to_start, start_ready_tournaments
 
-PATIENCE = 10.0
+SHUTDOWN_TIMEOUT = 10.0
 """Seconds that a stopping master waits for the thread. An interrupted transaction is
 rolled back.
 """
 
 
-class Beginner:
+class Starter:
     """Starts tournaments and pairs rounds in a thread that exists only while there is work.
 
     Call `poll()` in every iteration of the dispatcher's loop.
@@ -27,23 +27,23 @@ class Beginner:
     def __init__(self) -> None:
         self._thread: Thread | None = None
 
-    def look(self) -> None:
+    def poll(self) -> None:
         """Start the thread if a tournament is ready to start or needs more jobs. Does not block."""
         if self._thread is not None and self._thread.is_alive():
             return
         self._thread = None
-        if decided() or out_of_jobs().exists():
-            self._thread = Thread(target=_begin, name="beginner", daemon=True)
+        if ready_to_start() or tournaments_needing_jobs().exists():
+            self._thread = Thread(target=_start_and_pair, name="beginner", daemon=True)
             self._thread.start()
 
-    def end(self) -> None:
+    def join(self) -> None:
         if self._thread is not None:
-            self._thread.join(PATIENCE)
+            self._thread.join(SHUTDOWN_TIMEOUT)
 
 
-def _begin() -> None:
+def _start_and_pair() -> None:
     try:
-        begin_decided()
+        start_ready_tournaments()
         add_due_jobs()
     finally:
         connections.close_all()

@@ -21,11 +21,11 @@ from typing import Any, TypeVar
 from pacman_engine.job import check_result
 from pacman_engine.parent_watch import follow_parent
 
-SECONDS = 120.0
+VALIDATION_TIMEOUT = 120.0
 T = TypeVar("T")
 
 
-def problems_of(spec: dict[str, Any], result: Any) -> list[str]:
+def validate_result(spec: dict[str, Any], result: Any) -> list[str]:
     """Validate a result against its spec and return error messages. An empty list means valid.
 
     A malformed result produces an error message, never an exception.
@@ -42,7 +42,7 @@ class Validator:
     A process that dies or hangs fails only its own validation and is then replaced.
     """
 
-    def __init__(self, processes: int = 1, *, seconds: float = SECONDS) -> None:
+    def __init__(self, processes: int = 1, *, seconds: float = VALIDATION_TIMEOUT) -> None:
         self.seconds = seconds
         self._closed = False
         self._processes = [_Process() for _ in range(processes)]
@@ -58,14 +58,14 @@ class Validator:
         A process keeps the working directory that it started in, and inline tasks change the
         master's working directory.
         """
-        self._processes[-1].begin()
+        self._processes[-1].start()
 
     def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]:
         """Start validating a result, and return a future for the list of error messages.
 
         The future can raise the exceptions described in `run`.
         """
-        return self.run(problems_of, spec, result)
+        return self.run(validate_result, spec, result)
 
     def run(self, check: Callable[..., T], *arguments: Any) -> Future[T]:
         """Run a module-level function in a validation process, and return a future for its result.
@@ -80,7 +80,7 @@ class Validator:
         self._closed = True
         self._threads.shutdown(wait=False, cancel_futures=True)
         for process in self._processes:
-            process.end()
+            process.kill()
         self._threads.shutdown()
 
     def _run(self, check: Callable[..., T], arguments: tuple[Any, ...]) -> T:
@@ -99,32 +99,32 @@ class _Process:
     """A single validation process, which is started on first use."""
 
     def __init__(self) -> None:
-        self._pool = _pool_of_one()
+        self._pool = _single_process_pool()
 
-    def begin(self) -> None:
+    def start(self) -> None:
         self._pool.submit(int)
 
     def run(self, check: Callable[..., T], arguments: tuple[Any, ...], seconds: float) -> T:
         try:
             return self._pool.submit(check, *arguments).result(seconds)
         except (BrokenProcessPool, TimeoutError):
-            self.end()
-            self._pool = _pool_of_one()
+            self.kill()
+            self._pool = _single_process_pool()
             raise
 
-    def end(self) -> None:
+    def kill(self) -> None:
         """Kill the process without waiting for its current validation, which may be stuck."""
         for process in list((self._pool._processes or {}).values()):
             process.kill()
         self._pool.shutdown(wait=True, cancel_futures=True)
 
 
-def _pool_of_one() -> ProcessPoolExecutor:
+def _single_process_pool() -> ProcessPoolExecutor:
     # Spawn rather than fork, so that the child inherits none of the master's connections.
     spawning = multiprocessing.get_context("spawn")
-    return ProcessPoolExecutor(1, mp_context=spawning, initializer=_begin)
+    return ProcessPoolExecutor(1, mp_context=spawning, initializer=_init_process)
 
 
-def _begin() -> None:
+def _init_process() -> None:
     follow_parent()
     os.nice(5)

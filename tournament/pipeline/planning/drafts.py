@@ -11,7 +11,7 @@ from django.db import transaction
 
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.accounts.models import User
-from tournament.domain.accounts.names import free_slug, same_name_key
+from tournament.domain.accounts.names import same_name_key, unique_slug
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
@@ -45,7 +45,7 @@ def create_tournament(
     )
     with transaction.atomic():
         taken = {*RESERVED_SLUGS, *Tournament.objects.order_by().values_list("slug", flat=True)}
-        tournament.slug = free_slug(name, taken, "tournament", 80)
+        tournament.slug = unique_slug(name, taken, "tournament", 80)
         tournament.full_clean()
         tournament.save()
         tournament.teams.set(teams)

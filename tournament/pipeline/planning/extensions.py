@@ -17,24 +17,24 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from tournament.core.errors import Refusal
-from tournament.core.sandbox_backends import await_numpy, missing_numpy
+from tournament.core.sandbox_backends import missing_numpy, request_numpy
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.audit import MAX_SENTENCE, record
-from tournament.domain.tournaments.entrants import agents_of, place_after, places_of
+from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH, record
+from tournament.domain.tournaments.entrants import agents_of, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.pipeline import controls
-from tournament.pipeline.blockers import obstacle
+from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import Actor
 from tournament.pipeline.job_specs import layouts_of, spec_of
 from tournament.pipeline.planning.jobs import add_jobs
 from tournament.pipeline.planning.pins import pins_for
-from tournament.pipeline.planning.start import note_participants
+from tournament.pipeline.planning.start import record_participants
 from tournament.pipeline.submissions import in_flight
 from tournament.pipeline.submissions.checks import HAD_NUMPY
-from tournament.results.notices.services import News, tell_teams
+from tournament.results.notices.services import Notification, notify_teams
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ def extend(
     until = until or now
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
-        _check(row, team, until)
+        _validate_extension(row, team, until)
         given = {"until": until, "reason": reason, "outcome": ""}
         longer = row.extensions.filter(team=team, outcome="", until__gt=until).first()
         extension, _ = row.extensions.update_or_create(team=team, defaults=given)
@@ -71,7 +71,7 @@ def extend(
 
 
 @transaction.atomic
-def withdraw(*, extension: Extension, actor: Actor) -> None:
+def revoke(*, extension: Extension, actor: Actor) -> None:
     """Revoke an extension. Raise Refusal if it has already been settled."""
     # The common deadline applies to the team again, so a reminder may be due.
     Tournament.objects.filter(pk=extension.tournament_id).update(reminded_of=None)
@@ -80,7 +80,7 @@ def withdraw(*, extension: Extension, actor: Actor) -> None:
     _announce(extension, "extend", f"The extension for {extension.team} was revoked.", actor)
 
 
-def ended() -> QuerySet[Extension]:
+def unsettled_extensions() -> QuerySet[Extension]:
     """Return the extensions in started tournaments that have ended but are not yet settled."""
     over = deadlines.earliest_open() - deadlines.GRACE
     waiting = Extension.objects.filter(outcome="", until__lt=over)
@@ -96,15 +96,15 @@ def settle(extension: Extension) -> Outcome | None:
     """
     stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
     seen = in_flight.stored_count(*stored, team=extension.team_id)
-    entrant = place_after(extension)
+    entrant = entrant_after_extension(extension)
     agent = next(iter(agents_of([entrant])), None)
     lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
     if lacks_numpy and missing_numpy():
-        await_numpy()
+        request_numpy()
         return None
     if entrant.is_awaited:
         return None
-    with controls.changing(extension.tournament) as row:
+    with controls.locked_tournament(extension.tournament) as row:
         same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")
         if not same.exists() or row.state not in STARTED_STATES:
             return None
@@ -113,11 +113,11 @@ def settle(extension: Extension) -> Outcome | None:
         refused = False
         try:
             if agent is None:
-                raise Refusal(f"{entrant.why}.")
+                raise Refusal(f"{entrant.explanation}.")
             image = pins_for(row.backend, [agent]).image if lacks_numpy else ""
             outcome = _enter(row, agent, image, on_time=extension.reason == in_flight.REASON)
         except Refusal as refusal:
-            outcome = f"{entrant.team} could not enter: {refusal}"[:MAX_SENTENCE]
+            outcome = f"{entrant.team} could not enter: {refusal}"[:MAX_MESSAGE_LENGTH]
             refused = True
         same.update(outcome=outcome)
         key = _announce(extension, "enter", outcome, None)
@@ -128,7 +128,7 @@ def settle(extension: Extension) -> Outcome | None:
     return Outcome(outcome, refused)
 
 
-def _check(tournament: Tournament, team: Team, until: datetime) -> None:
+def _validate_extension(tournament: Tournament, team: Team, until: datetime) -> None:
     closes = deadlines.common_deadline(tournament)
     if tournament.state == TournamentState.CANCELLED:
         raise Refusal(f"{tournament} has been cancelled.")
@@ -140,16 +140,18 @@ def _check(tournament: Tournament, team: Team, until: datetime) -> None:
     if until < closes:
         deadline = deadlines.format_moment(closes, tournament.course.zone)
         raise Refusal(f"Choose a time after the tournament's deadline ({deadline}).")
-    if not tournament.started_at and not places_of(tournament, team):
+    if not tournament.started_at and not entrants_of(tournament, team):
         raise Refusal(f"{team} is not in this tournament. Edit the draft to add the team first.")
 
 
-def _announce(extension: Extension, action: str, sentence: str, actor: Actor) -> str:
+def _announce(extension: Extension, action: str, message: str, actor: Actor) -> str:
     """Log the event and notify the team. Return the key of the notification."""
     tournament = extension.tournament
-    event = record(tournament=tournament, actor=actor, action=action, sentence=sentence)
-    notification = News(f"event-{event.pk}", tournament.name, sentence, "my-team/", "My team")
-    tell_teams(tournament.course_id, {extension.team_id: notification})
+    event = record(tournament=tournament, actor=actor, action=action, sentence=message)
+    notification = Notification(
+        f"event-{event.pk}", tournament.name, message, "my-team/", "My team"
+    )
+    notify_teams(tournament.course_id, {extension.team_id: notification})
     return notification.key
 
 
@@ -178,7 +180,7 @@ def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -
     entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
     entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
     layouts = layouts_of(tournament)
-    if why := obstacle(spec_of(tournament, tournament.slug, entry, entry, layouts)):
+    if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
         raise Refusal(why)
     controls.reopen(tournament, pair=True)
     if existing and tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
@@ -197,7 +199,7 @@ def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -
         sizes = Counter(other.group for other in entries.values() if other.group)
         entry.group = min(sizes, key=sizes.__getitem__, default=0)
     entry.save()
-    note_participants([entry])
+    record_participants([entry])
     return (
         f"{agent.team} joined the tournament with v{agent.version}. Only its own pairings will be"
         " played."

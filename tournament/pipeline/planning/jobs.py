@@ -13,14 +13,14 @@ from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState, TournamentState
 from tournament.pipeline.blockers import pause
 from tournament.pipeline.job_specs import layouts_of, spec_of
-from tournament.pipeline.planning.pairing import Meeting, Pairer, Step
+from tournament.pipeline.planning.pairing import Pairer, PairingStep, PlannedPairing
 
 log = logging.getLogger(__name__)
 
-AT_ONCE = 200
+BATCH_SIZE = 200
 
 
-def out_of_jobs() -> QuerySet[Tournament]:
+def tournaments_needing_jobs() -> QuerySet[Tournament]:
     """Return the running tournaments that have played all their jobs but have more to be paired."""
     open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
@@ -32,7 +32,7 @@ def add_due_jobs() -> None:
 
     If pairing fails, the tournament is paused with an error message.
     """
-    for tournament in out_of_jobs():
+    for tournament in tournaments_needing_jobs():
         try:
             add_jobs(tournament)
         except OperationalError:
@@ -53,27 +53,27 @@ def add_jobs(tournament: Tournament) -> None:
     step, written = pairer.next_step(), len(pairer.jobs)
     teams = len(pairer.teams)
     planned = tournament.schedule.jobs(teams, len(pairer.entries) - teams)
-    batches = _parts(step)
+    batches = _batches(step)
     for batch in batches:
-        jobs = [_job(tournament, pairing, layouts) for pairing in batch]
+        jobs = [_build_job(tournament, pairing, layouts) for pairing in batch]
         with transaction.atomic():
             row = Tournament.objects.select_for_update().get(pk=tournament.pk)
             if not row.is_live or (row.events.count(), row.jobs.count()) != (events, written):
                 return
-            Job.objects.bulk_create(jobs, batch_size=AT_ONCE)
+            Job.objects.bulk_create(jobs, batch_size=BATCH_SIZE)
             Entry.objects.bulk_update(step.changed, ["byes", "in_final_since"])
             written += len(jobs)
             row.unpaired = 0 if step.is_last and batch is batches[-1] else max(1, planned - written)
             row.save(update_fields=["unpaired"])
 
 
-def _parts(step: Step) -> list[list[Meeting]]:
-    if step.is_round or not step.meetings:
-        return [step.meetings]
-    return [step.meetings[at : at + AT_ONCE] for at in range(0, len(step.meetings), AT_ONCE)]
+def _batches(step: PairingStep) -> list[list[PlannedPairing]]:
+    if step.is_round or not step.pairings:
+        return [step.pairings]
+    return [step.pairings[at : at + BATCH_SIZE] for at in range(0, len(step.pairings), BATCH_SIZE)]
 
 
-def _job(tournament: Tournament, pairing: Meeting, layouts: list[Layout]) -> Job:
+def _build_job(tournament: Tournament, pairing: PlannedPairing, layouts: list[Layout]) -> Job:
     """Build an unsaved job for a pairing.
 
     A job against a removed team is created as cancelled, so that it can be played if the team is

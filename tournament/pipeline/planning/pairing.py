@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from django.utils import timezone
 
-from pacman_engine.job_random import Lots
+from pacman_engine.job_random import JobRandom
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System, round_robin
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -20,11 +20,11 @@ from tournament.domain.tournaments.states import OPEN_JOB_STATES
 from tournament.pipeline.planning import swiss
 from tournament.results.ratings.bradley_terry import UNKNOWN, Fit
 from tournament.results.ratings.leaderboard import leaderboard
-from tournament.results.ratings.pair_counts import sums_of_jobs
+from tournament.results.ratings.pair_counts import count_job_outcomes
 from tournament.results.standings import aggregates, systems
 
 
-class Meeting(NamedTuple):
+class PlannedPairing(NamedTuple):
     round: int
     first: Entry
     second: Entry
@@ -32,19 +32,19 @@ class Meeting(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Step:
+class PairingStep:
     """The pairings that can be created next.
 
     `changed` lists the entries that received a bye or qualified for the final.
     """
 
-    meetings: list[Meeting] = field(default_factory=list)
+    pairings: list[PlannedPairing] = field(default_factory=list)
     changed: list[Entry] = field(default_factory=list)
     is_round: bool = False  # a round must be stored in a single transaction
     is_last: bool = False
 
 
-def groups_of(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
+def assign_groups(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
     """Assign teams to groups, and return a dict from team ID to group number.
 
     Teams are distributed in snake order by leaderboard rank, with ties broken at random. The dict
@@ -54,7 +54,7 @@ def groups_of(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
         return {}
     ranks = {line.team.pk: line.rank for line in leaderboard(course=tournament.course_id)}
     order = sorted(
-        (ranks.get(team.pk, len(ranks) + 1), _lot(tournament, number), team.pk)
+        (ranks.get(team.pk, len(ranks) + 1), _tiebreaker(tournament, number), team.pk)
         for number, team in enumerate(teams, 1)
         if not team.is_baseline
     )
@@ -63,8 +63,8 @@ def groups_of(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
     return {team: snake[place % len(snake)] for place, (*_, team) in enumerate(order)}
 
 
-def _lot(tournament: Tournament, entry: int) -> int:
-    return Lots(tournament.secret, tournament.slug, "pairing").number(2**64, entry)
+def _tiebreaker(tournament: Tournament, entry: int) -> int:
+    return JobRandom(tournament.secret, tournament.slug, "pairing").number(2**64, entry)
 
 
 class Pairer:
@@ -75,52 +75,56 @@ class Pairer:
         self.entries = list(tournament.entries.select_related("team", "agent").order_by("number"))
         self.teams = [entry for entry in self.entries if not entry.team.is_baseline]
         self.jobs = list(tournament.jobs.values_list("round", "first", "second", "one_sided"))
-        self.is_playing = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exists()
+        self.has_open_jobs = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exists()
 
-    def next_step(self) -> Step:
+    def next_step(self) -> PairingStep:
         existing = {(number, frozenset(ids)) for number, *ids, _ in self.jobs}
         missing = [
             one
-            for one in self._certain()
+            for one in self._fixed_pairings()
             if (one.round, frozenset((one.first.pk, one.second.pk))) not in existing
         ]
         is_swiss = self.tournament.system == System.SWISS
         has_groups = len({entry.group for entry in self.teams}) > 1
         final_pending = has_groups and not any(entry.in_final_since for entry in self.teams)
-        if missing or self.is_playing or not (is_swiss or final_pending):
-            return Step(missing, is_last=not (is_swiss or final_pending))
-        return self._swiss() if is_swiss else self._finalists()
+        if missing or self.has_open_jobs or not (is_swiss or final_pending):
+            return PairingStep(missing, is_last=not (is_swiss or final_pending))
+        return self._next_swiss_step() if is_swiss else self._choose_finalists()
 
-    def _certain(self) -> Iterator[Meeting]:
+    def _fixed_pairings(self) -> Iterator[PlannedPairing]:
         """Yield the pairings that do not depend on any future result."""
         rounds = self.tournament.rounds
         if self.tournament.system == System.ROUND_ROBIN:
-            yield from self._all_against_all(self.entries)
+            yield from self._round_robin(self.entries)
             return
         baselines = [entry for entry in self.entries if entry.team.is_baseline]
-        yield from (Meeting(1, team, baseline) for baseline in baselines for team in self.teams)
+        yield from (
+            PlannedPairing(1, team, baseline) for baseline in baselines for team in self.teams
+        )
         for group in sorted({entry.group for entry in self.teams} - {0}):
-            yield from self._all_against_all([one for one in self.teams if one.group == group])
-        yield from self._all_against_all([one for one in self.teams if one.in_final_since], rounds)
+            yield from self._round_robin([one for one in self.teams if one.group == group])
+        yield from self._round_robin([one for one in self.teams if one.in_final_since], rounds)
 
-    def _all_against_all(self, entries: list[Entry], after: int = 0) -> Iterator[Meeting]:
+    def _round_robin(self, entries: list[Entry], after: int = 0) -> Iterator[PlannedPairing]:
         for number in range(1, self.tournament.rounds + 1):
             for first, second in round_robin(len(entries), number):
-                yield Meeting(after + number, entries[first], entries[second])
+                yield PlannedPairing(after + number, entries[first], entries[second])
 
-    def _finalists(self) -> Step:
+    def _choose_finalists(self) -> PairingStep:
         """Promote the best teams of each group to the final, breaking ties at random."""
         by_key = {entry.pk: entry for entry in self.teams}
         best: list[Entry] = []
-        played = aggregates.played(self.tournament)
+        played = aggregates.counted_results(self.tournament)
         for places in systems.stages(self.tournament, self.teams, played).values():
-            places.sort(key=lambda one: (one.rank, _lot(self.tournament, by_key[one.key].number)))
+            places.sort(
+                key=lambda one: (one.rank, _tiebreaker(self.tournament, by_key[one.key].number))
+            )
             best += [by_key[place.key] for place in places[: self.tournament.finalists]]
         for entry in best:
             entry.in_final_since = timezone.now()
-        return Step(changed=best, is_last=not best)
+        return PairingStep(changed=best, is_last=not best)
 
-    def _swiss(self) -> Step:
+    def _next_swiss_step(self) -> PairingStep:
         """Pair the next Swiss round, or first the make-up pairings of teams that missed a round."""
         teams = {entry.pk for entry in self.teams}
         jobs = [job for job in self.jobs if job[2] in teams]
@@ -132,23 +136,25 @@ class Pairer:
         active = {entry.pk: entry for entry in self.teams if entry.is_active}
         for number in range(1, last + 1):
             behind = [key for key in active if (number, key) not in paired]
-            if behind and (pairings := list(self._make_up(number, behind, active, met))):
-                return Step(pairings, is_round=True)
+            if behind and (pairings := list(self._make_up_pairings(number, behind, active, met))):
+                return PairingStep(pairings, is_round=True)
         on_time = sum(number == 1 and not one_sided for number, *_, one_sided in jobs + byes)
         rounds = self.tournament.schedule.swiss_rounds(2 * on_time or len(active))
         if last >= rounds or len(active) < 2:
-            return Step(is_last=True)
+            return PairingStep(is_last=True)
         points = self._points(last + 1, active)
         pairs = swiss.pair(list(points), points, met, rounds)
         with_bye = [active[one] for one, other in pairs if other == swiss.BYE]
         for entry in with_bye:
             entry.add_bye(last + 1)
-        pairings = [Meeting(last + 1, active[a], active[b]) for a, b in pairs if b != swiss.BYE]
-        return Step(pairings, with_bye, is_round=True, is_last=not pairs)
+        pairings = [
+            PlannedPairing(last + 1, active[a], active[b]) for a, b in pairs if b != swiss.BYE
+        ]
+        return PairingStep(pairings, with_bye, is_round=True, is_last=not pairs)
 
-    def _make_up(
+    def _make_up_pairings(
         self, number: int, behind: list[int], active: dict[int, Entry], met: set[frozenset[int]]
-    ) -> Iterator[Meeting]:
+    ) -> Iterator[PlannedPairing]:
         """Yield make-up pairings for the teams in `behind`, which missed round `number`.
 
         Each team is paired with the nearest new opponent in the standings before that round.
@@ -163,7 +169,9 @@ class Pairer:
             if distances:
                 *_, other = min(distances)
                 met.add(frozenset((key, other)))
-                yield Meeting(number, active[key], active[other], one_sided=other not in behind)
+                yield PlannedPairing(
+                    number, active[key], active[other], one_sided=other not in behind
+                )
                 behind[:] = [one for one in behind if one not in (key, other)]
 
     def _points(self, before: int, active: dict[int, Entry]) -> dict[int, int]:
@@ -171,13 +179,13 @@ class Pairer:
 
         Ties are broken by rating and then at random.
         """
-        played = aggregates.played(self.tournament)
+        played = aggregates.counted_results(self.tournament)
         jobs = [job for job in played if job.round < before or job.second not in active]
         table = systems.swiss_tallies(self.tournament, self.entries, jobs, before)
-        strengths = Fit(sums_of_jobs(jobs)).strengths
+        strengths = Fit(count_job_outcomes(jobs)).strengths
 
         def sort_key(key: int) -> tuple[int, float, int]:
             strength = round(strengths.get(key, UNKNOWN).mean, 2)
-            return table[key].points, strength, _lot(self.tournament, active[key].number)
+            return table[key].points, strength, _tiebreaker(self.tournament, active[key].number)
 
         return {key: table[key].points for key in sorted(active, key=sort_key, reverse=True)}

@@ -6,13 +6,13 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from pacman_engine.teams.limits import TimeLimits
-from tournament.core.sandbox_backends import await_numpy, missing_numpy, standing
+from tournament.core.sandbox_backends import backend_status, missing_numpy, request_numpy
 from tournament.domain.agents.models import Agent
-from tournament.domain.tournaments.entrants import Place, Reason, agents_of, places_of
-from tournament.domain.tournaments.estimate import MATCHES_PER_JOB, Estimate, before_start
+from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason, agents_of, entrants_of
+from tournament.domain.tournaments.estimate import MATCHES_PER_JOB, Estimate, estimate_duration
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.models import Backend, Tournament
-from tournament.pipeline.errors import not_here, wrong_size
+from tournament.pipeline.errors import backend_unavailable_message, size_error
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 
@@ -21,7 +21,7 @@ from tournament.pipeline.submissions.checks import HAD_NUMPY
 class Plan:
     """The entrants, size and cost of a tournament if it started now, without waiting for checks."""
 
-    places: list[Place]
+    places: list[Entrant]
     schedule: Schedule
     estimate: Estimate
     worst_case: WorstCase
@@ -33,24 +33,24 @@ class Plan:
         return agents_of(self.places)
 
     @cached_property
-    def entering(self) -> list[Place]:
+    def entering(self) -> list[Entrant]:
         """The teams that would take part."""
         return [entrant for entrant in self.places if entrant.agent]
 
     @cached_property
-    def awaited(self) -> list[Place]:
+    def awaited(self) -> list[Entrant]:
         """The teams whose newest submission is still being checked."""
         return [entrant for entrant in self.places if entrant.is_awaited]
 
     @cached_property
-    def left_out(self) -> list[Place]:
+    def left_out(self) -> list[Entrant]:
         """The teams that would not take part."""
         return [entrant for entrant in self.places if entrant.agent is None]
 
     @property
     def native_only(self) -> int:
         """The number of teams whose newest submission is skipped as it only runs natively."""
-        return sum(entrant.reason == Reason.NATIVE for entrant in self.places)
+        return sum(entrant.reason == NotPlayingReason.NATIVE for entrant in self.places)
 
     @property
     def jobs(self) -> int:
@@ -71,11 +71,11 @@ class Plan:
         """The reason why the tournament cannot start without waiting for pending checks, or ""."""
         return self._problem_with(self.entering)
 
-    def _problem_with(self, places: list[Place]) -> str:
-        return wrong_size(self.schedule, *_sizes(places)) or self.backend_problem
+    def _problem_with(self, places: list[Entrant]) -> str:
+        return size_error(self.schedule, *_count_teams(places)) or self.backend_problem
 
 
-def _sizes(places: list[Place]) -> tuple[int, int]:
+def _count_teams(places: list[Entrant]) -> tuple[int, int]:
     """Return the number of student teams and the number of baseline teams."""
     baselines = len([entrant for entrant in places if entrant.team.is_baseline])
     return len(places) - baselines, baselines
@@ -83,27 +83,27 @@ def _sizes(places: list[Place]) -> tuple[int, int]:
 
 def plan_of(tournament: Tournament) -> Plan:
     """Build the plan for starting the tournament now, using a fixed number of queries."""
-    places = places_of(tournament)
-    jobs = tournament.schedule.jobs(*_sizes([entrant for entrant in places if entrant.agent]))
+    places = entrants_of(tournament)
+    jobs = tournament.schedule.jobs(*_count_teams([entrant for entrant in places if entrant.agent]))
     return Plan(
         places=places,
         schedule=tournament.schedule,
-        estimate=before_start(jobs=jobs, length=tournament.length),
+        estimate=estimate_duration(jobs=jobs, length=tournament.length),
         worst_case=WorstCase.of(
             jobs=jobs,
             length=tournament.length,
             limits={**TimeLimits().document(), **tournament.limits},
         ),
-        backend_problem=_lacks_backend(tournament) or _lacks_numpy(tournament, places),
+        backend_problem=_backend_problem(tournament) or _numpy_problem(tournament, places),
     )
 
 
-def _lacks_backend(tournament: Tournament) -> str:
-    found = standing(tournament.backend)
-    return "" if found.complete else not_here(found)
+def _backend_problem(tournament: Tournament) -> str:
+    found = backend_status(tournament.backend)
+    return "" if found.complete else backend_unavailable_message(found)
 
 
-def _lacks_numpy(tournament: Tournament, places: list[Place]) -> str:
+def _numpy_problem(tournament: Tournament, places: list[Entrant]) -> str:
     """Return an error message if a submission needs numpy and numpy is unavailable, or else "".
 
     In the error case, also request a build of the numpy image.
@@ -115,5 +115,5 @@ def _lacks_numpy(tournament: Tournament, places: list[Place]) -> str:
     team = used.order_by().values_list("team__name", flat=True).first()
     if not team:
         return ""
-    await_numpy()
+    request_numpy()
     return f"The submission of {team} needs numpy. {missing_numpy()}"

@@ -18,21 +18,21 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from pymw_bridge.interpreter.errors import InterpreterError
-from tournament.core.http.arrival_time import arrived
+from tournament.core.http.arrival_time import arrival_time
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Membership
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.audit import GIVEN_UP, record
-from tournament.domain.tournaments.entrants import Place, awaited, is_broken
+from tournament.domain.tournaments.audit import START_FAILED, record
+from tournament.domain.tournaments.entrants import Entrant, awaited_agents, has_check_error
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.domain.tournaments.transitions import IllegalTransition, move, refuse_move
+from tournament.domain.tournaments.transitions import IllegalTransition, check_transition, move
 from tournament.pipeline import controls
-from tournament.pipeline.errors import TOO_FEW, CannotStart, ChangedMeanwhile
+from tournament.pipeline.errors import TOO_FEW_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
 from tournament.pipeline.planning.jobs import add_jobs
-from tournament.pipeline.planning.pairing import groups_of
+from tournament.pipeline.planning.pairing import assign_groups
 from tournament.pipeline.planning.pins import Pins, pins_for
 from tournament.pipeline.planning.plan import Plan, plan_of
 from tournament.pipeline.submissions.in_flight import stored_count
@@ -40,15 +40,15 @@ from tournament.pipeline.submissions.in_flight import stored_count
 log = logging.getLogger(__name__)
 
 Actor = User | None
-BATCH = 200
+BATCH_SIZE = 200
 # The fields that a start plan depends on. They must be unchanged when the start is committed.
-DECISIVE = ("state", "all_ready", "rules", "limits", "backend", "layouts", "length", "rounds",
+PLANNED_FIELDS = ("state", "all_ready", "rules", "limits", "backend", "layouts", "length", "rounds",
             "submissions_close_at", "start_asked_at", "secret", "system", "group_size",
             "finalists", "baselines")  # fmt: skip
 MAX_ATTEMPTS = 5
 """Maximum number of times that a start is planned while new submissions keep being stored."""
 SUPERSEDED = "This extension had no effect, because the tournament's deadline was later."
-PATIENCE = timedelta(hours=1)
+AUTO_START_TIMEOUT = timedelta(hours=1)
 """Maximum time that an automatic start waits for checks, or for a runtime image to be built."""
 
 
@@ -72,11 +72,11 @@ class _OutdatedPlan(Exception):
 def _start(
     tournament: Tournament, actor: Actor, must_wait: Callable[[list[Agent]], bool]
 ) -> Tournament:
-    refuse_move(tournament, TournamentState.RUNNING)
+    check_transition(tournament, TournamentState.RUNNING)
     for _ in range(MAX_ATTEMPTS):
         with suppress(_OutdatedPlan):
             return _try_to_start(tournament, actor, must_wait)
-    raise ChangedMeanwhile
+    raise ConcurrentChange
 
 
 def _try_to_start(
@@ -93,31 +93,31 @@ def _try_to_start(
     pins = _pins(tournament, plan)
     layouts_of(tournament)
     if waits:
-        return _wait(tournament, plan, actor)
-    started = _begin(tournament, plan, pins, actor, is_current=lambda: count() == seen)
+        return _wait_for_checks(tournament, plan, actor)
+    started = _commit_start(tournament, plan, pins, actor, is_current=lambda: count() == seen)
     add_jobs(started)
     started.refresh_from_db()
     return started
 
 
-def due() -> QuerySet[Tournament]:
+def drafts_due_to_start() -> QuerySet[Tournament]:
     """Return the drafts that are set to start automatically and whose deadline has passed."""
     drafts = Tournament.objects.filter(state=TournamentState.DRAFT, starts_itself=True)
     return drafts.filter(submissions_close_at__lt=deadlines.earliest_open() - deadlines.GRACE)
 
 
 @transaction.atomic
-def start_due(tournament: Tournament) -> None:
+def request_auto_start(tournament: Tournament) -> None:
     """Mark a draft as starting if its automatic start is due.
 
     `start_ready_tournaments` completes the start later.
     """
-    for draft in due().select_for_update().filter(pk=tournament.pk):
+    for draft in drafts_due_to_start().select_for_update().filter(pk=tournament.pk):
         move(draft, TournamentState.STARTING, start_asked_at=timezone.now())
         record(tournament=draft, action="wait", sentence="The submission deadline passed.")
 
 
-def recall(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
+def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
     """Turn a tournament that is waiting to start back into a draft.
 
     Pass `why` if the site itself abandoned the start. The reason is recorded in the activity log.
@@ -128,72 +128,77 @@ def recall(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.DRAFT)
         move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False)
         message = f"The tournament could not start. {why}" if why else "Reverted to draft."
-        action = GIVEN_UP if why else "recall"
+        action = START_FAILED if why else "recall"
         record(tournament=row, actor=actor, action=action, sentence=message)
 
 
-def decided() -> list[Tournament]:
+def ready_to_start() -> list[Tournament]:
     """Return the starting tournaments that have finished waiting for checks, oldest first."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
     return [
         tournament
         for tournament in waiting.order_by("pk")
-        if not _waits(tournament, awaited(tournament))
+        if not _must_wait(tournament, awaited_agents(tournament))
     ]
 
 
-def _waits(tournament: Tournament, agents: list[Agent]) -> bool:
+def _must_wait(tournament: Tournament, agents: list[Agent]) -> bool:
     if not tournament.starts_itself:
         return bool(agents)
-    return _is_patient(tournament) and not all(map(is_broken, agents))
+    return _is_within_timeout(tournament) and not all(map(has_check_error, agents))
 
 
-def _is_patient(tournament: Tournament) -> bool:
+def _is_within_timeout(tournament: Tournament) -> bool:
     asked = tournament.start_asked_at
-    return tournament.starts_itself and asked is not None and timezone.now() < asked + PATIENCE
+    return (
+        tournament.starts_itself
+        and asked is not None
+        and timezone.now() < asked + AUTO_START_TIMEOUT
+    )
 
 
-def begin_decided() -> None:
+def start_ready_tournaments() -> None:
     """Start every tournament that has finished waiting for checks.
 
     Safe to call at any time, even from several processes at once. A tournament that cannot start
     reverts to a draft, and the reason is logged. A scheduled tournament with too few teams is
     cancelled instead.
     """
-    for tournament in decided():
+    for tournament in ready_to_start():
         try:
-            _start(tournament, None, partial(_waits, tournament))
-        except (ChangedMeanwhile, IllegalTransition):
+            _start(tournament, None, partial(_must_wait, tournament))
+        except (ConcurrentChange, IllegalTransition):
             log.info("%s changed while it was starting; retrying", tournament)
         except CannotStart as problem:
             if not (
-                _is_patient(tournament) and str(problem) == plan_of(tournament).backend_problem
+                _is_within_timeout(tournament)
+                and str(problem) == plan_of(tournament).backend_problem
             ):
-                _give_up(tournament, str(problem))
+                _abandon_start(tournament, str(problem))
         except OperationalError:
             log.warning("Could not start %s; retrying", tournament, exc_info=True)
         except Exception as error:
             log.exception("Could not start %s", tournament)
-            _give_up(
+            _abandon_start(
                 tournament,
                 f"A server error occurred ({type(error).__name__}). The site's operator can find"
                 " the details in the master process's log.",
             )
 
 
-def _give_up(tournament: Tournament, why: str) -> None:
+def _abandon_start(tournament: Tournament, why: str) -> None:
     with suppress(IllegalTransition):  # somebody else has already changed its state
-        if tournament.night and why == TOO_FEW:
+        if tournament.night and why == TOO_FEW_TEAMS:
             controls.cancel(tournament=tournament, actor=None, why=why)
         else:
-            recall(tournament=tournament, actor=None, why=why)
+            revert_to_draft(tournament=tournament, actor=None, why=why)
 
 
-def will_begin() -> bool:
+def has_pending_start() -> bool:
     """Return True if a tournament is waiting for checks and will start without manual action."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
     return any(
-        tournament.starts_itself or not any(map(is_broken, awaited(tournament)))
+        tournament.starts_itself or not any(map(has_check_error, awaited_agents(tournament)))
         for tournament in waiting
     )
 
@@ -205,36 +210,38 @@ def _pins(tournament: Tournament, plan: Plan) -> Pins:
         raise CannotStart(str(error)) from error
 
 
-def _wait(tournament: Tournament, plan: Plan, actor: Actor) -> Tournament:
+def _wait_for_checks(tournament: Tournament, plan: Plan, actor: Actor) -> Tournament:
     if tournament.state == TournamentState.STARTING:
         return tournament
     with transaction.atomic():
-        draft = _unchanged(tournament)
-        move(draft, TournamentState.STARTING, start_asked_at=arrived())
+        draft = _lock_if_unchanged(tournament)
+        move(draft, TournamentState.STARTING, start_asked_at=arrival_time())
         names = ", ".join(str(entrant.other) for entrant in plan.awaited)
         message = f"Asked to start the tournament. Waiting for the checks of {names}."
         record(tournament=draft, actor=actor, action="wait", sentence=message)
     return draft
 
 
-def _begin(
+def _commit_start(
     tournament: Tournament, plan: Plan, pins: Pins, actor: Actor, *, is_current: Callable[[], bool]
 ) -> Tournament:
-    groups = groups_of(tournament, [agent.team for agent in plan.agents])
+    groups = assign_groups(tournament, [agent.team for agent in plan.agents])
     with transaction.atomic():
-        draft = _unchanged(tournament)
+        draft = _lock_if_unchanged(tournament)
         if not is_current():
             raise _OutdatedPlan
         fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **asdict(pins)}
         move(draft, TournamentState.RUNNING, **fields)
         _close_superseded_extensions(draft)
-        entries = _enter(draft, plan.agents, groups)
+        entries = _create_entries(draft, plan.agents, groups)
         for entrant in plan.places:
             if entrant.other is not None:
-                record(tournament=draft, action="field", sentence=_passed_over(entrant))
+                record(
+                    tournament=draft, action="field", sentence=_skipped_submission_message(entrant)
+                )
         message = f"Started with {len(plan.agents)} teams and {counted(plan.jobs, 'pairing')}."
         record(tournament=draft, actor=actor, action="start", sentence=message)
-        note_participants(entries)
+        record_participants(entries)
     return draft
 
 
@@ -244,20 +251,22 @@ def _close_superseded_extensions(tournament: Tournament) -> None:
     earlier.update(outcome=SUPERSEDED)
 
 
-def _unchanged(tournament: Tournament) -> Tournament:
+def _lock_if_unchanged(tournament: Tournament) -> Tournament:
     """Lock and return the tournament's row. Raise ConcurrentChange if it changed since planning."""
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
-    if any(getattr(row, name) != getattr(tournament, name) for name in DECISIVE):
-        raise ChangedMeanwhile
+    if any(getattr(row, name) != getattr(tournament, name) for name in PLANNED_FIELDS):
+        raise ConcurrentChange
     return row
 
 
-def _passed_over(entrant: Place) -> str:
+def _skipped_submission_message(entrant: Entrant) -> str:
     plays = f"entered with v{entrant.agent.version}" if entrant.agent else "was left out"
-    return f"{entrant.team} {plays}: {entrant.why}."
+    return f"{entrant.team} {plays}: {entrant.explanation}."
 
 
-def _enter(tournament: Tournament, agents: list[Agent], groups: dict[int, int]) -> list[Entry]:
+def _create_entries(
+    tournament: Tournament, agents: list[Agent], groups: dict[int, int]
+) -> list[Entry]:
     """Create one entry per submission, and return the entries ordered by entry number."""
     Entry.objects.bulk_create(
         Entry(
@@ -273,7 +282,7 @@ def _enter(tournament: Tournament, agents: list[Agent], groups: dict[int, int]) 
     return list(tournament.entries.order_by("number"))
 
 
-def note_participants(entries: Iterable[Entry]) -> None:
+def record_participants(entries: Iterable[Entry]) -> None:
     """Record the teams' current members as participants, unaffected by later membership changes.
 
     A user who is already a participant is skipped, so nobody can take part twice by moving to a
@@ -293,5 +302,5 @@ def note_participants(entries: Iterable[Entry]) -> None:
             )
             for member in members
         ),
-        batch_size=BATCH,
+        batch_size=BATCH_SIZE,
     )

@@ -11,8 +11,8 @@ from tournament.domain.tournaments.formats import Pairing, legs
 
 BYE = 0
 """The dummy opponent of a team that has a bye. Like any opponent, it is met at most once."""
-NEIGHBOURS = 12
-_MOST = 10**9
+INITIAL_WINDOW = 12
+_MAX_COST = 10**9
 
 Met = Container[frozenset[int]]
 
@@ -33,28 +33,28 @@ def pair(order: Sequence[int], points: Mapping[int, int], met: Met, rounds: int)
 
     # Beyond half of all possible rounds, unconstrained choices could make a complete pairing
     # impossible, so use the legs of a fixed round robin.
-    safe = _open_legs(sorted(teams), met) if 2 * rounds > len(teams) else []
+    safe = _unplayed_legs(sorted(teams), met) if 2 * rounds > len(teams) else []
     found = min(safe, key=lambda leg: sum(cost(*pairing) for pairing in leg), default=[])
     window = 0
     while 2 * len(found) < len(teams) and window < len(teams):
-        window = 2 * window or NEIGHBOURS
+        window = 2 * window or INITIAL_WINDOW
         near = ((one, other) for one in teams for other in teams[position[one] + 1 :][:window])
-        found = _cheapest(
+        found = _min_cost_matching(
             {pairing: cost(*pairing) for pairing in near if frozenset(pairing) not in met}
         )
     position_pairs = sorted(sorted(map(position.__getitem__, pairing)) for pairing in found)
     return [(teams[one], teams[other]) for one, other in position_pairs]
 
 
-def _open_legs(teams: list[int], met: Met) -> list[list[Pairing]]:
+def _unplayed_legs(teams: list[int], met: Met) -> list[list[Pairing]]:
     """Return the legs (rounds) of a fixed round robin in which no two opponents have met yet."""
     named = ([(teams[one], teams[other]) for one, other in leg] for leg in legs(len(teams)))
     return [leg for leg in named if not any(frozenset(pairing) in met for pairing in leg)]
 
 
-def _cheapest(costs: Mapping[Pairing, int]) -> list[Pairing]:
+def _min_cost_matching(costs: Mapping[Pairing, int]) -> list[Pairing]:
     import networkx  # slow to import, and most processes never pair teams
 
     graph = networkx.Graph()
-    graph.add_weighted_edges_from((*pairing, _MOST - cost) for pairing, cost in costs.items())
+    graph.add_weighted_edges_from((*pairing, _MAX_COST - cost) for pairing, cost in costs.items())
     return list(networkx.max_weight_matching(graph, maxcardinality=True))

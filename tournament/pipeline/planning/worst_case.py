@@ -29,7 +29,7 @@ class WorstCase:
         return cls(jobs, seconds / SECONDS_PER_HOUR)
 
     @property
-    def words(self) -> str:
+    def hours_text(self) -> str:
         """The hours, rounded for display, such as "0.4", "12" or "1 300"."""
         if self.hours < 10:
             return f"{self.hours:.1f}"

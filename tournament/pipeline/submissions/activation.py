@@ -28,4 +28,4 @@ def choose(*, agent: Agent, user: User) -> None:
         Choice.objects.create(
             team=team, agent=None if is_newest else agent, chosen_by=user, chosen_at=arrival
         )
-        queue.after_lineup(agent)
+        queue.enqueue_for_version(agent)

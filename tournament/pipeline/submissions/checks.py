@@ -16,19 +16,19 @@ from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from pacman_engine.worker_tasks import report_at
 from tournament.core import lab
 from tournament.core.background import work
-from tournament.core.background.transient_errors import trouble
+from tournament.core.background.transient_errors import transient_cause
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.core.sandbox_backends import (
-    await_numpy,
     image_for_team,
     missing_numpy,
     offers_native,
+    request_numpy,
 )
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AGENT_TRANSITIONS, AgentState
-from tournament.domain.layouts.selectors import layouts_ahead
+from tournament.domain.layouts.selectors import upcoming_layouts
 from tournament.results.ratings import queue as rating_queue
 
 from . import trials
@@ -59,7 +59,7 @@ def run_check(check: Check) -> None:
     agent = check.agent
     archive = read_archive(store.path(agent.sha256))
     uses_numpy = settings.SANDBOX == "wasm" and imports(archive, "numpy")
-    step = await_numpy() if uses_numpy else ""
+    step = request_numpy() if uses_numpy else ""
     if step:
         work.postpone(check, report={**check.report, WAITS_FOR_NUMPY: step})
         return
@@ -69,22 +69,28 @@ def run_check(check: Check) -> None:
         HAD_NUMPY: has_numpy,
         WITHOUT_NUMPY: not may_use(archive, "numpy"),
     }
-    result = _checked(archive, agent, lambda report: _show(check, _kept(report, notes)))
-    gif_sha256 = _film(result.get("replay"), check)
+    result = _run_engine_check(
+        archive, agent, lambda report: _save_progress(check, _storable_report(report, notes))
+    )
+    gif_sha256 = _store_gif(result.get("replay"), check)
     with transaction.atomic():
-        work.finish(check, report=_kept(result, notes), gif_sha256=gif_sha256)
-        decide(agent=agent, verdict=result["verdict"], native_only=result.get("native_only", False))
+        work.finish(check, report=_storable_report(result, notes), gif_sha256=gif_sha256)
+        apply_verdict(
+            agent=agent, verdict=result["verdict"], native_only=result.get("native_only", False)
+        )
         if agent.state == AgentState.READY and settings.WHOLE_MATCHES:
             trials.queue(agent=agent)
 
 
-def _checked(archive: TeamArchive, agent: Agent, on_step: Callable[[Report], None]) -> Report:
+def _run_engine_check(
+    archive: TeamArchive, agent: Agent, on_step: Callable[[Report], None]
+) -> Report:
     """Run the engine's check and return its report, using a remote lab machine if one is free."""
     image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
-    layouts = layouts_ahead(agent.team.course_id)
+    layouts = upcoming_layouts(agent.team.course_id)
     if image is not None and not offers_native():
-        with suppress(lab.NobodyFree):
-            report: Report = lab.lend_a_hand(
+        with suppress(lab.LabUnavailable):
+            report: Report = lab.run_in_lab(
                 lab.CHECK,
                 agent.sha256,
                 image.sha256,
@@ -106,7 +112,7 @@ def _checked(archive: TeamArchive, agent: Agent, on_step: Callable[[Report], Non
     )
 
 
-def decide(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
+def apply_verdict(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
     """Set the submission's state from the verdict of its check ("ready" or "rejected")."""
     state = VERDICTS[verdict]
     if state not in AGENT_TRANSITIONS[agent.state]:
@@ -115,10 +121,10 @@ def decide(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
     agent.native_only = native_only
     agent.save(update_fields=["state", "native_only"])
     if state == AgentState.READY:
-        rating_queue.after_lineup(agent)
+        rating_queue.enqueue_for_version(agent)
 
 
-def check_again(*, agent: Agent) -> None:
+def retry_check(*, agent: Agent) -> None:
     """Requeue a check that failed because of a server error. Raise Refusal for any other check."""
     with transaction.atomic():
         check = Check.objects.select_for_update().get(agent=agent)
@@ -130,19 +136,19 @@ def check_again(*, agent: Agent) -> None:
         queue(check)
 
 
-def film_again(check: Check) -> None:
+def regenerate_gif(check: Check) -> None:
     """Re-run a check to regenerate its lost GIF, leaving the verdict and the report unchanged."""
     archive = read_archive(store.path(check.agent.sha256))
-    replay = _checked(archive, check.agent, lambda report: None).get("replay")
-    Check.objects.filter(pk=check.pk).update(gif_sha256=_film(replay, check))
+    replay = _run_engine_check(archive, check.agent, lambda report: None).get("replay")
+    Check.objects.filter(pk=check.pk).update(gif_sha256=_store_gif(replay, check))
 
 
-def _show(check: Check, report: dict[str, Any]) -> None:
+def _save_progress(check: Check, report: dict[str, Any]) -> None:
     """Save the partial report and renew the lease, if this worker still owns the check."""
-    work.keep(check, report=report)
+    work.renew_lease(check, report=report)
 
 
-def _kept(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
+def _storable_report(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
     """Return the report for storage, without the replay and with database-safe text.
 
     `notes` contains the report fields known before the check ran. Their warnings are listed first.
@@ -151,7 +157,7 @@ def _kept(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
     return {**notes, **cleaned, "warnings": [*notes["warnings"], *cleaned.get("warnings", [])]}
 
 
-def _film(replay: dict[str, Any] | None, check: Check) -> str:
+def _store_gif(replay: dict[str, Any] | None, check: Check) -> str:
     """Store a GIF of the match against the baseline team, and return its SHA-256 digest.
 
     Return an empty string if there is no replay or it cannot be rendered.
@@ -163,7 +169,7 @@ def _film(replay: dict[str, Any] | None, check: Check) -> str:
     try:
         return store.put(render_gif(replay))
     except Exception as error:
-        if trouble(error):
+        if transient_cause(error):
             raise  # the check is retried as soon as there is space for its GIF
         # A rendering failure is a server error and must not change the verdict.
         log.exception("could not render the GIF for check %s", check.pk)

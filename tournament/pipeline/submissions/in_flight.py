@@ -18,15 +18,15 @@ from datetime import datetime
 from django.db import transaction
 from django.db.models import Q
 
-from tournament.core.http.arrival_time import LONGEST, arrived, began
+from tournament.core.http.arrival_time import MAX_REQUEST_AGE, arrival_time, uncapped_arrival_time
 from tournament.domain.agents.models import Agent, Choice, Team
 from tournament.domain.courses.models import TEACHING, Enrolment
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import may_take_part
 from tournament.domain.tournaments.models import Extension, Tournament
-from tournament.domain.tournaments.states import COMING_STATES, TournamentState
-from tournament.results.notices.services import News, tell, tell_teams
+from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
+from tournament.results.notices.services import Notification, notify_teams, notify_users
 
 # Stored in `Extension.reason` and compared later, so a new wording needs a data migration.
 REASON = "Submitted on time; the server was still receiving it at the start."
@@ -46,21 +46,23 @@ def submitting(team: Team) -> Iterator[datetime]:
     Yield the request's arrival time. On exit, handle any tournament start that the submission
     missed.
     """
-    arrival = arrived()
-    first_byte = min(began(), arrival)
+    arrival = arrival_time()
+    first_byte = min(uncapped_arrival_time(), arrival)
     with transaction.atomic():
         tournaments = _lock_affected(team, first_byte)
         yield arrival
         for tournament in tournaments:
-            _catch_up(tournament, team, first_byte, arrival)
+            _handle_missed_start(tournament, team, first_byte, arrival)
 
 
-def notify_instructors(tournament: Tournament, key: str, sentence: str) -> None:
+def notify_instructors(tournament: Tournament, key: str, message: str) -> None:
     """Send a notification that links to the tournament's extensions."""
     path = f"tournaments/{tournament.slug}/extensions/"
-    notification = News(f"{key}-staff", tournament.name, sentence, path, "Extensions")
+    notification = Notification(f"{key}-staff", tournament.name, message, path, "Extensions")
     staff = Enrolment.objects.filter(course=tournament.course_id, role__in=TEACHING, has_left=False)
-    tell(tournament.course_id, dict.fromkeys(staff.values_list("user", flat=True), notification))
+    notify_users(
+        tournament.course_id, dict.fromkeys(staff.values_list("user", flat=True), notification)
+    )
 
 
 def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
@@ -68,7 +70,7 @@ def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
     minute = deadlines.minute_of(since)
     extended = Extension.objects.filter(team=team, until__gte=minute).values("tournament")
     affected = (
-        Q(state__in=COMING_STATES)
+        Q(state__in=UPCOMING_STATES)
         | Q(started_at__gte=minute)
         | Q(started_at=None, finished_at__gte=minute)
         | Q(pk__in=extended)
@@ -79,8 +81,10 @@ def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
     return list(Tournament.objects.select_for_update().filter(pk__in=keys).order_by("pk"))
 
 
-def _catch_up(tournament: Tournament, team: Team, first_byte: datetime, arrival: datetime) -> None:
-    if tournament.state in COMING_STATES and first_byte >= arrival:
+def _handle_missed_start(
+    tournament: Tournament, team: Team, first_byte: datetime, arrival: datetime
+) -> None:
+    if tournament.state in UPCOMING_STATES and first_byte >= arrival:
         return
     extension = tournament.extensions.filter(team=team).first()
     common = deadlines.cutoff(tournament)
@@ -98,15 +102,15 @@ def _catch_up(tournament: Tournament, team: Team, first_byte: datetime, arrival:
     elif arrival > cutoff:
         message = (
             f"{team} began an upload on time, but it took more than"
-            f" {LONGEST // deadlines.MINUTE} minutes and counts as late. An instructor can grant"
-            " an extension."
+            f" {MAX_REQUEST_AGE // deadlines.MINUTE} minutes and counts as late. An instructor "
+            "can grant an extension."
         )
         _announce(tournament, team, message)
     elif tournament.started_at and (extension is None or extension.outcome):
-        _admit(tournament, team, extension)
+        _grant_extension(tournament, team, extension)
 
 
-def _admit(tournament: Tournament, team: Team, settled: Extension | None) -> None:
+def _grant_extension(tournament: Tournament, team: Team, settled: Extension | None) -> None:
     until = deadlines.team_deadline(tournament, settled.until if settled else None)
     fields = {"until": until, "reason": settled.reason if settled else REASON, "outcome": ""}
     tournament.extensions.update_or_create(team=team, defaults=fields)
@@ -117,8 +121,8 @@ def _admit(tournament: Tournament, team: Team, settled: Extension | None) -> Non
     _announce(tournament, team, message)
 
 
-def _announce(tournament: Tournament, team: Team, sentence: str) -> None:
-    key = f"event-{record(tournament=tournament, action='extend', sentence=sentence).pk}"
-    notification = News(key, tournament.name, sentence, "my-team/", "My team")
-    tell_teams(tournament.course_id, {team.pk: notification})
-    notify_instructors(tournament, key, sentence)
+def _announce(tournament: Tournament, team: Team, message: str) -> None:
+    key = f"event-{record(tournament=tournament, action='extend', sentence=message).pk}"
+    notification = Notification(key, tournament.name, message, "my-team/", "My team")
+    notify_teams(tournament.course_id, {team.pk: notification})
+    notify_instructors(tournament, key, message)

@@ -21,11 +21,11 @@ from pacman_engine.replay import Replay
 from pacman_engine.teams.upload.archive import read_archive
 from tournament.core.background import work
 from tournament.core.files import store
-from tournament.core.sandbox_backends import image_for_team, not_allowed
+from tournament.core.sandbox_backends import disallowed_reason, image_for_team
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
-from tournament.domain.layouts.selectors import layouts_ahead
+from tournament.domain.layouts.selectors import upcoming_layouts
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -33,7 +33,7 @@ KIND = "trials"
 NICE = 10
 
 
-class GivesWay(Exception):
+class Preempted(Exception):
     """A trial match was interrupted by higher-priority work and will be restarted later."""
 
 
@@ -44,30 +44,32 @@ def queue(*, agent: Agent) -> None:
     """
     from pacman_engine.trial import new_trial
 
-    trial = Trial.objects.create(agent=agent, report=new_trial(layouts_ahead(agent.team.course_id)))
+    trial = Trial.objects.create(
+        agent=agent, report=new_trial(upcoming_layouts(agent.team.course_id))
+    )
     transaction.on_commit(lambda: work.wake(KIND, trial.pk))
 
 
-def due(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
+def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
     """Return the waiting trials, or none while another trial or higher-priority work is active."""
-    return waiting.none() if goes_first() or _running() else waiting
+    return waiting.none() if higher_priority_work() or _running() else waiting
 
 
-def goes_first() -> str:
+def higher_priority_work() -> str:
     """Return a label for any current work with priority over trials, or an empty string."""
-    if name := tournament_now():
+    if name := running_tournament_name():
         return f"the tournament {name}"
     others = (kind for kind in work.kinds() if kind.name != KIND)
-    return next((kind.words for kind in others if work.waits(kind)), "")
+    return next((kind.label for kind in others if work.has_due_rows(kind)), "")
 
 
-def tournament_now() -> str:
+def running_tournament_name() -> str:
     """Return the name of a running tournament, or "" if none is running."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("pk")
     return running.values_list("name", flat=True).first() or ""
 
 
-def replaced(agent: Agent) -> bool:
+def is_superseded(agent: Agent) -> bool:
     """Return True if the team has a newer ready submission, so this trial is not needed."""
     newer = Agent.objects.filter(team=agent.team_id, version__gt=agent.version)
     return newer.filter(state=AgentState.READY).exists()
@@ -76,18 +78,18 @@ def replaced(agent: Agent) -> bool:
 def run_trial(trial: Trial) -> None:
     """Play the trial's next match, then requeue the trial or, after the last match, finish it."""
     # Imported late, because every process loads this module but only workers need the game engine.
-    from pacman_engine.trial import waiting
+    from pacman_engine.trial import unplayed_indices
 
-    remaining = waiting(trial.report)
-    if not remaining or replaced(trial.agent) or not_allowed(_backend(trial)):
+    remaining = unplayed_indices(trial.report)
+    if not remaining or is_superseded(trial.agent) or disallowed_reason(_backend(trial)):
         work.finish(trial)
         return
-    if goes_first() or any(work.goes_before(other, trial) for other in _running()):
+    if higher_priority_work() or any(work.started_before(other, trial) for other in _running()):
         work.postpone(trial)
         return
     try:
-        report = _with_match(trial, remaining[0])
-    except GivesWay:
+        report = _play_match(trial, remaining[0])
+    except Preempted:
         work.postpone(trial)
         return
     if remaining[1:]:
@@ -97,13 +99,13 @@ def run_trial(trial: Trial) -> None:
         work.finish(trial, report=report)
 
 
-def _with_match(trial: Trial, index: int) -> dict[str, object]:
+def _play_match(trial: Trial, index: int) -> dict[str, object]:
     """Play one match of the trial and return the updated report. Raise Preempted if interrupted."""
     from pacman_engine.trial import play
 
     def watch(share: float) -> None:
-        if goes_first() or replaced(trial.agent):
-            raise GivesWay
+        if higher_priority_work() or is_superseded(trial.agent):
+            raise Preempted
 
     matches, backend = list(trial.report["matches"]), _backend(trial)
     archive = read_archive(store.path(trial.agent.sha256))
@@ -114,13 +116,13 @@ def _with_match(trial: Trial, index: int) -> dict[str, object]:
         image=image_for_team(archive) if backend == "wasm" else None,
         nice=NICE,
         watch=watch,
-        keep=_keep,
+        keep=_store_match_files,
     )
     matches[index] = plain_document(played)
     return {**trial.report, "matches": matches}
 
 
-def _keep(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str, Any]:
+def _store_match_files(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str, Any]:
     """Store a match's replay and logs for the viewer, and return their SHA-256 digests."""
     digests = {str(side): store.put(json.dumps([log]).encode()) for side, log in logs.items()}
     return {"replay": store.put(json.dumps(replay).encode()), "logs": digests}
@@ -134,4 +136,4 @@ def _backend(trial: Trial) -> str:
 def _running() -> list[Trial]:
     """Return the trials that a live worker is currently playing."""
     running = Trial.objects.filter(state=work.WorkState.RUNNING).defer("report")
-    return [trial for trial in running if not work.is_lost(trial)]
+    return [trial for trial in running if not work.is_abandoned(trial)]

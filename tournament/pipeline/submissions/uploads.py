@@ -16,7 +16,7 @@ from pacman_engine.teams.upload.archive import Limits, TeamArchive, read_upload
 from tournament.core.background.work import WorkState
 from tournament.core.errors import Refusal
 from tournament.core.files import store
-from tournament.core.http.arrival_time import arrived
+from tournament.core.http.arrival_time import arrival_time
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.agents.selectors import lock_team
@@ -25,7 +25,7 @@ from tournament.pipeline.submissions.in_flight import submitting
 
 from .checks import queue
 
-MOST_NOTES = 5
+MAX_NOTES = 5
 WAIT_FOR_CHECK = (
     "Your previous submission is still being checked. Submit again when the check has finished."
 )
@@ -50,14 +50,14 @@ def add_version(*, team: Team, user: User | None, filename: str, archive: TeamAr
     """
     content = archive.to_zip()
     sha256 = store.put(content)
-    with transaction.atomic(), submitting(team) if user else nullcontext(arrived()) as arrival:
+    with transaction.atomic(), submitting(team) if user else nullcontext(arrival_time()) as arrival:
         lock_team(team.pk)
         check_quota(team)
         agent = Agent.objects.create(
             team=team,
             version=_next_version(team),
             sha256=sha256,
-            filename=shown_filename(filename),
+            filename=display_filename(filename),
             size=len(content),
             uploaded_by=user,
             uploaded_at=arrival,
@@ -69,7 +69,7 @@ def add_version(*, team: Team, user: User | None, filename: str, archive: TeamAr
 
 def check_quota(team: Team) -> None:
     """Raise Refusal if the team must wait before its next upload."""
-    if open_checks(team):
+    if has_unfinished_check(team):
         raise Refusal(WAIT_FOR_CHECK)
     hour = timezone.now() - timedelta(hours=1)
     recent = Agent.objects.filter(team=team, uploaded_at__gt=hour)
@@ -83,7 +83,7 @@ def check_quota(team: Team) -> None:
     )
 
 
-def open_checks(team: Team) -> bool:
+def has_unfinished_check(team: Team) -> bool:
     """Return True if the team has a check that is queued or running."""
     unfinished = (WorkState.QUEUED, WorkState.RUNNING)
     return Check.objects.filter(
@@ -91,7 +91,7 @@ def open_checks(team: Team) -> bool:
     ).exists()
 
 
-def shown_filename(filename: str) -> str:
+def display_filename(filename: str) -> str:
     """Return the file's base name for display, with unprintable characters replaced."""
     name = re.split(r"[/\\]", filename)[-1]
     return "".join(c if c.isprintable() else "_" for c in name)[-100:] or "upload"
@@ -103,9 +103,9 @@ def _next_version(team: Team) -> int:
 
 def _first_report(archive: TeamArchive) -> dict[str, object]:
     notes = list(archive.notes)
-    if len(notes) > MOST_NOTES:
-        hidden = len(notes) - MOST_NOTES
+    if len(notes) > MAX_NOTES:
+        hidden = len(notes) - MAX_NOTES
         more = f"{hidden} more note{pluralize(hidden)} not shown. To see all notes, run"
         more += " pacman-engine check."
-        notes[MOST_NOTES:] = [more]
+        notes[MAX_NOTES:] = [more]
     return {"main": archive.main, "warnings": notes}

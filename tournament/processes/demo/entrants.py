@@ -22,7 +22,7 @@ def createTeam(firstIndex, secondIndex, isRed):
     return {name}.createTeam(firstIndex, secondIndex, isRed, {options})
 """
 OPTIONS = {"sleeper": 'after="45", seconds="1.1"'}
-MOST = len(people.STUDENTS)
+MAX_TEAMS = len(people.STUDENTS)
 DEFAULT_OPTIONS = 'after="45"'
 """Options that delay a faulty sample team's failure until after the submission check.
 
@@ -30,7 +30,7 @@ An agent's 45th move is move 177 to 180 of the match, and a check plays only 100
 """
 
 
-def entrant_names(number: int = MOST) -> list[str]:
+def entrant_names(number: int = MAX_TEAMS) -> list[str]:
     """Return the names of the first `number` sample teams, by default one per demo student."""
     return team_names()[:number]
 
@@ -46,7 +46,7 @@ def ensure_entrants(names: list[str]) -> None:
         user = people.student(number)
         team = Team.objects.filter(memberships__user=user).first()
         if team is None:
-            team = membership.found_team(user=user, name=title(name))
+            team = membership.create_team(user=user, name=title(name))
         if not team.agents.exists():
             data = archive_of(name).to_zip()
             uploads.upload(team=team, user=user, filename=f"{name}.zip", data=data)
@@ -70,7 +70,7 @@ def demo_agents() -> QuerySet[Agent]:
     return Agent.objects.filter(uploaded_by__is_demo=True).select_related("team")
 
 
-def checks_left() -> tuple[int, int]:
+def check_counts() -> tuple[int, int]:
     """Return `(unfinished, total)` counts of the checks of the demo's submissions."""
     checks = Check.objects.filter(agent__uploaded_by__is_demo=True)
     finished = checks.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()

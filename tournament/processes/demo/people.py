@@ -33,7 +33,7 @@ def instructor() -> User | None:
     return User.objects.filter(username=INSTRUCTOR, is_demo=True).first()
 
 
-def ensure_people(students: int) -> list[Login]:
+def ensure_accounts(students: int) -> list[Login]:
     """Create the missing demo accounts and return the credentials of the new ones."""
     names = [INSTRUCTOR, *STUDENTS[:students]]
     existing = {user.username: user for user in User.objects.filter(username__in=names)}
@@ -43,14 +43,14 @@ def ensure_people(students: int) -> list[Login]:
                 f"The demo needs the username {user.username}, which belongs to a real account. "
                 "Run the demo with a separate data directory: VAR_DIR=/path/to/demo make demo"
             )
-    return [_make(name) for name in names if name not in existing]
+    return [_create_account(name) for name in names if name not in existing]
 
 
 def student(number: int) -> User:
     return User.objects.get(username=STUDENTS[number], is_demo=True)
 
 
-def new_passwords() -> list[Login]:
+def reset_passwords() -> list[Login]:
     """Reset the password of every demo account and return the new credentials."""
     return [_set_password(user) for user in User.objects.filter(is_demo=True).order_by("pk")]
 
@@ -60,7 +60,7 @@ def close_accounts() -> int:
     return User.objects.filter(is_demo=True, is_active=True).update(is_active=False)
 
 
-def _make(username: str) -> Login:
+def _create_account(username: str) -> Login:
     password = _password()
     user = accounts.sign_up(username=username, email=f"{username}@demo.invalid", password=password)
     if username == INSTRUCTOR:

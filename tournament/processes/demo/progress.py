@@ -11,13 +11,13 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.processes.demo import entrants
 from tournament.processes.demo import tournament as demo_tournament
-from tournament.processes.demo.site import Stack
+from tournament.processes.demo.site import SiteProcess
 
 POLL_INTERVAL = 0.5
-PATIENCE = 300.0
+STALL_TIMEOUT = 300.0
 """Seconds without progress after which the demo is considered stuck."""
 
-Look = Callable[[], tuple[float, str]]
+ProgressProbe = Callable[[], tuple[float, str]]
 """A callback that returns the fraction done, from 0 to 1, and a note to show beside the bar."""
 
 
@@ -25,18 +25,18 @@ class Stuck(Exception):
     """Raised when the demo has made no progress for `STALL_TIMEOUT` seconds."""
 
 
-def checks(stack: Stack, out: TextIO) -> None:
+def wait_for_checks(site: SiteProcess, out: TextIO) -> None:
     """Wait until all of the demo's submissions have been checked."""
 
     def probe() -> tuple[float, str]:
-        left, total = entrants.checks_left()
+        left, total = entrants.check_counts()
         done = total - left
         return (done / total if total else 1.0), f"{done} of {total} submissions"
 
-    _watch(stack, out, "Checks", probe)
+    _watch(site, out, "Checks", probe)
 
 
-def matches(stack: Stack, out: TextIO, tournament: Tournament) -> None:
+def wait_for_matches(site: SiteProcess, out: TextIO, tournament: Tournament) -> None:
     """Wait until the tournament is finished."""
 
     def probe() -> tuple[float, str]:
@@ -47,21 +47,21 @@ def matches(stack: Stack, out: TextIO, tournament: Tournament) -> None:
             return 1.0, note
         return min(found.share, 0.999), f"{note}  {found.eta}".rstrip()
 
-    _watch(stack, out, "Matches", probe)
+    _watch(site, out, "Matches", probe)
 
 
-def pictures(stack: Stack, out: TextIO, tournament: Tournament) -> None:
+def wait_for_gifs(site: SiteProcess, out: TextIO, tournament: Tournament) -> None:
     """Wait until all queued GIFs of the tournament have been rendered or have failed."""
 
     def probe() -> tuple[float, str]:
-        found = demo_tournament.drawing(tournament)
-        share = found.over / found.total if found.total else 1.0
-        return share, f"{found.over} of {found.total} GIFs"
+        found = demo_tournament.gif_progress(tournament)
+        share = found.finished / found.total if found.total else 1.0
+        return share, f"{found.finished} of {found.total} GIFs"
 
-    _watch(stack, out, "GIFs", probe)
+    _watch(site, out, "GIFs", probe)
 
 
-def _watch(site: Stack, out: TextIO, label: str, probe: Look) -> None:
+def _watch(site: SiteProcess, out: TextIO, label: str, probe: ProgressProbe) -> None:
     bar = Progress(f"{label:<9}", 0, bar=True, log=out)
     best, last_progress_at = -1.0, time.monotonic()
     while True:
@@ -71,9 +71,9 @@ def _watch(site: Stack, out: TextIO, label: str, probe: Look) -> None:
             return bar.done()
         if share > best:
             best, last_progress_at = share, time.monotonic()
-        elif time.monotonic() - last_progress_at > PATIENCE:
+        elif time.monotonic() - last_progress_at > STALL_TIMEOUT:
             raise Stuck(
-                f"The demo has made no progress for {PATIENCE:.0f} seconds. Look for errors in "
-                f"{site.log}"
+                f"The demo has made no progress for {STALL_TIMEOUT:.0f} seconds. Look for errors "
+                f"in {site.log}"
             )
         site.pause(POLL_INTERVAL)

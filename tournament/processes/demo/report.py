@@ -19,7 +19,7 @@ from tournament.processes.demo.people import Login
 from tournament.results.standings.selectors import standings
 
 
-def logins(accounts: Iterable[Login]) -> str:
+def format_logins(accounts: Iterable[Login]) -> str:
     """Return a table of the demo accounts and their passwords, which are shown only once."""
     lines = [f"  {a.username:<6} {a.password}   {a.role}" for a in accounts]
     return "\n".join(
@@ -27,7 +27,7 @@ def logins(accounts: Iterable[Login]) -> str:
     )
 
 
-def verdicts(agents: Iterable[Agent]) -> str:
+def format_check_results(agents: Iterable[Agent]) -> str:
     """Return one line that counts the submissions that passed their check and names the rejects."""
     agents = list(agents)
     ready = sum(agent.state == AgentState.READY for agent in agents)
@@ -37,7 +37,7 @@ def verdicts(agents: Iterable[Agent]) -> str:
     )
 
 
-def table(tournament: Tournament) -> str:
+def format_standings(tournament: Tournament) -> str:
     """Return the final standings as a plain-text table."""
     head = f"{'':>3} {'team':<28} {'points':>6} {'won':>4} {'drawn':>5} {'lost':>4} "
     lines = [f"{tournament.name}, final standings", f"{head}{'score':>6} {'forfeits':>8}"]
@@ -50,7 +50,7 @@ def table(tournament: Tournament) -> str:
     return "\n".join(lines)
 
 
-def pace(tournament: Tournament) -> str:
+def format_duration(tournament: Tournament) -> str:
     """Return one line that reports how many matches were played and how long they took."""
     played = Match.objects.filter(job__tournament=tournament).count()
     if tournament.finished_at is None or tournament.started_at is None:
@@ -59,7 +59,7 @@ def pace(tournament: Tournament) -> str:
     return f"Played {played} matches in {seconds:.0f} s ({60 * played / seconds:.0f} per minute)."
 
 
-def lines(tournament: Tournament) -> list[str]:
+def verification_lines(tournament: Tournament) -> list[str]:
     """Return the lines of text that explain how to verify the tournament's results.
 
     They give the runtime image, a fingerprint of all results and a command that verifies one match.
@@ -77,7 +77,7 @@ def lines(tournament: Tournament) -> list[str]:
     match = _verifiable_match(tournament)
     if match is None:
         return played
-    return [*played, "To verify one of the matches, run:", f"  {_command(match)}"]
+    return [*played, "To verify one of the matches, run:", f"  {_verify_command(match)}"]
 
 
 def fingerprint(tournament: Tournament) -> str:
@@ -104,7 +104,7 @@ def _verifiable_match(tournament: Tournament) -> Match | None:
     return matches.order_by("job__pk", "number").first()
 
 
-def _command(match: Match) -> str:
+def _verify_command(match: Match) -> str:
     replay = store.path(match.replay_sha256)
     argv = [sys.executable, "-m", "pacman_engine", "verify", "--replay-agents", str(replay)]
     return shlex.join(argv)

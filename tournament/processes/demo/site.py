@@ -11,14 +11,14 @@ from pathlib import Path
 from django.conf import settings
 
 from tournament.processes import subprocesses
-from tournament.processes.subprocesses import manage
+from tournament.processes.subprocesses import manage_command
 
 
-class StackEnded(Exception):
+class SiteExited(Exception):
     """Raised when the site exits unexpectedly. The message has the log's path and last lines."""
 
 
-class Stack:
+class SiteProcess:
     """A running `manage.py up` process and the path of its log file."""
 
     def __init__(self, process: subprocess.Popen[bytes], log: Path) -> None:
@@ -32,14 +32,14 @@ class Stack:
         except subprocess.TimeoutExpired:
             return
         tail = "\n".join(self.log.read_text("utf-8", "replace").splitlines()[-15:])
-        raise StackEnded(f"The site stopped unexpectedly. Last lines of {self.log}:\n{tail}")
+        raise SiteExited(f"The site stopped unexpectedly. Last lines of {self.log}:\n{tail}")
 
-    def run_on(self) -> None:
+    def wait(self) -> None:
         """Wait until the site exits or the user presses Ctrl-C."""
         with suppress(KeyboardInterrupt):
             self._process.wait()
 
-    def end(self) -> None:
+    def stop(self) -> None:
         """Send SIGINT to the site and wait until it has exited."""
         with suppress(ProcessLookupError):
             self._process.send_signal(signal.SIGINT)
@@ -47,17 +47,17 @@ class Stack:
 
 
 @contextmanager
-def running(*arguments: str) -> Iterator[Stack]:
+def running_site(*arguments: str) -> Iterator[SiteProcess]:
     """Run `manage.py up ARGUMENTS` for the duration of the `with` block."""
     folder = settings.VAR / "log"
     folder.mkdir(mode=0o700, exist_ok=True)
     log = folder / "demo.log"
     with log.open("wb") as file:
         process = subprocesses.start(
-            manage("up", *arguments, "--skip-checks"), stdout=file, stderr=file
+            manage_command("up", *arguments, "--skip-checks"), stdout=file, stderr=file
         )
-    site = Stack(process, log)
+    site = SiteProcess(process, log)
     try:
         yield site
     finally:
-        site.end()
+        site.stop()

@@ -14,17 +14,17 @@ from tournament.processes.demo import entrants, people
 from tournament.results.replays.models import Gif
 
 LENGTH = 400
-LAYOUTS = 3
+LAYOUT_COUNT = 3
 """The number of bundled layouts to play on. They are picked at even intervals from the list."""
 FIXED_SEED = "a demo is a show: its lots are known to everybody"
 """The random seed of every demo tournament. It is fixed so that all demos give the same results."""
 
 
 @dataclass(frozen=True)
-class Drawing:
+class GifProgress:
     """The number of a tournament's GIFs that are finished (rendered or failed), and the total."""
 
-    over: int
+    finished: int
     total: int
 
 
@@ -41,20 +41,20 @@ def ensure_started(*, again: bool, length: int) -> Tournament:
     """
     found = latest()
     if found is None or (again and found.state == TournamentState.FINISHED):
-        found = _make(length)
+        found = _create(length)
     if found.state == TournamentState.DRAFT:
         start_tournament(tournament=found, actor=people.instructor())
         found.refresh_from_db()
     return found
 
 
-def drawing(tournament: Tournament) -> Drawing:
+def gif_progress(tournament: Tournament) -> GifProgress:
     gifs = Gif.objects.filter(match__job__tournament=tournament)
     finished = gifs.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
-    return Drawing(finished, gifs.count())
+    return GifProgress(finished, gifs.count())
 
 
-def _make(length: int) -> Tournament:
+def _create(length: int) -> Tournament:
     boards = layout_names()
     number = Tournament.objects.filter(created_by__is_demo=True).count() + 1
     return create_tournament(
@@ -64,5 +64,5 @@ def _make(length: int) -> Tournament:
         length=length,
         secret=FIXED_SEED,
         computed_by=ComputedBy.SERVER,  # A demo must not wait for volunteers' hosts.
-        layouts=boards[:: max(1, len(boards) // LAYOUTS)][:LAYOUTS],
+        layouts=boards[:: max(1, len(boards) // LAYOUT_COUNT)][:LAYOUT_COUNT],
     )

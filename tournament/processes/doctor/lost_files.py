@@ -16,10 +16,10 @@ from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
-from tournament.pipeline.blockers import obstacle
+from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import requeue
 from tournament.results.replays.models import Gif
-from tournament.results.replays.services import draw_again
+from tournament.results.replays.services import regenerate_gif
 from tournament.volunteers.models import AppFile
 
 FILES: dict[str, tuple[type[Model], tuple[str, ...]]] = {
@@ -48,15 +48,15 @@ def _referenced_files(model: type[Model], columns: Iterable[str]) -> set[str]:
 
 
 @dataclass(frozen=True)
-class MadeAgain:
+class RegenerationCounts:
     """The numbers of jobs and GIFs queued for regeneration, and of jobs that cannot be re-run."""
 
     jobs: int
-    pictures: int
-    left: int
+    gifs: int
+    skipped: int
 
 
-def make_again() -> MadeAgain:
+def regenerate() -> RegenerationCounts:
     """Requeue the jobs whose replays or logs are missing, and queue missing GIFs for rendering.
 
     A sandboxed match is fully determined by its job's spec, so its result does not change. A job is
@@ -69,11 +69,11 @@ def make_again() -> MadeAgain:
         requeue(job=job, actor=None, why=REQUEUE_REASON)
     gifs = [gif for gif in _gifs() if _can_be_rendered(gif, stored)]
     for gif in gifs:
-        draw_again(match=gif.match)
-    return MadeAgain(len(playable), len(gifs), len(lost) - len(playable))
+        regenerate_gif(match=gif.match)
+    return RegenerationCounts(len(playable), len(gifs), len(lost) - len(playable))
 
 
-def checks_without_film() -> list[Check]:
+def checks_without_gif() -> list[Check]:
     """Return the checks whose GIF is missing but whose submission is still stored, newest first."""
     stored = store.names()
     with_gif = Check.objects.exclude(gif_sha256="").select_related("agent").defer("report")
@@ -97,7 +97,7 @@ def _can_be_played(job: Job, stored: set[str]) -> bool:
     return (
         job.tournament.state != TournamentState.CANCELLED
         and job.tournament.backend == "wasm"  # Other backends' timing is machine-dependent.
-        and not obstacle(job.spec)
+        and not blocking_reason(job.spec)
         and all(team["sha256"] in stored for team in job.spec["teams"])
     )
 

@@ -14,7 +14,7 @@ from tournament.core.background import work
 from tournament.core.background.mail import UNDELIVERED, Mail
 from tournament.core.background.smtp import describe
 
-SECONDS = 10
+CONNECT_TIMEOUT = 10
 
 
 def findings() -> list[CheckMessage]:
@@ -36,7 +36,7 @@ def _undelivered(kind: work.Kind) -> list[CheckMessage]:
         return []
     return [
         Warning(
-            f"Some {kind.words} were delayed, rejected or not confirmed by the mail server "
+            f"Some {kind.label} were delayed, rejected or not confirmed by the mail server "
             f"({mails.count()} in total). Latest error: {latest.error}",
             hint="Course staff can resend or dismiss these emails at /instructor/emails/.",
             id="tournament.W041",
@@ -47,7 +47,7 @@ def _undelivered(kind: work.Kind) -> list[CheckMessage]:
 def _check_connection() -> list[CheckMessage]:
     """Connect to the mail server, and sign in if a password is set. No email is sent."""
     try:
-        with get_connection(timeout=SECONDS):
+        with get_connection(timeout=CONNECT_TIMEOUT):
             return []
     except (SMTPException, OSError) as error:
         server = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT}"

@@ -21,8 +21,8 @@ from tournament.volunteers.checks import BOINC_INTERFACES
 from tournament.volunteers.project import PREFIX
 from tournament.web.pages import proxy_check
 
-SECONDS = 10
-SILENCE = 3
+REQUEST_TIMEOUT = 10
+REJECTION_TIMEOUT = 3
 """Seconds to wait for the proxy to reject a `Content-Length` before assuming that it is
 accepted.
 """
@@ -107,7 +107,7 @@ def _check_port() -> list[CheckMessage]:
 
 def _probe_proxy() -> Iterator[CheckMessage]:
     with closing(_connection()) as connection:
-        headers = {proxy_check.HEADER: proxy_check.new_pass(), "X-Forwarded-For": FORGED_IP}
+        headers = {proxy_check.HEADER: proxy_check.new_token(), "X-Forwarded-For": FORGED_IP}
         connection.request("GET", f"/{proxy_check.PATH}", headers=headers)
         port = connection.sock.getsockname()[1]
         response = connection.getresponse()
@@ -125,7 +125,7 @@ def _probe_proxy() -> Iterator[CheckMessage]:
     else:
         seen = json.loads(content)
         yield from _check_scheme(seen)
-        yield from _wrong_address(seen, str(port))
+        yield from _check_client_ip(seen, str(port))
         if urlsplit(f"//{seen['host']}").hostname != _host():
             yield _host_header_warning(seen["host"])
         yield from _check_body_limits()
@@ -141,7 +141,7 @@ def _check_scheme(seen: dict[str, Any]) -> Iterator[CheckMessage]:
         )
 
 
-def _wrong_address(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
+def _check_client_ip(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
     """Warn if the site cannot determine a visitor's real IP address.
 
     `port` is the source port of the test request. If the site saw another port, the request came
@@ -191,7 +191,7 @@ def _accepts_body_size(path: str, nbytes: int) -> bool:
         connection.putheader("Content-Length", str(nbytes))
         connection.putheader("Expect", "100-continue")
         connection.endheaders()
-        connection.sock.settimeout(SILENCE)
+        connection.sock.settimeout(REJECTION_TIMEOUT)
         try:
             return b" 413 " not in connection.sock.recv(64)
         except TimeoutError:
@@ -202,8 +202,8 @@ def _connection() -> HTTPConnection:
     site = urlsplit(settings.SITE_URL)
     if settings.HTTPS:
         context = ssl.create_default_context()
-        return HTTPSConnection(_host(), site.port, timeout=SECONDS, context=context)
-    return HTTPConnection(_host(), site.port, timeout=SECONDS)
+        return HTTPSConnection(_host(), site.port, timeout=REQUEST_TIMEOUT, context=context)
+    return HTTPConnection(_host(), site.port, timeout=REQUEST_TIMEOUT)
 
 
 def _host() -> str:

@@ -7,7 +7,7 @@ from typing import Any
 from django.utils import timezone
 
 from tournament.domain.agents.models import Membership
-from tournament.domain.agents.people import COUNTED
+from tournament.domain.agents.people import NOT_CLOSED
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.courses.models import FIRST, TEACHING, AnyCourse, CourseRole, Enrolment
 from tournament.domain.tournaments.models import Participant, Tournament
@@ -16,21 +16,23 @@ from tournament.results.standings.selectors import standings
 Row = dict[str, Any]
 
 
-def everybody(course: AnyCourse = FIRST) -> list[Row]:
+def course_rows(course: AnyCourse = FIRST) -> list[Row]:
     """Return a row for each person in a course, ordered by team, with the team's active version.
 
     People without a team come last.
     """
     versions = dict(ready_agents(course).values_list("team", "version"))
-    people = Enrolment.objects.filter(COUNTED, course=course, has_left=False).select_related("user")
+    people = Enrolment.objects.filter(NOT_CLOSED, course=course, has_left=False).select_related(
+        "user"
+    )
     rest = {one.user_id: one for one in people.order_by("user__username")}
     members = Membership.objects.filter(course=course).select_related("team")
     in_teams = [
-        _person(rest.pop(one.user_id), one, versions.get(one.team_id))
+        _person_row(rest.pop(one.user_id), one, versions.get(one.team_id))
         for one in members.order_by("team__name_key", "joined_at", "pk")
         if one.user_id in rest
     ]
-    return in_teams + [_person(one, None, None) for one in rest.values()]
+    return in_teams + [_person_row(one, None, None) for one in rest.values()]
 
 
 def participants(tournament: Tournament) -> dict[int, list[Participant]]:
@@ -51,14 +53,14 @@ def enrolled(tournament: Tournament) -> dict[int, Enrolment]:
     return {one.user_id: one for one in found}
 
 
-def of_tournament(tournament: Tournament) -> list[Row]:
+def tournament_rows(tournament: Tournament) -> list[Row]:
     """Return a row for each participant with the team's rank and points, best team first."""
     people, known = participants(tournament), enrolled(tournament)
     return [
         {
             "rank": line.rank,
             "points": line.tally.points,
-            **_person(
+            **_person_row(
                 known.get(one.user_id) or Enrolment(user=one.user), one, line.entry.agent.version
             ),
         }
@@ -67,7 +69,9 @@ def of_tournament(tournament: Tournament) -> list[Row]:
     ]
 
 
-def _person(person: Enrolment, part: Membership | Participant | None, version: int | None) -> Row:
+def _person_row(
+    person: Enrolment, part: Membership | Participant | None, version: int | None
+) -> Row:
     """Return one person's export row. `part` is their current or tournament team membership."""
     return {
         "user": "" if person.user.is_placeholder else person.user.username,

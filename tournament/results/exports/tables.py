@@ -13,18 +13,18 @@ from typing import Any, BinaryIO
 
 from django.db.models import QuerySet
 
-from tournament.core.files.downloads import file_of
+from tournament.core.files.downloads import build_temp_file
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
-from tournament.domain.tournaments.visibility import shown_of
+from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.exports import people
-from tournament.results.exports.xlsx import KIND as WORKBOOK
+from tournament.results.exports.xlsx import CONTENT_TYPE as WORKBOOK
 from tournament.results.exports.xlsx import write_workbook
 from tournament.results.standings.selectors import standings
 
 Row = dict[str, Any]
-PIECE = 500  # Jobs per query.
+BATCH_SIZE = 500  # Jobs per query.
 
 # Spreadsheets evaluate a cell that starts with one of these characters as a formula.
 FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
@@ -55,8 +55,8 @@ def standings_rows(tournament: Tournament) -> list[Row]:
 
 def jobs_rows(tournament: Tournament) -> Iterator[Row]:
     entries = _entries(tournament)
-    jobs = Job.objects.filter(shown_of(tournament)).defer("spec", "former", "hosts")
-    for job in chain.from_iterable(_pieces(jobs)):
+    jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
+    for job in chain.from_iterable(_batches(jobs)):
         first, second = entries[job.first_id], entries[job.second_id]
         yield {
             "job": job.pk,
@@ -79,8 +79,10 @@ def jobs_rows(tournament: Tournament) -> Iterator[Row]:
 def matches_rows(tournament: Tournament) -> Iterator[Row]:
     """Yield an export row for each match of the tournament's visible, finished jobs."""
     entries = _entries(tournament)
-    done = Job.objects.filter(shown_of(tournament), state=JobState.DONE).only("first", "second")
-    for jobs in _pieces(done):
+    done = Job.objects.filter(visible_jobs_of(tournament), state=JobState.DONE).only(
+        "first", "second"
+    )
+    for jobs in _batches(done):
         sides = {job.pk: (entries[job.first_id], entries[job.second_id]) for job in jobs}
         faults = _faults(sides)
         matches = Match.objects.filter(job__in=sides).order_by("job_id", "number")
@@ -119,15 +121,15 @@ def _faults(jobs: Iterable[int]) -> dict[int, list[str]]:
     return found
 
 
-def _pieces(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
+def _batches(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
     """Yield the jobs in batches, ordered by primary key, with one query per batch.
 
     Batching limits memory use, because a database driver may load a query's entire result.
     """
     last, is_full = 0, True
     while is_full:
-        batch = list(jobs.filter(pk__gt=last).order_by("pk")[:PIECE])
-        is_full = len(batch) == PIECE
+        batch = list(jobs.filter(pk__gt=last).order_by("pk")[:BATCH_SIZE])
+        is_full = len(batch) == BATCH_SIZE
         last = batch[-1].pk if batch else last
         yield batch
 
@@ -149,12 +151,12 @@ TABLES = {
     "standings": standings_rows,
     "jobs": jobs_rows,
     "matches": matches_rows,
-    "people": people.of_tournament,
+    "people": people.tournament_rows,
 }
-FOR_STAFF = frozenset({"people"})
+STAFF_ONLY_TABLES = frozenset({"people"})
 
 
-KINDS = {"csv": "text/csv; charset=utf-8", "json": "application/json", "xlsx": WORKBOOK}
+CONTENT_TYPES = {"csv": "text/csv; charset=utf-8", "json": "application/json", "xlsx": WORKBOOK}
 """The MIME type of each export format."""
 
 
@@ -174,16 +176,16 @@ def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
         else:
             _fill(file, table, rows, form)
 
-    return file_of(fill)
+    return build_temp_file(fill)
 
 
-def write_everybody(form: str, course: AnyCourse = FIRST) -> BinaryIO:
+def write_course_people(form: str, course: AnyCourse = FIRST) -> BinaryIO:
     """Export a course's people and their teams to a temporary CSV or Excel file, and return it."""
-    return write_rows("teams", lambda: people.everybody(course), form)
+    return write_rows("teams", lambda: people.course_rows(course), form)
 
 
 def write_rows(name: str, rows: Callable[[], Iterable[Row]], form: str) -> BinaryIO:
-    return file_of(lambda file: _fill(file, name, rows(), form))
+    return build_temp_file(lambda file: _fill(file, name, rows(), form))
 
 
 def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
@@ -241,9 +243,9 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
 
 
 def _cells(values: Iterable[Any]) -> list[Any]:
-    return [harmless(value) if isinstance(value, str) else value for value in values]
+    return [escape_formula(value) if isinstance(value, str) else value for value in values]
 
 
-def harmless(text: str) -> str:
+def escape_formula(text: str) -> str:
     """Prefix `text` with an apostrophe if a spreadsheet would evaluate it as a formula."""
     return f"'{text}" if text.startswith(FORMULA_STARTS) else text

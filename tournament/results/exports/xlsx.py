@@ -13,7 +13,7 @@ from typing import Any, BinaryIO
 from django.conf import settings
 from xlsxwriter import Workbook
 
-KIND = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+CONTENT_TYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 _CONTROLS = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 _MAX_CELL_LENGTH = 32_767  # Excel's limit on the characters in a cell.
 _OPTIONS = {"constant_memory": True, "strings_to_formulas": False, "strings_to_urls": False}

@@ -10,15 +10,15 @@ from django.utils import timezone
 
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
-from tournament.domain.tournaments.entrants import Place, place_after, places_of
+from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
-from .mail import DEADLINE
+from .mail import DEADLINE_PREFIX
 from .models import Notice
-from .services import News, tell
+from .services import Notification, notify_users
 
-AHEAD = timedelta(hours=12)
+REMINDER_LEAD_TIME = timedelta(hours=12)
 
 
 def due() -> QuerySet[Tournament]:
@@ -30,7 +30,7 @@ def due() -> QuerySet[Tournament]:
     return Tournament.objects.filter(
         Q(reminded_of=None) | ~Q(reminded_of=F("submissions_close_at")),
         state=TournamentState.DRAFT,
-        submissions_close_at__range=(now, now + AHEAD),
+        submissions_close_at__range=(now, now + REMINDER_LEAD_TIME),
         course__archived_at=None,
     )
 
@@ -42,21 +42,21 @@ def remind(tournament: Tournament) -> None:
         return
     extended = active_extensions().filter(tournament=tournament).values("team")
     people = _subscribers().filter(course=course).exclude(team__in=extended)
-    key = f"{DEADLINE}-{tournament.pk}-{closes.timestamp():.0f}"
+    key = f"{DEADLINE_PREFIX}-{tournament.pk}-{closes.timestamp():.0f}"
     when = f"Submissions close on {format_moment(closes, course.zone)}"
-    entrants = places_of(tournament) if people else []
+    entrants = entrants_of(tournament) if people else []
     by_team = {entrant.team.pk: _reminder(tournament, key, when, entrant) for entrant in entrants}
     notifications = {one.user_id: by_team[one.team_id] for one in people if one.team_id in by_team}
     with transaction.atomic():
         Tournament.objects.filter(pk=tournament.pk).update(reminded_of=closes)
-        tell(course.pk, notifications)
+        notify_users(course.pk, notifications)
 
 
 def due_extensions() -> QuerySet[Extension]:
     """Return the extensions that end soon, whether or not their tournament has started."""
     now = timezone.now()
     soon = active_extensions().filter(
-        until__gt=now, until__lte=now + AHEAD, tournament__course__archived_at=None
+        until__gt=now, until__lte=now + REMINDER_LEAD_TIME, tournament__course__archived_at=None
     )
     return soon.exclude(tournament__state=TournamentState.CANCELLED).select_related(
         "tournament__course"
@@ -69,22 +69,22 @@ def remind_of_extension(extension: Extension) -> None:
     Each member is reminded once, and again if the end of the extension is moved.
     """
     tournament = extension.tournament
-    key = f"{DEADLINE}-extension-{tournament.pk}-{extension.until.timestamp():.0f}"
+    key = f"{DEADLINE_PREFIX}-extension-{tournament.pk}-{extension.until.timestamp():.0f}"
     reminded = Notice.objects.filter(key=key).values("user")
     people = _subscribers().filter(team=extension.team_id).exclude(user__in=reminded)
     removed = tournament.entries.filter(team=extension.team_id).exclude(state=EntryState.ACTIVE)
     if not people or removed.exists():
         return
     when = f"Your extension ends on {format_moment(extension.until, tournament.course.zone)}"
-    notification = _reminder(tournament, key, when, place_after(extension))
+    notification = _reminder(tournament, key, when, entrant_after_extension(extension))
     with transaction.atomic():
-        tell(tournament.course_id, {one.user_id: notification for one in people})
+        notify_users(tournament.course_id, {one.user_id: notification for one in people})
 
 
 def _subscribers() -> QuerySet[Membership]:
     return Membership.objects.filter(user__mails_deadlines=True, user__is_active=True)
 
 
-def _reminder(tournament: Tournament, key: str, when: str, entrant: Place) -> News:
-    sentence = f"{when}. As things stand, {entrant.words}."
-    return News(key, tournament.name, sentence, "my-team/", "My team")
+def _reminder(tournament: Tournament, key: str, when: str, entrant: Entrant) -> Notification:
+    sentence = f"{when}. As things stand, {entrant.status_text}."
+    return Notification(key, tournament.name, sentence, "my-team/", "My team")

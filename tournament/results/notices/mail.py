@@ -7,19 +7,19 @@ from django.template.loader import render_to_string
 
 from tournament.core.background.mail import NotYet
 from tournament.domain.accounts.models import User
-from tournament.domain.tournaments.visibility import shown
+from tournament.domain.tournaments.visibility import public_jobs
 
 from .models import Notice, NoticeMail
 from .unsubscribe import Subscription
 
 KIND = "notices"
-DEADLINE = "deadline"
+DEADLINE_PREFIX = "deadline"
 """The prefix of the keys of deadline reminders."""
 
 
-def wants(user: User, key: str) -> bool:
+def is_subscribed(user: User, key: str) -> bool:
     """Return True if the user has an email address and subscribes to this type of notification."""
-    subscribed = user.mails_deadlines if key.startswith(DEADLINE) else user.mails_notices
+    subscribed = user.mails_deadlines if key.startswith(DEADLINE_PREFIX) else user.mails_notices
     return subscribed and bool(user.address)
 
 
@@ -28,13 +28,13 @@ def compose(mail: NoticeMail) -> EmailMessage | None:
 
     Raises `NotYet` while the notification is hidden.
     """
-    notices = Notice.objects.filter(shown()).select_related("user", "course")
+    notices = Notice.objects.filter(public_jobs()).select_related("user", "course")
     notice = notices.filter(pk=mail.notice_id).first()
     if notice is None:
         raise NotYet
-    if not wants(notice.user, notice.key):
+    if not is_subscribed(notice.user, notice.key):
         return None
-    topic = "deadlines" if notice.key.startswith(DEADLINE) else "notices"
+    topic = "deadlines" if notice.key.startswith(DEADLINE_PREFIX) else "notices"
     subscription = Subscription(notice.user_id, topic)
     first = " ".join(notice.sentence.partition(". ")[0].split())
     return EmailMessage(

@@ -12,7 +12,7 @@ from django.db.models import QuerySet
 
 from pacman_engine.trial_text import ordinal
 from tournament.domain.agents.models import Membership
-from tournament.domain.tournaments.labels import fault_words
+from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.models import Fault, Job, Match, Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.fault_groups import cause_of_row, group_by_cause
@@ -20,13 +20,13 @@ from tournament.results.standings.aggregates import COUNTED_FAULTS
 from tournament.results.standings.models import EntryTotals
 
 from .models import Notice
-from .services import News, tell, tell_teams
+from .services import Notification, notify_teams, notify_users
 
-OFTEN = 3
+REPEATED_ERROR_THRESHOLD = 3
 """The number of faults with the same cause at which a team is notified during a tournament."""
 
 
-class Error(NamedTuple):
+class ErrorGroup(NamedTuple):
     """A team's faults that share a cause: the number of matches affected and the latest fault."""
 
     matches: int
@@ -37,11 +37,11 @@ class Error(NamedTuple):
         return f"matches/{self.fault.match_id}/#move={self.fault.move}"
 
     @property
-    def what(self) -> str:
-        return self.fault.place or f"an agent {fault_words(self.fault.kind)}"
+    def description(self) -> str:
+        return self.fault.place or f"an agent {fault_label(self.fault.kind)}"
 
 
-def tell_errors(job: Job, faults: list[Fault]) -> None:
+def notify_repeated_errors(job: Job, faults: list[Fault]) -> None:
     """Notify a team if the `faults` of a finished job show that one of its errors keeps recurring.
 
     Each error of a submission is reported only once across all tournaments.
@@ -50,11 +50,13 @@ def tell_errors(job: Job, faults: list[Fault]) -> None:
     for entry, new in _groups_by_entry([] if tournament.withholds else faults):
         kind, place = new[0].kind, new[0].place
         matches = Fault.objects.filter(entry=entry, kind=kind, place=place).count()
-        if matches - len(new) < OFTEN <= matches:
-            error, agent = Error(matches, new[-1]), new[-1].entry.agent
+        if matches - len(new) < REPEATED_ERROR_THRESHOLD <= matches:
+            error, agent = ErrorGroup(matches, new[-1]), new[-1].entry.agent
             cause_hash = hashlib.sha256(f"{kind} {place}".encode()).hexdigest()
-            sentence = f"Submission v{agent.version} keeps forfeiting matches. {_why([error])}"
-            notification = News(
+            sentence = (
+                f"Submission v{agent.version} keeps forfeiting matches. {_describe_errors([error])}"
+            )
+            notification = Notification(
                 f"error-{agent.pk}-{cause_hash}",
                 tournament.name,
                 sentence,
@@ -63,10 +65,10 @@ def tell_errors(job: Job, faults: list[Fault]) -> None:
                 tournament.pk,
                 job.finished_at,
             )
-            tell_teams(tournament.course_id, {agent.team_id: notification})
+            notify_teams(tournament.course_id, {agent.team_id: notification})
 
 
-def tell_places(tournament: Tournament) -> None:
+def notify_ranks(tournament: Tournament) -> None:
     """Notify the participants of a finished tournament of their team's rank.
 
     Call this after the totals are stored. If a rank changes later, calling it again updates the
@@ -79,14 +81,16 @@ def tell_places(tournament: Tournament) -> None:
     teams = dict(Membership.objects.filter(course=tournament.course_id).values_list("user", "team"))
     people = Participant.objects.filter(entry__in=totals).order_by()
     notifications = {
-        user: _place(tournament, totals[entry], errors[entry] if teams.get(user) == team else [])
+        user: _rank_notification(
+            tournament, totals[entry], errors[entry] if teams.get(user) == team else []
+        )
         for user, entry, team in people.values_list("user", "entry", "entry__team")
     }
-    tell(tournament.course_id, notifications, corrects=True)
+    notify_users(tournament.course_id, notifications, update_existing=True)
     Notice.objects.filter(tournament=tournament, key__startswith="error-").update(is_read=True)
 
 
-def tell_of_job(job: Job, sentence: str, match: Match | None = None) -> None:
+def notify_job_change(job: Job, sentence: str, match: Match | None = None) -> None:
     """Notify both teams of a change to a job's result, such as an annulment or a ruling.
 
     Record the tournament event first, because the notification's key includes the event count.
@@ -95,7 +99,7 @@ def tell_of_job(job: Job, sentence: str, match: Match | None = None) -> None:
     key = f"job-{job.pk}-{tournament.events.count()}"
     which = f"Match {match.number} vs" if match else "Pairing vs"
     for own, other in ((job.first, job.second), (job.second, job.first)):
-        notifications[own.team_id] = News(
+        notifications[own.team_id] = Notification(
             key,
             tournament.name,
             f"{which} {other.team}. {sentence}",
@@ -104,12 +108,14 @@ def tell_of_job(job: Job, sentence: str, match: Match | None = None) -> None:
             tournament.pk,
             job.finished_at,
         )
-    tell_teams(tournament.course_id, notifications)
+    notify_teams(tournament.course_id, notifications)
 
 
-def _place(tournament: Tournament, totals: EntryTotals, errors: list[Error]) -> News:
+def _rank_notification(
+    tournament: Tournament, totals: EntryTotals, errors: list[ErrorGroup]
+) -> Notification:
     tally = totals.tally
-    notification = News(
+    notification = Notification(
         f"place-{totals.pk}",
         tournament.name,
         "Your team was removed from the tournament.",
@@ -123,31 +129,31 @@ def _place(tournament: Tournament, totals: EntryTotals, errors: list[Error]) -> 
     details = f"Pairings: {tally.won} won, {tally.drawn} drawn, {tally.lost} lost."
     if errors:
         details, notification = (
-            _why(errors),
+            _describe_errors(errors),
             replace(notification, path=errors[0].path, link_words="Watch replay"),
         )
     rank = f"Your team finished {ordinal(totals.rank)} of {totals.teams}."
     return replace(notification, sentence=f"{rank} {details}")
 
 
-def _why(errors: list[Error]) -> str:
+def _describe_errors(errors: list[ErrorGroup]) -> str:
     matches = sum(error.matches for error in errors)
     worst = errors[0]
     if matches == 1:
-        return f"An error cost you 1 match ({worst.what})."
+        return f"An error cost you 1 match ({worst.description})."
     if len(errors) == 1:
-        return f"The same error cost you {matches} matches ({worst.what})."
+        return f"The same error cost you {matches} matches ({worst.description})."
     return (
         f"{len(errors)} different errors cost you {matches} matches."
-        f" The most frequent one ({worst.what}) cost you {worst.matches}."
+        f" The most frequent one ({worst.description}) cost you {worst.matches}."
     )
 
 
-def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[Error]]:
+def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[ErrorGroup]]:
     """Return each entry's errors, most frequent first, keyed by entry ID. Takes one query."""
-    found: defaultdict[int, list[Error]] = defaultdict(list)
+    found: defaultdict[int, list[ErrorGroup]] = defaultdict(list)
     for entry, group in _groups_by_entry(faults.filter(COUNTED_FAULTS).order_by("pk")):
-        found[entry].append(Error(len({fault.match_id for fault in group}), group[-1]))
+        found[entry].append(ErrorGroup(len({fault.match_id for fault in group}), group[-1]))
     for errors in found.values():
         errors.sort(key=lambda error: (-error.matches, error.fault.pk))
     return found

@@ -5,12 +5,12 @@ from __future__ import annotations
 from django.db.models import QuerySet
 
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.visibility import shown
+from tournament.domain.tournaments.visibility import public_jobs
 
-from .mail import DEADLINE
+from .mail import DEADLINE_PREFIX
 from .models import Notice
 
-NEWEST = 3
+MAX_UNREAD_SHOWN = 3
 
 
 def notices_of(user: int, course: Course) -> QuerySet[Notice]:
@@ -18,9 +18,9 @@ def notices_of(user: int, course: Course) -> QuerySet[Notice]:
 
     Deadline reminders are excluded, because the pages already show the deadlines.
     """
-    own = Notice.objects.filter(shown(), user=user, course=course)
-    return own.exclude(key__startswith=DEADLINE)
+    own = Notice.objects.filter(public_jobs(), user=user, course=course)
+    return own.exclude(key__startswith=DEADLINE_PREFIX)
 
 
 def unread(user: int, course: Course) -> QuerySet[Notice]:
-    return notices_of(user, course).filter(is_read=False)[:NEWEST]
+    return notices_of(user, course).filter(is_read=False)[:MAX_UNREAD_SHOWN]

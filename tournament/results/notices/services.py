@@ -17,12 +17,12 @@ from tournament.domain.agents.models import Membership
 from . import mail
 from .models import MAX_SENTENCE, Notice, NoticeMail
 
-BATCH = 200
+BATCH_SIZE = 200
 _OLD_RANK_WORDING = re.compile(r"\d+(st|nd|rd|th) of \d+\. |Your team was taken out\.")
 
 
 @dataclass(frozen=True)
-class News:
+class Notification:
     """The content of a notification: the `Notice` fields that are the same for all recipients."""
 
     key: str
@@ -34,33 +34,46 @@ class News:
     finished_at: datetime | None = None
 
 
-def tell_teams(course: int, news: Mapping[int, News]) -> None:
+def notify_teams(course: int, notifications: Mapping[int, Notification]) -> None:
     """Notify the current members of teams. `notifications` is keyed by team ID."""
-    members = Membership.objects.filter(team__in=news).values_list("user", "team")
-    tell(course, {user: news[team] for user, team in members})
+    members = Membership.objects.filter(team__in=notifications).values_list("user", "team")
+    notify_users(course, {user: notifications[team] for user, team in members})
 
 
-def tell(course: int, news: Mapping[int, News], *, corrects: bool = False) -> None:
+def notify_users(
+    course: int, notifications: Mapping[int, Notification], *, update_existing: bool = False
+) -> None:
     """Store a notification for each user, and queue emails for the users who subscribe to them.
 
     `notifications` is keyed by user ID. A user never receives the same key twice. With
     `update_existing`, an existing notification gets the new text instead, and no email is sent.
     """
-    news = {user: replace(one, sentence=one.sentence[:MAX_SENTENCE]) for user, one in news.items()}
-    people = User.objects.filter(pk__in=news, is_active=True, is_placeholder=False).in_bulk()
-    existing = Notice.objects.filter(key__in={one.key for one in news.values()}).order_by("pk")
+    notifications = {
+        user: replace(one, sentence=one.sentence[:MAX_SENTENCE])
+        for user, one in notifications.items()
+    }
+    people = User.objects.filter(
+        pk__in=notifications, is_active=True, is_placeholder=False
+    ).in_bulk()
+    existing = Notice.objects.filter(key__in={one.key for one in notifications.values()}).order_by(
+        "pk"
+    )
     for notice in existing.all():
-        new = news.get(notice.user_id)
+        new = notifications.get(notice.user_id)
         if new and new.key == notice.key:
             people.pop(notice.user_id, None)
-            if corrects:
-                _correct(notice, new)
-    fresh = [Notice(user_id=user, course_id=course, **vars(news[user])) for user in people]
-    Notice.objects.bulk_create(fresh, batch_size=BATCH, ignore_conflicts=True)
-    wanted = {user: news[user].key for user in people if mail.wants(people[user], news[user].key)}
+            if update_existing:
+                _update_notice(notice, new)
+    fresh = [Notice(user_id=user, course_id=course, **vars(notifications[user])) for user in people]
+    Notice.objects.bulk_create(fresh, batch_size=BATCH_SIZE, ignore_conflicts=True)
+    wanted = {
+        user: notifications[user].key
+        for user in people
+        if mail.is_subscribed(people[user], notifications[user].key)
+    }
     if wanted:
         mails = [NoticeMail(notice=one) for one in existing if wanted.get(one.user_id) == one.key]
-        NoticeMail.objects.bulk_create(mails, batch_size=BATCH, ignore_conflicts=True)
+        NoticeMail.objects.bulk_create(mails, batch_size=BATCH_SIZE, ignore_conflicts=True)
         transaction.on_commit(lambda: work.wake_next(mail.KIND))
 
 
@@ -74,7 +87,7 @@ def _reports_a_change(stored: str, new: str) -> bool:
     return stored != new
 
 
-def _correct(notice: Notice, notification: News) -> None:
+def _update_notice(notice: Notice, notification: Notification) -> None:
     row = Notice.objects.filter(pk=notice.pk)
     if _reports_a_change(notice.sentence, notification.sentence):
         row.update(**vars(notification), is_read=False, told_at=timezone.now())

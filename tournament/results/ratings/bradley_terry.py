@@ -22,13 +22,13 @@ The prior is wide and fixed, because a narrower or estimated prior makes the int
 """
 Z = 1.96
 """The half-width of a 95% confidence interval, in standard errors."""
-_EXACT, _LONGEST_STEP, _MOST_ROUNDS = 1e-4, 2.0, 200
+_TOLERANCE, _MAX_STEP, _MAX_ITERATIONS = 1e-4, 2.0, 200
 # The precision of the prior on the draw parameter. It keeps the estimate finite when no match, or
 # every match, is a draw.
-_FAINT = 0.01
-_SHAKES = 8
+_DRAW_PRIOR_PRECISION = 0.01
+_PERTURBATIONS = 8
 
-Sums = Mapping[tuple[int, int], Sequence[int]]
+PairResults = Mapping[tuple[int, int], Sequence[int]]
 """The first player's wins, draws and losses, keyed by a pair of player IDs."""
 Weights = Mapping[int, float]
 """The weights of a weighted mean, keyed by player ID. They add up to 1."""
@@ -43,18 +43,18 @@ class Strength(NamedTuple):
     mean: float
     error: float
 
-    def beats(self, other: Strength) -> float:
+    def probability_stronger_than(self, other: Strength) -> float:
         """Return the probability that this player is really stronger than `other`."""
         return NormalDist().cdf((self.mean - other.mean) / hypot(self.error, other.error))
 
-    def percent_over(self, other: Strength) -> int:
+    def percent_stronger_than(self, other: Strength) -> int:
         """Return the probability of being stronger than `other` as a percentage for display.
 
         The value is rounded down and never exceeds 99.
         """
-        return min(99, int(100 * self.beats(other)))
+        return min(99, int(100 * self.probability_stronger_than(other)))
 
-    def surely_beats(self, other: Strength) -> bool:
+    def is_significantly_stronger_than(self, other: Strength) -> bool:
         """Return True if this strength exceeds `other` by more than the 95% margin of error."""
         return self.mean - other.mean > Z * hypot(self.error, other.error)
 
@@ -73,7 +73,7 @@ def chances(difference: float, drawing: float) -> tuple[float, float, float]:
     return expected, (odds + drawing / 4) / total - expected * expected, drawing / total
 
 
-def by_information(strengths: Mapping[int, Strength]) -> dict[int, float]:
+def inverse_variance_weights(strengths: Mapping[int, Strength]) -> dict[int, float]:
     """Return inverse-variance weights by player, which give the most precise mean strength."""
     total = sum(error**-2 for _, error in strengths.values())
     return {player: error**-2 / total for player, (_, error) in strengths.items()}
@@ -87,31 +87,31 @@ class Fit:
     parameter; the higher it is, the more matches are drawn.
     """
 
-    def __init__(self, sums: Sums) -> None:
+    def __init__(self, sums: PairResults) -> None:
         self._players = sorted({player for two in sums for player in two})
         index = {player: n for n, player in enumerate(self._players)}
         self._pairs = [
             (index[one], index[other], wins + draws + losses, wins + draws / 2)
             for (one, other), (wins, draws, losses) in sorted(sums.items())
         ]
-        self._met: list[list[int]] = [[] for _ in index]
+        self._opponents: list[list[int]] = [[] for _ in index]
         for one, other, _, _ in self._pairs:
-            self._met[one].append(other)
-            self._met[other].append(one)
+            self._opponents[one].append(other)
+            self._opponents[other].append(one)
         self.drawing = 1.0
         means, draws = [0.0] * len(index), sum(draws for _, draws, _ in sums.values())
-        for _ in range(_MOST_ROUNDS):
+        for _ in range(_MAX_ITERATIONS):
             steps, drawing_step = self._newton(means, draws)
             longest = max(map(abs, (drawing_step, *steps)))
-            share = _LONGEST_STEP / max(longest, _LONGEST_STEP)
+            share = _MAX_STEP / max(longest, _MAX_STEP)
             means = [mean + share * step for mean, step in zip(means, steps, strict=True)]
             self.drawing *= exp(share * drawing_step)
-            if longest < _EXACT:
+            if longest < _TOLERANCE:
                 break
         errors = (1 / sqrt(information) for information in self._information)
         self.strengths = dict(zip(self._players, map(Strength, means, errors), strict=True))
 
-    def within(self, field: Weights) -> dict[int, Strength]:
+    def relative_to(self, field: Weights) -> dict[int, Strength]:
         """Return the strengths with standard errors that are relative to the weighted mean of
         `field`.
 
@@ -119,26 +119,28 @@ class Fit:
         by how far the player's opponents move relative to the field when all results are randomly
         perturbed.
         """
-        weights, moved, rng = self._spread(field), [0.0] * len(self._players), Random(0)  # noqa: S311
-        for _ in range(_SHAKES):
+        weights, moved, rng = self._as_vector(field), [0.0] * len(self._players), Random(0)  # noqa: S311
+        for _ in range(_PERTURBATIONS):
             perturbed = self._solve(self._noise(rng), 0.3 / PRIOR)
             middle = sum(map(mul, weights, perturbed))
             around = [one - middle for one in perturbed]
-            pulls = zip(moved, self._pulls(around), self._information, strict=True)
+            pulls = zip(moved, self._opponent_sums(around), self._information, strict=True)
             moved = [before + (pull / information) ** 2 for before, pull, information in pulls]
         return {
-            player: Strength(mean, sqrt(error**2 + squares / _SHAKES))
+            player: Strength(mean, sqrt(error**2 + squares / _PERTURBATIONS))
             for (player, (mean, error)), squares in zip(self.strengths.items(), moved, strict=True)
         }
 
     def error_between(self, one: Weights, other: Weights) -> float:
         """Return the standard error of the difference between two weighted means of strengths."""
-        contrast = [a - b for a, b in zip(self._spread(one), self._spread(other), strict=True)]
+        contrast = [
+            a - b for a, b in zip(self._as_vector(one), self._as_vector(other), strict=True)
+        ]
         return sqrt(
             max(0.0, sum(map(mul, contrast, self._solve(contrast, 0.01 * hypot(*contrast)))))
         )
 
-    def _spread(self, weights: Weights) -> list[float]:
+    def _as_vector(self, weights: Weights) -> list[float]:
         return [weights.get(player, 0.0) for player in self._players]
 
     def _newton(self, means: Sequence[float], draws: int) -> tuple[list[float], float]:
@@ -147,7 +149,10 @@ class Fit:
         Also stores the information matrix at `means` in `_links` and `_information`.
         """
         slopes, crossed = [-mean / PRIOR**2 for mean in means], [0.0] * len(means)
-        draws_slope, draws_information = draws - log(self.drawing) * _FAINT, _FAINT
+        draws_slope, draws_information = (
+            draws - log(self.drawing) * _DRAW_PRIOR_PRECISION,
+            _DRAW_PRIOR_PRECISION,
+        )
         self._links: list[list[float]] = [[] for _ in means]
         for one, other, matches, score in self._pairs:
             expected, variance, draw = chances(means[one] - means[other], self.drawing)
@@ -163,21 +168,21 @@ class Fit:
             draws_information += matches * draw * (1 - draw)
         self._information = [1 / PRIOR**2 + sum(links) for links in self._links]
         alone, along = (self._solve(one, 0.03 * hypot(*one)) for one in (slopes, crossed))
-        left = max(_FAINT, draws_information - sum(map(mul, crossed, along)))
+        left = max(_DRAW_PRIOR_PRECISION, draws_information - sum(map(mul, crossed, along)))
         step = (draws_slope - sum(map(mul, crossed, alone))) / left
         return [own - step * tied for own, tied in zip(alone, along, strict=True)], step
 
-    def _pulls(self, values: list[float]) -> list[float]:
+    def _opponent_sums(self, values: list[float]) -> list[float]:
         """Return, for each player, the sum of its opponents' `values` weighted by pair
         information.
         """
-        value_of, rows = values.__getitem__, zip(self._links, self._met, strict=True)
+        value_of, rows = values.__getitem__, zip(self._links, self._opponents, strict=True)
         return [sum(map(mul, links, map(value_of, met))) for links, met in rows]
 
     def _noise(self, rng: Random) -> list[float]:
         """Return a random gradient whose covariance is the information matrix."""
         slopes, draw = [rng.gauss(0, 1 / PRIOR) for _ in self._players], rng.random
-        for one, (links, met) in enumerate(zip(self._links, self._met, strict=True)):
+        for one, (links, met) in enumerate(zip(self._links, self._opponents, strict=True)):
             for link, other in zip(links, met, strict=True):
                 if one < other:
                     noise = sqrt(link) if draw() < 0.5 else -sqrt(link)
@@ -193,10 +198,10 @@ class Fit:
         information, steps, residual = self._information, [0.0] * len(slopes), slopes
         direction = [rest / own for rest, own in zip(residual, information, strict=True)]
         size = sum(map(mul, residual, direction))
-        for _ in range(_MOST_ROUNDS):
+        for _ in range(_MAX_ITERATIONS):
             if hypot(*residual) <= max(tolerance, 1e-12):
                 break
-            rows = zip(information, direction, self._pulls(direction), strict=True)
+            rows = zip(information, direction, self._opponent_sums(direction), strict=True)
             effect = [own * along - pull for own, along, pull in rows]
             step_length = size / sum(map(mul, direction, effect))
             steps = [

@@ -8,7 +8,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.results.ratings.models import TeamRating
 from tournament.results.standings.models import TeamTotals
-from tournament.results.standings.points import Place, Tally, rank
+from tournament.results.standings.points import RankedTeam, Tally, rank
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ def leaderboard(limit: int | None = None, course: AnyCourse = FIRST) -> list[Lea
     totals = {row.pk: row for row in rows.select_related("team__rating")}
     ratings = {key: row.team.rating for key, row in totals.items() if hasattr(row.team, "rating")}
     places = [
-        Place(key, row.tally, row.team.name, is_baseline=row.team.is_baseline)
+        RankedTeam(key, row.tally, row.team.name, is_baseline=row.team.is_baseline)
         for key, row in totals.items()
     ]
     strengths = {key: rating.points for key, rating in ratings.items()}

@@ -13,7 +13,7 @@ from tournament.core.background.work import Work
 
 from . import scale
 from .bradley_terry import Strength
-from .rank_ranges import range_words
+from .rank_ranges import range_text
 
 # No foreign key constraints, so that writing thousands of these rows does not lock teams and
 # submissions.
@@ -110,4 +110,4 @@ class TeamRating(Rating):
 
     @property
     def places(self) -> str:
-        return range_words(self.best, self.worst) if self.best else ""
+        return range_text(self.best, self.worst) if self.best else ""

@@ -11,15 +11,15 @@ from collections import defaultdict
 from collections.abc import Iterable
 from operator import add
 
-from pacman_engine.job_documents import MATCHES
+from pacman_engine.job_documents import MATCHES_PER_JOB
 from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament, Winner
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.aggregates import VALID
-from tournament.results.standings.points import Played
+from tournament.results.standings.points import JobResult
 
 Pairs = list[tuple[int, int, list[str]]]
 """A list of `(lower submission ID, higher submission ID, marks of their matches)`."""
-ENDS = "wdl"
+OUTCOMES = "wdl"
 _MATCH = ("pk", "job", "red_is_first", "winner", "ruling", "end", "fingerprint")
 
 
@@ -46,7 +46,7 @@ def pairs_of(tournament: Tournament) -> Pairs:
     return [(one, other, found) for (one, other), found in marks.items()]
 
 
-def add_up(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[int]]:
+def count_outcomes(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[int]]:
     """Return the first submission's `[wins, draws, losses]` for each pair, over all tournaments.
 
     Identical matches count once.
@@ -55,16 +55,22 @@ def add_up(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[int]]:
     for pairs in tournaments:
         for one, other, marks in pairs:
             matches[one, other].update((mark[1:], mark[0]) for mark in marks)
-    return {pair: [*map([*outcomes.values()].count, ENDS)] for pair, outcomes in matches.items()}
+    return {
+        pair: [*map([*outcomes.values()].count, OUTCOMES)] for pair, outcomes in matches.items()
+    }
 
 
-def sums_of_jobs(jobs: Iterable[Played]) -> dict[tuple[int, int], list[int]]:
+def count_job_outcomes(jobs: Iterable[JobResult]) -> dict[tuple[int, int], list[int]]:
     """Return the first entry's `[wins, draws, losses]` for each pair of entries in `jobs`.
 
     Pairing uses this function, because it needs no match rows.
     """
     found: defaultdict[tuple[int, int], list[int]] = defaultdict(lambda: [0, 0, 0])
     for job in jobs:
-        outcomes = (job.first_wins, MATCHES - job.first_wins - job.second_wins, job.second_wins)
+        outcomes = (
+            job.first_wins,
+            MATCHES_PER_JOB - job.first_wins - job.second_wins,
+            job.second_wins,
+        )
         found[job.first, job.second][:] = map(add, found[job.first, job.second], outcomes)
     return dict(found)

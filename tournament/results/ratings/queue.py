@@ -14,18 +14,18 @@ from .models import Refresh, TournamentRating
 KIND = "ratings"
 
 
-def after_results(tournament: Tournament) -> None:
+def enqueue_for_tournament(tournament: Tournament) -> None:
     """Queue a rating update after a tournament's results, or their visibility, have changed."""
-    _ask(course_id=tournament.course_id, tournament=tournament)
+    _enqueue(course_id=tournament.course_id, tournament=tournament)
 
 
-def after_lineup(agent: Agent) -> None:
+def enqueue_for_version(agent: Agent) -> None:
     """Queue a rating update because `agent` may have become its team's active submission."""
     if Entry.objects.filter(team=agent.team_id).exists():
-        _ask(course_id=agent.team.course_id)
+        _enqueue(course_id=agent.team.course_id)
 
 
-def for_missing() -> None:
+def enqueue_missing() -> None:
     """Queue a rating update for each course with a finished, public tournament that lacks a rating.
 
     No worker is woken. The next worker to start finds the queued rows.
@@ -36,7 +36,7 @@ def for_missing() -> None:
         Refresh.objects.create(course_id=course)
 
 
-def _ask(**fields: object) -> None:
+def _enqueue(**fields: object) -> None:
     # Add a row even if another is waiting, because that row may start before this transaction
     # commits.
     row = Refresh.objects.create(**fields)

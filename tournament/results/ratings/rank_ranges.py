@@ -9,10 +9,10 @@ from pacman_engine.trial_text import ordinal
 
 from .bradley_terry import Strength, Z, chances
 
-DRAWS = 300
-OUTSIDE = 7
+SAMPLES = 300
+TAIL_SAMPLES = 7
 """The number of samples (about 2.5%) that fall outside each end of a rank range."""
-MOST_MATCHES = 500
+MAX_MATCHES = 500
 
 
 def ranges(strengths: Mapping[int, Strength]) -> dict[int, tuple[int, int]]:
@@ -22,12 +22,12 @@ def ranges(strengths: Mapping[int, Strength]) -> dict[int, tuple[int, int]]:
     """
     rng, keys = Random(0), sorted(strengths)  # noqa: S311
     ranks: dict[int, list[int]] = {key: [] for key in keys}
-    for _ in range(DRAWS):
+    for _ in range(SAMPLES):
         sample = sorted((-rng.gauss(*strengths[key]), key) for key in keys)
         for rank, (_, key) in enumerate(sample, start=1):
             ranks[key].append(rank)
     ordered = {key: sorted(found) for key, found in ranks.items()}
-    return {key: (found[OUTSIDE], found[-1 - OUTSIDE]) for key, found in ordered.items()}
+    return {key: (found[TAIL_SAMPLES], found[-1 - TAIL_SAMPLES]) for key, found in ordered.items()}
 
 
 def bands(strengths: Mapping[int, Strength]) -> dict[int, int]:
@@ -38,14 +38,14 @@ def bands(strengths: Mapping[int, Strength]) -> dict[int, int]:
     found: dict[int, int] = {}
     number, band = 1, list[Strength]()
     for key, own in sorted(strengths.items(), key=lambda item: (-item[1].mean, item[0])):
-        if any(other.surely_beats(own) for other in band):
+        if any(other.is_significantly_stronger_than(own) for other in band):
             number, band = number + 1, []
         band.append(own)
         found[key] = number
     return found
 
 
-def range_words(best: int, worst: int) -> str:
+def range_text(best: int, worst: int) -> str:
     """Format a rank range, for example "2nd to 4th"."""
     return ordinal(best) if best == worst else f"{ordinal(best)} to {ordinal(worst)}"
 
@@ -57,11 +57,11 @@ def matches_to_decide(one: Strength, other: Strength, drawing: float) -> int | N
     already significant, and None if more than `MAX_MATCHES` would be needed.
     """
     difference = abs(one.mean - other.mean)
-    if one.surely_beats(other) or other.surely_beats(one):
+    if one.is_significantly_stronger_than(other) or other.is_significantly_stronger_than(one):
         return 0
     if difference < 1e-6:
         return None
     lacking = (Z / difference) ** 2 - 1 / (one.error**2 + other.error**2)
     needed = lacking / max(1e-9, chances(difference, drawing)[1])
     step = 1 if needed < 20 else 10
-    return max(1, step * round(needed / step)) if needed <= MOST_MATCHES else None
+    return max(1, step * round(needed / step)) if needed <= MAX_MATCHES else None

@@ -14,7 +14,7 @@ from django.db import transaction
 from django.db.models import QuerySet
 
 from tournament.core.background import work
-from tournament.domain.agents.active_version import playing
+from tournament.domain.agents.active_version import active_versions
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.models import Tournament
@@ -25,7 +25,7 @@ from . import pair_counts, rank_ranges, scale
 from .bradley_terry import Strength
 from .models import Refresh, TeamRating, TournamentRating, VersionRating
 
-BATCH = 200
+BATCH_SIZE = 200
 
 
 def refresh(row: Refresh) -> None:
@@ -35,7 +35,7 @@ def refresh(row: Refresh) -> None:
     """
     course = row.course_id
     others = list(Refresh.objects.filter(course=course).exclude(pk=row.pk))
-    if any(work.goes_before(other, row) for other in others):
+    if any(work.started_before(other, row) for other in others):
         work.postpone(row)
         return
     undone = [one for one in (row, *others) if one.state != work.WorkState.DONE]
@@ -43,22 +43,24 @@ def refresh(row: Refresh) -> None:
     tournaments = list(
         Tournament.objects.filter(SETTLED, course=course).order_by("started_at", "pk")
     )
-    known = set(_of(tournaments).values_list("pk", flat=True))
+    known = set(_ratings_of(tournaments).values_list("pk", flat=True))
     for tournament in tournaments:
         if tournament.pk in changed or tournament.pk not in known:
             changed.add(tournament.pk)
             _rate(tournament).save()
-            work.keep(row)
+            work.renew_lease(row)
     # An earlier attempt may have stopped after saving the tournaments but before saving the
     # strengths.
     refitted = bool(changed) or sum(one.attempt for one in undone) > 1
     ready = Agent.objects.filter(state=AgentState.READY)
-    lineup: list[Agent] = list(playing(Team.objects.filter(course=course), ready))
+    lineup: list[Agent] = list(active_versions(Team.objects.filter(course=course), ready))
     stored = VersionRating.objects.filter(course=course)
     versions = list(stored.select_related("agent"))
     if refitted:
-        versions = _versions(course, [one for one in tournaments if one.counts], lineup, versions)
-    teams = _teams(lineup, versions)
+        versions = _version_ratings(
+            course, [one for one in tournaments if one.counts], lineup, versions
+        )
+    teams = _team_ratings(lineup, versions)
     with transaction.atomic():
         work.finish(row)
         # Running requests either postpone themselves, or have been abandoned and will be run again.
@@ -68,12 +70,12 @@ def refresh(row: Refresh) -> None:
             withdrawn = changed - {one.pk for one in tournaments}
             TournamentRating.objects.filter(pk__in=withdrawn).delete()
             stored.delete()
-            VersionRating.objects.bulk_create(versions, batch_size=BATCH)
+            VersionRating.objects.bulk_create(versions, batch_size=BATCH_SIZE)
         TeamRating.objects.filter(course=course).delete()
-        TeamRating.objects.bulk_create(teams, batch_size=BATCH)
+        TeamRating.objects.bulk_create(teams, batch_size=BATCH_SIZE)
 
 
-def _of(tournaments: Collection[Tournament]) -> QuerySet[TournamentRating]:
+def _ratings_of(tournaments: Collection[Tournament]) -> QuerySet[TournamentRating]:
     return TournamentRating.objects.filter(tournament__in=tournaments)
 
 
@@ -82,7 +84,7 @@ def _rate(tournament: Tournament) -> TournamentRating:
     pairs, faults = pair_counts.pairs_of(tournament), fault_counts(tournament)
     entries = list(tournament.entries.select_related("team"))
     teams = {one.agent_id: one.pk for one in entries if not one.team.is_baseline}
-    found = scale.on_scale(pair_counts.add_up([pairs]), teams, (), {}).strengths
+    found = scale.fit_to_scale(pair_counts.count_outcomes([pairs]), teams, (), {}).strengths
     return TournamentRating(
         tournament=tournament,
         pairs=pairs,
@@ -91,17 +93,20 @@ def _rate(tournament: Tournament) -> TournamentRating:
     )
 
 
-def _versions(
+def _version_ratings(
     course: int, tournaments: list[Tournament], lineup: list[Agent], before: list[VersionRating]
 ) -> list[VersionRating]:
-    rows = _of(tournaments).defer("places").in_bulk()
+    rows = _ratings_of(tournaments).defer("places").in_bulk()
     played: defaultdict[int, list[int]] = defaultdict(list)
     faults: Counter[str] = Counter()
     for number, tournament in enumerate(tournaments):
         faults.update(rows[tournament.pk].faults)
         for key in {key for *pair, _ in rows[tournament.pk].pairs for key in pair}:
             played[key].append(number)
-    added, matches = pair_counts.add_up(rows[one.pk].pairs for one in tournaments), Counter[int]()
+    added, matches = (
+        pair_counts.count_outcomes(rows[one.pk].pairs for one in tournaments),
+        Counter[int](),
+    )
     for pair, outcomes in added.items():
         matches.update(dict.fromkeys(pair, sum(outcomes)))
     agents = {
@@ -112,7 +117,7 @@ def _versions(
     anchors |= {one.pk: Strength(*one.kept) for one in before if one.kept}
     field = [one.pk for one in lineup if not one.team.is_baseline]
     began = [one.started_at or one.created_at for one in tournaments]
-    scaled = scale.on_scale(added, field, baselines, anchors)
+    scaled = scale.fit_to_scale(added, field, baselines, anchors)
     return [
         VersionRating(
             agent=agents[key],
@@ -145,21 +150,21 @@ def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]
     return {one.pk: found[one.sha256] for one in baselines if one.sha256 in found}
 
 
-def _teams(lineup: list[Agent], versions: list[VersionRating]) -> list[TeamRating]:
+def _team_ratings(lineup: list[Agent], versions: list[VersionRating]) -> list[TeamRating]:
     by_key = {one.pk: one for one in versions}
     latest = {one.agent.team_id: one for one in sorted(versions, key=lambda one: one.last)}
     rows = {
-        agent.team_id: _team(agent, by_key.get(agent.pk) or latest[agent.team_id])
+        agent.team_id: _team_rating(agent, by_key.get(agent.pk) or latest[agent.team_id])
         for agent in lineup
         if agent.team_id in latest
     }
-    _place({key: row for key, row in rows.items() if not row.team.is_baseline})
+    _assign_rank_ranges({key: row for key, row in rows.items() if not row.team.is_baseline})
     return list(rows.values())
 
 
-def _team(agent: Agent, known: VersionRating) -> TeamRating:
+def _team_rating(agent: Agent, known: VersionRating) -> TeamRating:
     is_own = known.pk == agent.pk
-    strength = known.strength if is_own else scale.successor_of(known.strength)
+    strength = known.strength if is_own else scale.provisional_strength(known.strength)
     return TeamRating(
         team=agent.team,
         course_id=known.course_id,
@@ -174,7 +179,7 @@ def _team(agent: Agent, known: VersionRating) -> TeamRating:
     )
 
 
-def _place(rows: Mapping[int, TeamRating]) -> None:
+def _assign_rank_ranges(rows: Mapping[int, TeamRating]) -> None:
     strengths = {key: row.strength for key, row in rows.items()}
     ranges, bands = rank_ranges.ranges(strengths), rank_ranges.bands(strengths)
     for key, row in rows.items():

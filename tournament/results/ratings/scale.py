@@ -6,12 +6,12 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from math import hypot, log
 
-from .bradley_terry import Fit, Strength, Sums, Z, by_information
+from .bradley_terry import Fit, PairResults, Strength, Z, inverse_variance_weights
 
 ORIGIN = 2000
 UNIT = 100 / log(2)
 """Rating points per unit of strength. A team rated 100 points higher wins twice as often."""
-DOUBT = 1.5
+PROVISIONAL_ERROR = 1.5
 """The minimum standard error of a submission that is rated only by its predecessor's matches."""
 
 
@@ -28,8 +28,11 @@ class Scaled:
     drawing: float
 
 
-def on_scale(
-    sums: Sums, playing: Collection[int], baselines: Collection[int], kept: Mapping[int, Strength]
+def fit_to_scale(
+    sums: PairResults,
+    playing: Collection[int],
+    baselines: Collection[int],
+    anchors: Mapping[int, Strength],
 ) -> Scaled:
     """Fit strengths to the results in `sums`, and shift them onto the course's scale.
 
@@ -42,26 +45,26 @@ def on_scale(
     field = {key: found[key] for key in playing if key in found} or found
     played = {key: found[key] for key in baselines if key in found}
     known = {
-        key: Strength(mean - kept[key].mean, hypot(error, kept[key].error))
+        key: Strength(mean - anchors[key].mean, hypot(error, anchors[key].error))
         for key, (mean, error) in played.items()
-        if key in kept
+        if key in anchors
     }
     fixed = known or played or field
-    weights, middle = by_information(fixed), by_information(field)
+    weights, middle = inverse_variance_weights(fixed), inverse_variance_weights(field)
     shift = sum(weight * fixed[key].mean for key, weight in weights.items())
     shifted = {
-        key: Strength(mean - shift, error) for key, (mean, error) in fit.within(middle).items()
+        key: Strength(mean - shift, error) for key, (mean, error) in fit.relative_to(middle).items()
     }
     return Scaled(shifted, fit.error_between(middle, weights), fit.drawing)
 
 
-def successor_of(strength: Strength) -> Strength:
+def provisional_strength(strength: Strength) -> Strength:
     """Return a provisional strength for a new submission, given its predecessor's `strength`.
 
     The estimate applies only until the submission has played. After that the predecessor is
     ignored, so that a fixed agent is not penalised for old crashes.
     """
-    return Strength(strength.mean, hypot(strength.error, DOUBT))
+    return Strength(strength.mean, hypot(strength.error, PROVISIONAL_ERROR))
 
 
 def points(mean: float) -> int:

@@ -11,23 +11,23 @@ from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Job, Tournament
-from tournament.domain.tournaments.visibility import shown
+from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.standings.aggregates import COUNTED
 from tournament.results.standings.models import EntryTotals, TeamTotals
 from tournament.results.standings.points import Tally
-from tournament.results.standings.selectors import Line, entries_of
+from tournament.results.standings.selectors import StandingsLine, entries_of
 
 from .models import TeamRating, TournamentRating, VersionRating
-from .rank_ranges import matches_to_decide, range_words
+from .rank_ranges import matches_to_decide, range_text
 
-LATEST = 12
+MAX_RECENT = 12
 NO_VERSION = "No submission has passed its check"
 NOT_PLAYED = "Waiting for their first published results from a rated tournament"
-TAKEN_OUT = "Removed from the tournaments that they entered"
+REMOVED = "Removed from the tournaments that they entered"
 
 
 @dataclass(frozen=True)
-class Duel:
+class TeamComparison:
     """A comparison of two rated teams, of which `one` is the stronger.
 
     `tally` is the record of `one` against `other` over all their submissions. `jobs` lists their
@@ -41,29 +41,31 @@ class Duel:
 
     @property
     def percent(self) -> int:
-        return self.one.strength.percent_over(self.other.strength)
+        return self.one.strength.percent_stronger_than(self.other.strength)
 
     @property
     def more_matches(self) -> int | None:
         return matches_to_decide(self.one.strength, self.other.strength, self.one.drawing)
 
 
-def duel(ratings: Iterable[TeamRating]) -> Duel:
+def compare_teams(ratings: Iterable[TeamRating]) -> TeamComparison:
     """Compare two rated teams, including their pairings in recent tournaments. Takes
     four queries.
     """
     one, other = sorted(ratings, key=lambda rating: -rating.mean)
     against = TeamTotals.objects.filter(team=one.team).values_list("against", flat=True).first()
-    own = dict(entries_of(one.team).values_list("tournament", "pk")[:LATEST])
+    own = dict(entries_of(one.team).values_list("tournament", "pk")[:MAX_RECENT])
     theirs = list(other.team.entries.filter(tournament__in=own).values_list("pk", flat=True))
     ours = own.values()
     met = Q(first__in=ours, second__in=theirs) | Q(first__in=theirs, second__in=ours)
-    jobs = Job.objects.filter(COUNTED, shown(), met).defer("spec").order_by("-pk")
+    jobs = Job.objects.filter(COUNTED, public_jobs(), met).defer("spec").order_by("-pk")
     jobs = jobs.select_related("tournament", "first__agent__team", "second__agent__team")
-    return Duel(one, other, Tally(*(against or {}).get(str(other.pk), ())), list(jobs[:LATEST]))
+    return TeamComparison(
+        one, other, Tally(*(against or {}).get(str(other.pk), ())), list(jobs[:MAX_RECENT])
+    )
 
 
-def within_luck(tournament: Tournament, lines: Iterable[Line]) -> dict[int, str]:
+def plausible_ranks(tournament: Tournament, lines: Iterable[StandingsLine]) -> dict[int, str]:
     """Return each entry's plausible rank range as text, such as "2nd to 4th", keyed by entry ID.
 
     A range always includes the entry's actual rank. Takes one query.
@@ -74,20 +76,20 @@ def within_luck(tournament: Tournament, lines: Iterable[Line]) -> dict[int, str]
     places = rated.values_list("places", flat=True).first() or {}
     found = ((line, places.get(str(line.entry.pk))) for line in lines)
     return {
-        line.entry.pk: range_words(min(ends[0], line.rank), max(ends[1], line.rank))
+        line.entry.pk: range_text(min(ends[0], line.rank), max(ends[1], line.rank))
         for line, ends in found
         if ends and line.rank
     }
 
 
-def unlisted(course: Course) -> dict[str, list[Team]]:
+def unlisted_teams(course: Course) -> dict[str, list[Team]]:
     """Return the teams that are not on the leaderboard, grouped by the reason. Takes one query."""
     teams = Team.objects.filter(PLAYS, course=course).exclude(totals__tournaments__gt=0).distinct()
     ready = Agent.objects.filter(team=OuterRef("pk"), state=AgentState.READY)
     out = EntryTotals.objects.filter(entry__team=OuterRef("pk"), rank=None)
     found: dict[str, list[Team]] = {}
     for team in teams.annotate(is_ready=Exists(ready), is_out=Exists(out)):
-        reason = TAKEN_OUT if team.is_out else NOT_PLAYED if team.is_ready else NO_VERSION
+        reason = REMOVED if team.is_out else NOT_PLAYED if team.is_ready else NO_VERSION
         found.setdefault(reason, []).append(team)
     return found
 
@@ -98,4 +100,4 @@ def latest_versions(team: Team) -> list[VersionRating]:
     Takes one query.
     """
     rated = VersionRating.objects.filter(agent__team=team).select_related("agent")
-    return list(rated.order_by("-last")[:LATEST])[::-1]
+    return list(rated.order_by("-last")[:MAX_RECENT])[::-1]

@@ -8,7 +8,7 @@ from tournament.core.background.work import WorkState
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.states import STARTED_STATES
-from tournament.domain.tournaments.visibility import shown
+from tournament.domain.tournaments.visibility import public_jobs
 
 from .models import Gif
 
@@ -19,7 +19,7 @@ def latest_gif(course: AnyCourse = FIRST) -> Gif | None:
     Its match, job and teams are preloaded. Takes two queries.
     """
     public = Match.objects.filter(
-        shown("job__"),
+        public_jobs("job__"),
         pk=OuterRef("match"),
         job__tournament__state__in=STARTED_STATES,
         job__tournament__course=course,

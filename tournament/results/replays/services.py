@@ -28,7 +28,7 @@ def request_gif(*, match: Match) -> Gif:
     return Gif.objects.create(match=match)
 
 
-def picture_of(*, match: Match) -> Gif:
+def get_or_queue_gif(*, match: Match) -> Gif:
     """Return a match's GIF row, queuing a new GIF if the match has none."""
     return Gif.objects.get_or_create(match=match)[0]
 
@@ -40,13 +40,13 @@ def due(waiting: QuerySet[Gif]) -> QuerySet[Gif]:
     return waiting.exclude(match__job__tournament__state=TournamentState.RUNNING)
 
 
-def draw_now(*, gif: Gif) -> None:
+def render_now(*, gif: Gif) -> None:
     """Wake a background worker to render a GIF if it is still queued. Safe to call repeatedly."""
     if gif.state == work.WorkState.QUEUED:
         transaction.on_commit(lambda: work.wake(KIND, gif.pk))
 
 
-def draw_all(*, tournament: Tournament) -> None:
+def render_all(*, tournament: Tournament) -> None:
     """Wake background workers to render all queued GIFs of a tournament.
 
     A scheduled tournament of a series has thousands of jobs that nobody opens, so it gets only one
@@ -55,17 +55,17 @@ def draw_all(*, tournament: Tournament) -> None:
     if tournament.night is not None:
         played = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))
         for match in played.filter(faults=None).order_by("-pk")[:1]:
-            picture_of(match=match)
+            get_or_queue_gif(match=match)
     for gif in Gif.objects.filter(match__job__tournament=tournament, state=work.WorkState.QUEUED):
-        draw_now(gif=gif)
+        render_now(gif=gif)
 
 
-def draw_again(*, match: Match) -> Gif:
+def regenerate_gif(*, match: Match) -> Gif:
     """Replace a match's GIF, whatever its state, with a new one that is rendered at once."""
     with transaction.atomic():
         Gif.objects.filter(match=match).delete()
         gif = request_gif(match=match)
-        draw_now(gif=gif)
+        render_now(gif=gif)
         return gif
 
 
@@ -73,18 +73,18 @@ def run_gif(gif: Gif) -> None:
     """Render and store a queued GIF and its still. This is the handler for `gifs`
     background work.
     """
-    animation, still = _drawn(parse_replay(store.get(gif.match.replay_sha256)))
+    animation, still = _render(parse_replay(store.get(gif.match.replay_sha256)))
     sha256, still_sha256 = store.put(animation), store.put(still)
     with transaction.atomic():
         work.finish(gif, sha256=sha256, still_sha256=still_sha256)
 
 
-def _drawn(replay: Replay) -> tuple[bytes, bytes]:
+def _render(replay: Replay) -> tuple[bytes, bytes]:
     """Return the `(GIF, still)` bytes for a replay, rendered on a lab machine if one is free."""
     try:
-        rendered = lab.lend_a_hand(lab.DRAW, replay)
+        rendered = lab.run_in_lab(lab.DRAW, replay)
         return base64.b64decode(rendered["gif"]), base64.b64decode(rendered["still"])
-    except lab.NobodyFree:
+    except lab.LabUnavailable:
         # Imported late, because every process loads this module but only the worker renders.
         from pacman_engine.render import render_gif, render_still
 

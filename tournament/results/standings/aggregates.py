@@ -13,8 +13,8 @@ from django.db.models import Count, Q
 
 from tournament.domain.tournaments.models import Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import EntryState
-from tournament.domain.tournaments.visibility import shown, shown_of
-from tournament.results.standings.points import Place, Played, Tally, rank, tally_of
+from tournament.domain.tournaments.visibility import public_jobs, visible_jobs_of
+from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank, tally_of
 
 # A job has an outcome exactly when it is done. Filtering by state could make the database scan
 # every finished job instead of only those of one tournament or team.
@@ -24,7 +24,7 @@ COUNTED_FAULTS = Q(match__job__annulled="", match__ruling="")
 _PLAYED = ("first", "second", "outcome", "score", "first_wins", "second_wins", "round", "one_sided")
 
 
-def played(*tournaments: Tournament) -> list[Played]:
+def counted_results(*tournaments: Tournament) -> list[JobResult]:
     """Return the results of the jobs that count in the given tournaments.
 
     Takes two queries. A join is avoided, because the database might start it by scanning all
@@ -32,13 +32,13 @@ def played(*tournaments: Tournament) -> list[Played]:
     """
     entries = Entry.objects.filter(tournament__in=tournaments, state=EntryState.ACTIVE)
     active = set(entries.order_by().values_list("pk", flat=True))
-    done = Job.objects.filter(VALID, shown_of(*tournaments)).order_by()
-    jobs = (Played(*row) for row in done.values_list(*_PLAYED))
+    done = Job.objects.filter(VALID, visible_jobs_of(*tournaments)).order_by()
+    jobs = (JobResult(*row) for row in done.values_list(*_PLAYED))
     return [job for job in jobs if job.first in active and job.second in active]
 
 
-def played_of(job: Job) -> Played:
-    return Played(*map(job.serializable_value, _PLAYED))
+def job_result(job: Job) -> JobResult:
+    return JobResult(*map(job.serializable_value, _PLAYED))
 
 
 def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
@@ -46,14 +46,14 @@ def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
 
     Takes two queries.
     """
-    counted = Job.objects.filter(COUNTED, shown()).order_by()
+    counted = Job.objects.filter(COUNTED, public_jobs()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):
         rows = counted.filter(**{f"{own}__in": entries})
         for opponent, *row in rows.values_list(f"{other}__team", *_PLAYED):
-            yield opponent, tally_of(Played(*row), first=first)
+            yield opponent, tally_of(JobResult(*row), first=first)
 
 
-def tallies(jobs: Iterable[Played]) -> dict[int, Tally]:
+def tallies(jobs: Iterable[JobResult]) -> dict[int, Tally]:
     """Return each entry's total tally over `jobs`, keyed by entry ID."""
     found: defaultdict[int, Tally] = defaultdict(Tally)
     for job in jobs:
@@ -63,15 +63,15 @@ def tallies(jobs: Iterable[Played]) -> dict[int, Tally]:
     return dict(found)
 
 
-def places(
+def rank_entries(
     entries: Iterable[Entry], table: Mapping[int, Tally], *, by_average: bool = False
-) -> list[Place]:
+) -> list[RankedTeam]:
     """Rank the active entries by their tallies in `table`.
 
     Runs no queries if the entries' teams are already loaded.
     """
     found = (
-        Place(
+        RankedTeam(
             key=entry.pk,
             name=entry.team.name,
             tally=table.get(entry.pk, Tally()),
@@ -90,6 +90,6 @@ def fault_counts(tournament: Tournament) -> dict[int, int]:
     """
     faults = Fault.objects.filter(COUNTED_FAULTS, entry__tournament=tournament)
     if tournament.cutoff:
-        faults = faults.filter(shown("match__job__"))
+        faults = faults.filter(public_jobs("match__job__"))
     rows = faults.order_by().values_list("entry")
     return dict(rows.annotate(number=Count("pk")))

@@ -63,7 +63,7 @@ class Tally:
 
 
 @dataclass(frozen=True)
-class Played:
+class JobResult:
     """The result of one finished job between the entries `first` and `second`.
 
     `outcome` is "first", "second", "draw" or "void". `score` is from the first team's point of
@@ -81,7 +81,7 @@ class Played:
 
 
 @dataclass
-class Place:
+class RankedTeam:
     """A team's row in a ranking. Teams that tie on every criterion share a rank.
 
     Baseline teams are not ranked and have rank 0.
@@ -96,7 +96,7 @@ class Place:
     opponents: int = 0  # The opponents' total points, for the Swiss tie-break.
 
 
-def tally_of(played: Played, *, first: bool) -> Tally:
+def tally_of(played: JobResult, *, first: bool) -> Tally:
     """Return one job's tally for its first team, or for its second team if `first` is False."""
     won = played.outcome == ("first" if first else "second")
     return Tally(
@@ -111,8 +111,11 @@ def tally_of(played: Played, *, first: bool) -> Tally:
 
 
 def rank(
-    places: Iterable[Place], *, by_average: bool = False, strengths: Mapping[int, int] | None = None
-) -> list[Place]:
+    places: Iterable[RankedTeam],
+    *,
+    by_average: bool = False,
+    strengths: Mapping[int, int] | None = None,
+) -> list[RankedTeam]:
     """Sort the teams from best to worst, set their `rank` and return them.
 
     Teams are compared by `strengths` if given, then by points, opponents' points, jobs won, score
@@ -121,7 +124,7 @@ def rank(
     ranks after a tie are skipped, as in 1, 2, 2, 4.
     """
 
-    def sort_key(place: Place) -> tuple[float, ...]:
+    def sort_key(place: RankedTeam) -> tuple[float, ...]:
         tally, strength = place.tally, (strengths or {}).get(place.key, -inf)
         if by_average:
             jobs = tally.jobs or 1

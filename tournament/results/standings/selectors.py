@@ -14,16 +14,16 @@ from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
-from tournament.domain.tournaments.visibility import not_hidden, unsettled
+from tournament.domain.tournaments.visibility import not_hidden, unsettled_tournaments
 from tournament.results.standings import aggregates, systems
 from tournament.results.standings.models import TeamTotals
-from tournament.results.standings.points import Played, Tally
+from tournament.results.standings.points import JobResult, Tally
 
 NO_TALLY = Tally()
 
 
 @dataclass(frozen=True)
-class Line:
+class StandingsLine:
     """One row of a tournament's standings. `rank` is None for a team that was removed."""
 
     entry: Entry
@@ -34,7 +34,7 @@ class Line:
 
 
 @dataclass(frozen=True)
-class Season:
+class Participation:
     """A team's result in one tournament. `teams` is the number of ranked teams."""
 
     entry: Entry
@@ -51,27 +51,33 @@ class Opponent:
     tally: Tally
 
 
-def standings(tournament: Tournament) -> list[Line]:
+def standings(tournament: Tournament) -> list[StandingsLine]:
     """Return a tournament's standings in rank order, with removed teams last. Takes
     four queries.
     """
     entries = list(_entries(tournament))
-    if tournament.system == System.ROUND_ROBIN and all(map(_is_kept, entries)):
-        places = aggregates.places(entries, {entry.pk: entry.totals.tally for entry in entries})
+    if tournament.system == System.ROUND_ROBIN and all(map(_has_totals, entries)):
+        places = aggregates.rank_entries(
+            entries, {entry.pk: entry.totals.tally for entry in entries}
+        )
         faults = {entry.pk: entry.totals.faults for entry in entries}
     else:
-        places = systems.places(tournament, entries, aggregates.played(tournament))
+        places = systems.rank_entries(tournament, entries, aggregates.counted_results(tournament))
         faults = aggregates.fault_counts(tournament)
     by_key = {entry.pk: entry for entry in entries}
     lines = [
-        Line(by_key[place.key], place.tally, faults.get(place.key, 0), place.rank, place.opponents)
+        StandingsLine(
+            by_key[place.key], place.tally, faults.get(place.key, 0), place.rank, place.opponents
+        )
         for place in places
     ]
     removed = [entry for entry in entries if not entry.is_active]
-    return lines + [Line(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in removed]
+    return lines + [
+        StandingsLine(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in removed
+    ]
 
 
-def tables(tournament: Tournament) -> dict[str, list[Line]]:
+def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
     """Return the standings split into the tables that a page shows, keyed by title.
 
     The final and each group get their own table.
@@ -82,7 +88,7 @@ def tables(tournament: Tournament) -> dict[str, list[Line]]:
     found = {"": [line for line in lines if line.rank]}
     if tournament.system == System.GROUPS:
         by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]
-        stages = systems.stages(tournament, entries, aggregates.played(tournament))
+        stages = systems.stages(tournament, entries, aggregates.counted_results(tournament))
         found = {
             f"Group {number}" if number else "Final": [
                 replace(by_key[place.key], tally=place.tally) for place in places
@@ -98,7 +104,7 @@ def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tal
     """Return each entry's group-stage tally by entry ID, or {} for a format without groups."""
     if tournament.system != System.GROUPS:
         return {}
-    return systems.group_tallies(tournament, entries, aggregates.played(tournament))
+    return systems.group_tallies(tournament, entries, aggregates.counted_results(tournament))
 
 
 def entries_of(team: Team) -> QuerySet[Entry]:
@@ -109,18 +115,18 @@ def entries_of(team: Team) -> QuerySet[Entry]:
     return entries.order_by("-tournament__started_at", "-pk")
 
 
-def history(entries: QuerySet[Entry]) -> list[Season]:
+def history(entries: QuerySet[Entry]) -> list[Participation]:
     """Return the team's tally and rank in the tournament of each entry. Takes four queries."""
     own = list(entries.select_related("tournament", "agent", "totals"))
-    live = {entry.tournament for entry in own if not _is_kept(entry)}
+    live = {entry.tournament for entry in own if not _has_totals(entry)}
     fields: dict[int, list[Entry]] = {one.pk: [] for one in live}
     for entry in Entry.objects.filter(tournament__in=live).select_related("team"):
         fields[entry.tournament_id].append(entry)
-    jobs = aggregates.played(*live)
+    jobs = aggregates.counted_results(*live)
     return [
-        Season(entry, entry.totals.tally, entry.totals.rank, entry.totals.teams)
-        if _is_kept(entry)
-        else _live_season(entry, fields[entry.tournament_id], jobs)
+        Participation(entry, entry.totals.tally, entry.totals.rank, entry.totals.teams)
+        if _has_totals(entry)
+        else _live_participation(entry, fields[entry.tournament_id], jobs)
         for entry in own
     ]
 
@@ -131,7 +137,7 @@ def head_to_head(team: Team) -> list[Opponent]:
     table = {
         int(key): Tally(*numbers) for key, numbers in (stored.against if stored else {}).items()
     }
-    live = Entry.objects.filter(tournament__in=unsettled())
+    live = Entry.objects.filter(tournament__in=unsettled_tournaments())
     own = set(live.filter(team=team).values_list("pk", flat=True))
     for opponent, tally in aggregates.against(own):
         table[opponent] = table.get(opponent, NO_TALLY) + tally
@@ -140,17 +146,19 @@ def head_to_head(team: Team) -> list[Opponent]:
     return sorted(lines, key=lambda line: line.team.name.casefold())
 
 
-def _is_kept(entry: Entry) -> bool:
+def _has_totals(entry: Entry) -> bool:
     """Return True if the entry has stored totals. Runs no query if `totals` was preloaded."""
     return hasattr(entry, "totals")
 
 
-def _live_season(entry: Entry, field: list[Entry], jobs: list[Played]) -> Season:
+def _live_participation(entry: Entry, field: list[Entry], jobs: list[JobResult]) -> Participation:
     keys = {one.pk for one in field}
-    places = systems.places(entry.tournament, field, [job for job in jobs if job.first in keys])
+    places = systems.rank_entries(
+        entry.tournament, field, [job for job in jobs if job.first in keys]
+    )
     ranks = {place.key: place.rank for place in places}
     tally = next((place.tally for place in places if place.key == entry.pk), NO_TALLY)
-    return Season(
+    return Participation(
         entry=entry, tally=tally, rank=ranks.get(entry.pk), teams=sum(map(bool, ranks.values()))
     )
 

@@ -13,12 +13,12 @@ from django.db.models.functions import Abs, Cast, Round
 
 from tournament.domain.courses.models import FIRST, AnyCourse, key_of
 from tournament.domain.tournaments.models import Fault, Match, Tournament, Winner
-from tournament.domain.tournaments.visibility import shown_of, unsettled
+from tournament.domain.tournaments.visibility import unsettled_tournaments, visible_jobs_of
 from tournament.results.standings.models import SiteTotals, TournamentTotals
 
 
 @dataclass(frozen=True)
-class Sums:
+class MatchSums:
     """Sums over a set of matches.
 
     `red`, `blue` and `drawn` count the outcomes. `difference` is the sum of the absolute scores,
@@ -51,24 +51,24 @@ class Sums:
     def average_seconds(self) -> float:
         return self.seconds / self.matches if self.matches else 0.0
 
-    def __add__(self, other: Sums) -> Sums:
-        return Sums(*map(add, astuple(self), astuple(other)))
+    def __add__(self, other: MatchSums) -> MatchSums:
+        return MatchSums(*map(add, astuple(self), astuple(other)))
 
-    def __sub__(self, other: Sums) -> Sums:
-        return Sums(*map(sub, astuple(self), astuple(other)))
+    def __sub__(self, other: MatchSums) -> MatchSums:
+        return MatchSums(*map(sub, astuple(self), astuple(other)))
 
 
 @dataclass(frozen=True)
 class Statistics:
     """Match sums by layout, match counts by type of ending, and fault counts by kind."""
 
-    layouts: dict[str, Sums] = field(default_factory=dict)
+    layouts: dict[str, MatchSums] = field(default_factory=dict)
     ends: dict[str, int] = field(default_factory=dict)
     faults: dict[str, int] = field(default_factory=dict)
 
     @property
-    def total(self) -> Sums:
-        return sum(self.layouts.values(), Sums())
+    def total(self) -> MatchSums:
+        return sum(self.layouts.values(), MatchSums())
 
     def __add__(self, other: Statistics) -> Statistics:
         names = {**self.layouts, **other.layouts}
@@ -87,8 +87,8 @@ class Statistics:
             dict(Counter(self.faults) - Counter(other.faults)),
         )
 
-    def _on(self, layout: str) -> Sums:
-        return self.layouts.get(layout, Sums())
+    def _on(self, layout: str) -> MatchSums:
+        return self.layouts.get(layout, MatchSums())
 
     def document(self) -> dict[str, Any]:
         """Serialise the statistics for a JSON field. `Statistics.of()` reverses this."""
@@ -97,7 +97,7 @@ class Statistics:
 
     @classmethod
     def of(cls, document: Mapping[str, Any]) -> Statistics:
-        layouts = {name: Sums(*sums) for name, sums in document.get("layouts", {}).items()}
+        layouts = {name: MatchSums(*sums) for name, sums in document.get("layouts", {}).items()}
         return cls(layouts, document.get("ends", {}), document.get("faults", {}))
 
 
@@ -107,7 +107,7 @@ def statistics(tournament: Tournament | None = None, course: AnyCourse = FIRST) 
     Takes at most five queries.
     """
     if tournament is None:
-        live = unsettled().filter(course=course)
+        live = unsettled_tournaments().filter(course=course)
         finished = SiteTotals.row().statistics.get(str(key_of(course)), {})
         return Statistics.of(finished) + count_matches(*live)
     stored = TournamentTotals.objects.filter(tournament=tournament).first()
@@ -118,15 +118,15 @@ def statistics(tournament: Tournament | None = None, course: AnyCourse = FIRST) 
 
 def count_matches(*tournaments: Tournament) -> Statistics:
     """Compute statistics from the visible matches of the given tournaments. Takes three queries."""
-    done = Match.objects.filter(shown_of(*tournaments, way="job__")).order_by()
-    names = [each.name for each in fields(Sums)]
+    done = Match.objects.filter(visible_jobs_of(*tournaments, prefix="job__")).order_by()
+    names = [each.name for each in fields(MatchSums)]
     layouts = done.values("layout_name").annotate(**_SUMS).values_list("layout_name", *_SUMS)
     ends = done.values_list("end").annotate(number=Count("pk"))
     faults = Fault.objects.filter(entry__tournament__in=tournaments).order_by().values_list("kind")
     if any(one.cutoff for one in tournaments):
         faults = faults.filter(match__in=done)
     return Statistics(
-        {name: Sums(**dict(zip(names, sums, strict=True))) for name, *sums in layouts},
+        {name: MatchSums(**dict(zip(names, sums, strict=True))) for name, *sums in layouts},
         dict(ends),
         dict(faults.annotate(number=Count("pk"))),
     )

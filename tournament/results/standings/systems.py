@@ -10,21 +10,25 @@ from django.db.models import Q
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import MAX_ROUNDS, Entry, Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.domain.tournaments.visibility import shown_of
+from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.standings import aggregates
-from tournament.results.standings.points import Place, Played, Tally, rank
+from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank
 
 FINAL = 0
 WALKOVER = Tally(jobs=1, won=1)
 
 
-def places(tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
+def rank_entries(
+    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[JobResult]
+) -> list[RankedTeam]:
     """Rank the active entries according to the tournament's format, each with its overall tally."""
     table = aggregates.tallies(jobs)
     if tournament.system == System.ROUND_ROBIN:
-        return aggregates.places(entries, table)
+        return aggregates.rank_entries(entries, table)
     teams = [entry for entry in entries if not entry.team.is_baseline]
-    baselines = aggregates.places((entry for entry in entries if entry.team.is_baseline), table)
+    baselines = aggregates.rank_entries(
+        (entry for entry in entries if entry.team.is_baseline), table
+    )
     if tournament.system == System.SWISS:
         return _swiss(tournament, teams, jobs) + baselines
     final = stages(tournament, teams, jobs)[FINAL]
@@ -32,7 +36,7 @@ def places(tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Play
     # Groups are compared with each other, so a removed opponent must not cost a group its wins.
     in_groups = group_tallies(tournament, teams, jobs)
     rest = (one for one in teams if one.pk not in ahead)
-    others = aggregates.places(rest, in_groups, by_average=True)
+    others = aggregates.rank_entries(rest, in_groups, by_average=True)
     for place in final + others:
         place.tally = table.get(place.key, Tally())
     for place in others:
@@ -41,20 +45,22 @@ def places(tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Play
 
 
 def stages(
-    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]
-) -> dict[int, list[Place]]:
+    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[JobResult]
+) -> dict[int, list[RankedTeam]]:
     """Return the ranking of each group by group number, and of the final under the key `FINAL`."""
     early = aggregates.tallies(job for job in jobs if job.round <= tournament.rounds)
     late = aggregates.tallies(job for job in jobs if job.round > tournament.rounds)
     finalists = [one for one in entries if (at := one.in_final_since) and tournament.shows(at)]
-    found = {FINAL: aggregates.places(finalists, late)}
+    found = {FINAL: aggregates.rank_entries(finalists, late)}
     for group in sorted({entry.group for entry in entries} - {0}):
-        found[group] = aggregates.places((one for one in entries if one.group == group), early)
+        found[group] = aggregates.rank_entries(
+            (one for one in entries if one.group == group), early
+        )
     return found
 
 
 def group_tallies(
-    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]
+    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[JobResult]
 ) -> defaultdict[int, Tally]:
     """Return each entry's group-stage tally, counting a job against a removed team as a win.
 
@@ -64,7 +70,7 @@ def group_tallies(
     table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
     if removed := [one.pk for one in entries if not one.is_active]:
         wins = Q(first__in=removed, outcome="second") | Q(second__in=removed, outcome="first")
-        won = tournament.jobs.filter(aggregates.VALID, shown_of(tournament), wins)
+        won = tournament.jobs.filter(aggregates.VALID, visible_jobs_of(tournament), wins)
         rows = won.filter(round__lte=tournament.rounds).values_list("first", "second", "score")
         for first, second, score in rows:
             table[first] += Tally(score=score)
@@ -75,7 +81,7 @@ def group_tallies(
 def swiss_tallies(
     tournament: Tournament,
     entries: Sequence[Entry],
-    jobs: Sequence[Played],
+    jobs: Sequence[JobResult],
     before: int = MAX_ROUNDS + 1,
 ) -> defaultdict[int, Tally]:
     """Return each entry's tally, adding a win for every bye and every job against a removed team.
@@ -94,13 +100,15 @@ def swiss_tallies(
     return table
 
 
-def _swiss(tournament: Tournament, teams: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
+def _swiss(
+    tournament: Tournament, teams: Sequence[Entry], jobs: Sequence[JobResult]
+) -> list[RankedTeam]:
     """Rank teams by points, breaking ties by their opponents' total points (the Buchholz score).
 
     A round without a result (a bye, a removed opponent or an annulled job) counts as a round
     against an opponent with the team's own points.
     """
-    found = aggregates.places(teams, swiss_tallies(tournament, teams, jobs))
+    found = aggregates.rank_entries(teams, swiss_tallies(tournament, teams, jobs))
     points = Counter({place.key: place.tally.points for place in found})
     opponents: Counter[int] = Counter()
     played: Counter[int] = Counter()

@@ -29,7 +29,7 @@ _MODELS: dict[type, type[fields.Model]] = {
     rows.InputFile: models.WorkunitFile,
     rows.Result: models.Result,
 }
-_OTHERS: dict[str, type[fields.Model]] = {
+_OTHER_MODELS: dict[str, type[fields.Model]] = {
     "Course": Course,
     "Device": models.Device,
     "Person": models.Volunteer,
@@ -44,7 +44,7 @@ _COLUMNS = {
     "app_version": "app_version_id",
     "place": "id",
 }
-_IN_MYSQL = {
+_MYSQL_SYNTAX = {
     "OR IGNORE": "IGNORE",
     "INDEXED BY result_queue": "FORCE INDEX (result_queue)",
     "INDEXED BY result_open_queue": "FORCE INDEX (result_open_queue)",
@@ -52,10 +52,10 @@ _IN_MYSQL = {
 }
 ADMITTED = f"(role = '{Role.INSTRUCTOR.value}' OR admitted = 1)"
 """SQL condition for an active user who may compute. Needs the user and volunteer tables joined."""
-_MOST = 1e300  # databases cannot store infinity
+_MAX_FLOAT = 1e300  # databases cannot store infinity
 
 
-class _Away(StoreUnavailable, OperationalError):
+class _DatabaseUnavailable(StoreUnavailable, OperationalError):
     """A database error that is both the store's StoreUnavailable and Django's OperationalError.
 
     The original arguments are kept, so that `transactions` can detect whether a lock conflict ended
@@ -64,26 +64,26 @@ class _Away(StoreUnavailable, OperationalError):
 
 
 @contextmanager
-def answering() -> Iterator[None]:
+def translate_errors() -> Iterator[None]:
     """Convert Django's operational and interface errors into StoreUnavailable."""
     try:
         yield
     except (OperationalError, InterfaceError) as error:
         if not connection.in_atomic_block:
             connection.close_if_unusable_or_obsolete()
-        raise _Away(*error.args) from error
+        raise _DatabaseUnavailable(*error.args) from error
 
 
 class SiteDatabase(Database):
     """The BOINC store's database interface, implemented on Django's per-thread connection."""
 
-    taken = IntegrityError
+    integrity_error = IntegrityError
 
     @cached_property
-    def words(self) -> Mapping[str, str]:
+    def dialect(self) -> Mapping[str, str]:
         """Text substitutions that adapt the store's SQL to Django's schema and to MySQL."""
         quoted = connection.ops.quote_name
-        tables = {kind.__name__: model for kind, model in _MODELS.items()} | _OTHERS
+        tables = {kind.__name__: model for kind, model in _MODELS.items()} | _OTHER_MODELS
         names = {name: name for kind in _MODELS for name in columns(kind)} | _COLUMNS
         return {
             **{word: quoted(model._meta.db_table) for word, model in tables.items()},
@@ -96,7 +96,7 @@ class SiteDatabase(Database):
                 f" LEFT JOIN {quoted(models.Volunteer._meta.db_table)} AS v ON v.user_id = u.id"
                 f" WHERE is_active = 1 AND {ADMITTED}"
             ),
-            **(_IN_MYSQL if connection.vendor == "mysql" else {}),
+            **(_MYSQL_SYNTAX if connection.vendor == "mysql" else {}),
         }
 
     @property
@@ -106,13 +106,13 @@ class SiteDatabase(Database):
 
     def atomically(self, work: Callable[[], T]) -> T:
         """Run `work` in a transaction, as described in `Database`."""
-        with answering():
+        with translate_errors():
             return transactions.atomically(work)
 
     @contextmanager
     def cursor(self) -> Iterator[Any]:
         """Yield a cursor for one statement."""
-        with answering(), connection.cursor() as cursor:
+        with translate_errors(), connection.cursor() as cursor:
             yield cursor
 
     def for_update(self, *, skip: bool = False) -> str:
@@ -126,7 +126,7 @@ class SiteDatabase(Database):
     def place(self, number: int) -> None:
         """Return None, because a workunit's files are ordered by their database IDs."""
 
-    def fitting(self, kind: type, name: str) -> Convert:
+    def converter_for(self, kind: type, name: str) -> Convert:
         """Return a function that coerces any value into one that the column can store.
 
         Values sent by clients must never make the database reject a row.
@@ -136,9 +136,9 @@ class SiteDatabase(Database):
         if isinstance(field, fields.ForeignKey):
             return lambda value: value or None
         if isinstance(field, fields.CharField):
-            return lambda value: _plain(value)[: field.max_length]
+            return lambda value: _valid_unicode(value)[: field.max_length]
         if isinstance(field, fields.TextField):
-            return _plain
+            return _valid_unicode
         if isinstance(field, fields.FloatField):
             return _finite
         if isinstance(field, fields.BooleanField):
@@ -147,9 +147,9 @@ class SiteDatabase(Database):
         return lambda value: min(max(int(value), minimum), maximum)
 
 
-def _plain(value: str) -> str:
+def _valid_unicode(value: str) -> str:
     return value if value.isascii() else value.encode("utf-8", "replace").decode("utf-8")
 
 
 def _finite(value: float) -> float:
-    return 0.0 if math.isnan(value) else min(max(value, -_MOST), _MOST)
+    return 0.0 if math.isnan(value) else min(max(value, -_MAX_FLOAT), _MAX_FLOAT)

@@ -13,11 +13,11 @@ from pymw_bridge.boinc.store import Store, Tables
 from tournament.volunteers import account_keys, models
 from tournament.volunteers.selectors import batches_for
 
-from .database import ADMITTED, SiteDatabase, answering
+from .database import ADMITTED, SiteDatabase, translate_errors
 
 _TABLES = Tables(SiteDatabase())
-_SEEN_EVERY = 60  # seconds
-_DEVICE = f"""
+_LAST_SEEN_INTERVAL = 60  # seconds
+_DEVICE_QUERY = f"""
     SELECT d.nonce, d.last_seen, d.created_at, d.user_id, username, email, {ADMITTED}, v.credit,
         (SELECT COUNT(*) FROM Course)
     FROM Device AS d JOIN User AS u ON u.id = d.user_id LEFT JOIN Person AS v ON v.user_id = u.id
@@ -39,19 +39,19 @@ class DjangoStore(Store):
     def __init__(self) -> None:
         super().__init__(_TABLES)
 
-    @answering()
+    @translate_errors()
     def device(self, key: str) -> Device | None:
         """Return the device for an account key, or None if the key is unknown or revoked."""
-        number = account_keys.device_of_key(key)
+        number = account_keys.device_id_from_key(key)
         if number is None:
             return None
-        found = self._db.rows(_DEVICE, [number])
+        found = self._db.rows(_DEVICE_QUERY, [number])
         for nonce, seen, created, owner, name, email, admitted, credit, courses in found:
-            if account_keys.is_key_of(key, number=number, nonce=nonce):
-                _note_seen(number, _seconds(seen))
+            if account_keys.verify_key(key, number=number, nonce=nonce):
+                _update_last_seen(number, _timestamp(seen))
                 fields = (owner, name, email, bool(admitted))
                 batches = batches_for(owner) if courses > 1 else None
-                return Device(number, *fields, _seconds(created), credit or 0.0, batches)
+                return Device(number, *fields, _timestamp(created), credit or 0.0, batches)
         return None
 
     def _make_server_host(self) -> Host:
@@ -70,14 +70,14 @@ class DjangoStore(Store):
         return row.pk
 
 
-def _seconds(date: Any) -> float:
+def _timestamp(date: Any) -> float:
     """Convert a raw database datetime to seconds since the epoch, or to 0 if it is NULL."""
     operations: Any = connection.ops
     found = operations.convert_datetimefield_value(date, None, connection)
     return found.timestamp() if found else 0.0
 
 
-def _note_seen(number: int, last: float) -> None:
+def _update_last_seen(number: int, last: float) -> None:
     now = timezone.now()
-    if now.timestamp() - last > _SEEN_EVERY:
+    if now.timestamp() - last > _LAST_SEEN_INTERVAL:
         models.Device.objects.filter(pk=number).update(last_seen=now)

@@ -27,7 +27,7 @@ from tournament.volunteers.models import Host, Result, Workunit
 from tournament.volunteers.project import APP_NAME
 from tournament.volunteers.selectors import admitted
 from tournament.volunteers.services.hosts import after_distrust
-from tournament.volunteers.services.workunits import cancel_unwanted
+from tournament.volunteers.services.workunits import cancel_orphaned_workunits
 from tournament.volunteers.states import ValidateState
 
 from .terms import terms_of
@@ -45,7 +45,7 @@ def volunteer_interface(name: str, *, workers: int, checker: Validator) -> Boinc
     `VOLUNTEER_PATIENCE` seconds. If `name` is "boinc", the only other jobs they take are those that
     hosts have failed or missed too often.
     """
-    cancel_unwanted()
+    cancel_orphaned_workunits()
     timeout = float(settings.VOLUNTEER_PATIENCE) if name == "fallback" else math.inf
     site_resources = resources(MatchJudge(checker))
     return BoincInterface(workers, project=site_resources, terms=_terms, patience=timeout)

@@ -14,9 +14,9 @@ from tournament.pipeline.dispatch.validate import Validator
 from tournament.volunteers.project import APPS
 
 from .interface import ENTRIES
-from .output_check import finding_in
+from .output_check import validate_output
 from .terms import terms_of
-from .validator import outcome
+from .validator import wait_for_finding
 
 
 def official_interface(*, workers: int, nice: int, checker: Validator) -> FallbackInterface:
@@ -36,7 +36,9 @@ def official_interface(*, workers: int, nice: int, checker: Validator) -> Fallba
         entries=ENTRIES,
         function_image=lambda: function_image(images.store()),
         quorum=settings.VOLUNTEER_QUORUM,
-        examine=lambda task, output: outcome(checker.run(finding_in, task.call.args[0], output)),
+        examine=lambda task, output: wait_for_finding(
+            checker.run(validate_output, task.call.args[0], output)
+        ),
     )
     server = MulticoreInterface(workers, nice=nice)
     return FallbackInterface(hosts, server, patience=float(settings.VOLUNTEER_PATIENCE))

@@ -18,20 +18,20 @@ from pymw_bridge.errors import CodecError
 
 # Three maximum-length matches, in which both teams print and draw as much as is stored, take about
 # 14 MB. Reading and comparing them needs about 80 MB of memory.
-MOST_BYTES = 16_000_000
+MAX_OUTPUT_BYTES = 16_000_000
 _VERSIONS = ("engine_version", "rules_version", "backend", "runtime")
 _MATCH_EVIDENCE = ("evidence_digest", "digest", "score", "winner", "end", "faults", "fuel")
 
 
-def finding_of(spec: Mapping[str, Any], path: Path) -> Finding:
+def validate_output_file(spec: Mapping[str, Any], path: Path) -> Finding:
     """Read a job's output file and validate it with `validate_output`.
 
     An OSError propagates, because it is a problem of this server and not of the host.
     """
-    return finding_in(spec, path.read_bytes())
+    return validate_output(spec, path.read_bytes())
 
 
-def finding_in(spec: Mapping[str, Any], output: bytes) -> Finding:
+def validate_output(spec: Mapping[str, Any], output: bytes) -> Finding:
     """Validate a host's output against the job's spec.
 
     A result that reports an error, or was played with the wrong versions, is rejected. An
@@ -42,7 +42,7 @@ def finding_in(spec: Mapping[str, Any], output: bytes) -> Finding:
     this server and not of the host.
     """
     try:
-        document = read_output(output, MOST_BYTES)
+        document = read_output(output, MAX_OUTPUT_BYTES)
     except CodecError as error:
         return Finding(problem=f"The output cannot be read: {error}.")
     if document.error is not None:
@@ -51,7 +51,7 @@ def finding_in(spec: Mapping[str, Any], output: bytes) -> Finding:
             problem=f"The host reported an error: {failure['type']}: {failure['message']}"[:500]
         )
     try:
-        return _finding(spec, document.value)
+        return _validate_result(spec, document.value)
     except MemoryError:
         raise
     except Exception as error:
@@ -59,7 +59,7 @@ def finding_in(spec: Mapping[str, Any], output: bytes) -> Finding:
         return Finding(problem=f"The result cannot be read: {kind}: {error}"[:500], forged=True)
 
 
-def _finding(spec: Mapping[str, Any], result: Any) -> Finding:
+def _validate_result(spec: Mapping[str, Any], result: Any) -> Finding:
     if isinstance(result, dict):
         for field in _VERSIONS:
             if field in result and result[field] != spec[field]:
@@ -78,16 +78,19 @@ def job_result_digest(result: Mapping[str, Any]) -> str:
     Wall-clock times are excluded. The agents' printed output is included, because their authors
     read it and a host must not be able to forge it. `result` must have passed `check_result`.
     """
-    content = [_of_match(match) for match in result["matches"]]
+    content = [_match_content(match) for match in result["matches"]]
     return hashlib.sha256(canonical_json(content)).hexdigest()
 
 
-def _of_match(match: Mapping[str, Any]) -> dict[str, Any]:
+def _match_content(match: Mapping[str, Any]) -> dict[str, Any]:
     evidence = {name: match[name] for name in _MATCH_EVIDENCE}
-    return {**evidence, "logs": {s: _of_log(_as_played(log)) for s, log in match["logs"].items()}}
+    return {
+        **evidence,
+        "logs": {s: _log_content(_without_hint(log)) for s, log in match["logs"].items()},
+    }
 
 
-def _as_played(log: Mapping[str, Any]) -> dict[str, Any]:
+def _without_hint(log: Mapping[str, Any]) -> dict[str, Any]:
     """Return the log with its fault hint blanked, because releases word hints differently.
 
     A host still cannot forge a hint, because a result that blames a team is accepted only from this
@@ -97,7 +100,7 @@ def _as_played(log: Mapping[str, Any]) -> dict[str, Any]:
     return {**log, "fault": fault and {**fault, "hint": ""}}
 
 
-def _of_log(log: Mapping[str, Any]) -> dict[str, Any]:
+def _log_content(log: Mapping[str, Any]) -> dict[str, Any]:
     fields = {name: value for name, value in log.items() if name != "seconds"}
     warnings = [{"agent": each["agent"], "move": each["move"]} for each in log["warnings"]]
     return {**fields, "warnings": warnings}

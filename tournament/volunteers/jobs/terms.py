@@ -18,15 +18,15 @@ from pymw_bridge.task import Task
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.deadlines import end_of
 from tournament.domain.tournaments.estimate import DEFAULT_SECONDS_PER_MOVE, MATCHES_PER_JOB
-from tournament.domain.tournaments.labels import STILL_PRIVATE, to_project
+from tournament.domain.tournaments.labels import STILL_PRIVATE, uses_external_project
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.volunteers.project import APPS
 
-MEMORY = 1.0e9  # bytes for two sandboxed guests, the image's code and the volunteer app
-DISK = 1.0e9
-MOST_OUTPUT = 16_000_000
-SHORTEST, LONGEST = 5.0, 3600.0
+MEMORY_BOUND = 1.0e9  # bytes for two sandboxed guests, the image's code and the volunteer app
+DISK_BOUND = 1.0e9
+MAX_OUTPUT_BYTES = 16_000_000
+MIN_ESTIMATE_SECONDS, MAX_ESTIMATE_SECONDS = 5.0, 3600.0
 DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
 
 
@@ -37,7 +37,7 @@ def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
     """
     jobs = _jobs([task.call.args[0]["job"] for task in tasks])
     members = _members(jobs.values())
-    seconds = _seconds({job.tournament for job in jobs.values()})
+    seconds = _mean_job_seconds({job.tournament for job in jobs.values()})
     now = timezone.now()
     return [
         _terms(task.call.args[0], jobs.get(task.call.args[0]["job"]), members, seconds, now)
@@ -49,7 +49,7 @@ def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
     """Return the kind of hosts that may compute the tournament's jobs, or None for no hosts."""
     if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
         return None
-    if (tournament.computed_by == ComputedBy.PROJECT) is not to_project():
+    if (tournament.computed_by == ComputedBy.PROJECT) is not uses_external_project():
         # choosing the site's volunteers is not consent to an external project, or vice versa
         return None
     if tournament.computed_by == ComputedBy.DEADLINE:
@@ -70,17 +70,17 @@ def _terms(
         return None
     if job.tournament.computed_by == ComputedBy.DEADLINE and vars(job)["too_early"]:
         reach = Reach.TRUSTED
-    estimate = seconds.get(job.tournament_id) or _guess(spec)
-    estimate = min(LONGEST, max(SHORTEST, estimate))
-    excluded = _parties(job, members)
+    estimate = seconds.get(job.tournament_id) or _default_estimate(spec)
+    estimate = min(MAX_ESTIMATE_SECONDS, max(MIN_ESTIMATE_SECONDS, estimate))
+    excluded = _conflicted_users(job, members)
     return Terms(
         reach=reach,
         excluded=tuple(sorted(excluded)),
         delay_bound=max(settings.VOLUNTEER_DEADLINE, DEADLINE_FACTOR * estimate),
         seconds_estimate=estimate,
-        memory_bound=MEMORY,
-        disk_bound=DISK,
-        max_output=MOST_OUTPUT,
+        memory_bound=MEMORY_BOUND,
+        disk_bound=DISK_BOUND,
+        max_output=MAX_OUTPUT_BYTES,
         label=job.key,
         batch=job.tournament.slug,
         private=True,
@@ -90,7 +90,7 @@ def _terms(
     )
 
 
-def _parties(job: Job, members: dict[int, set[int]]) -> set[int]:
+def _conflicted_users(job: Job, members: dict[int, set[int]]) -> set[int]:
     """Return the IDs of the users whose hosts must not compute the job.
 
     These are the members of both teams and the uploaders of both submissions.
@@ -119,12 +119,12 @@ def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
     return members
 
 
-def _seconds(tournaments: Collection[Tournament]) -> dict[int, float]:
+def _mean_job_seconds(tournaments: Collection[Tournament]) -> dict[int, float]:
     """Return a dict from tournament ID to the mean duration of its jobs so far, in core-seconds."""
     done = Job.objects.filter(tournament__in=tournaments, state=JobState.DONE)
     means = done.order_by().values("tournament").annotate(mean=Avg("seconds"))
     return {row["tournament"]: row["mean"] for row in means if row["mean"]}
 
 
-def _guess(spec: dict[str, Any]) -> float:
+def _default_estimate(spec: dict[str, Any]) -> float:
     return float(MATCHES_PER_JOB * spec["length"] * DEFAULT_SECONDS_PER_MOVE)

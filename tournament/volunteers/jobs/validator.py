@@ -13,14 +13,14 @@ from pymw_bridge.boinc.validation.output_check import Finding
 from tournament.domain.tournaments.models import Job
 from tournament.pipeline.dispatch.validate import Validator
 
-from .output_check import finding_of
+from .output_check import validate_output_file
 
-_GONE = Finding(problem="The job no longer exists.")
-_TOO_SLOW = Finding(problem="Validating the result took too long.")
+_JOB_MISSING = Finding(problem="The job no longer exists.")
+_TIMED_OUT = Finding(problem="Validating the result took too long.")
 # Not marked as forged, because the host may not be the cause of the crash.
-_DEADLY = Finding(problem="The validation process crashed while checking this result.")
+_CRASHED = Finding(problem="The validation process crashed while checking this result.")
 
-Examined = tuple[Workunit, Result, Path]
+HostOutput = tuple[Workunit, Result, Path]
 
 
 class MatchJudge:
@@ -29,26 +29,26 @@ class MatchJudge:
     def __init__(self, checker: Validator) -> None:
         self._checker = checker
 
-    def examine(self, jobs: Sequence[Examined]) -> list[Finding]:
+    def examine(self, jobs: Sequence[HostOutput]) -> list[Finding]:
         """Validate each output. Implements `pymw_bridge.boinc.validation.output_check.Judge`."""
         specs = _specs({workunit.key for workunit, _, _ in jobs})
         checks = [
-            self._checker.run(finding_of, specs[workunit.key], path)
+            self._checker.run(validate_output_file, specs[workunit.key], path)
             if workunit.key in specs
             else None
             for workunit, _, path in jobs
         ]
-        return [_GONE if check is None else outcome(check) for check in checks]
+        return [_JOB_MISSING if check is None else wait_for_finding(check) for check in checks]
 
 
-def outcome(check: Future[Finding]) -> Finding:
+def wait_for_finding(check: Future[Finding]) -> Finding:
     """Wait for a validation and return its finding. A timeout or crash also becomes a finding."""
     try:
         return check.result()
     except TimeoutError:
-        return _TOO_SLOW
+        return _TIMED_OUT
     except BrokenProcessPool:
-        return _DEADLY
+        return _CRASHED
 
 
 def _specs(keys: Collection[str]) -> dict[str, Any]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.db import models
 from django.utils import timezone
 
-from pymw_bridge.boinc.rows import number_text
+from pymw_bridge.boinc.rows import format_version
 
 from .fields import MAX_TEXT, text
 
@@ -44,7 +44,7 @@ class AppVersion(models.Model):
         ]
 
     def __str__(self) -> str:
-        return f"{self.app_name} {number_text(self.number)} for {self.platform}"
+        return f"{self.app_name} {format_version(self.number)} for {self.platform}"
 
 
 class AppFile(models.Model):

@@ -7,22 +7,22 @@ from typing import Any
 
 from django.db.models import Q
 
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Host, Result
 from tournament.volunteers.states import Outcome, ServerState
 
 
-def hold_hosts(**which: Any) -> None:
+def lock_hosts(**filters: Any) -> None:
     """Lock the matching hosts, so that they receive no work until the transaction ends.
 
     Call this first in the transaction. Work that is being assigned concurrently is then visible to
     later queries, and the hosts learn of any change only after the commit.
     """
-    hold(Host.objects.filter(**which))
+    lock_rows(Host.objects.filter(**filters))
 
 
-def give_up_results(*conditions: Q, **which: Any) -> int:
+def abandon_results(*conditions: Q, **filters: Any) -> int:
     """Abandon the matching results in progress, and return their number.
 
     Their workunits go to other hosts, and no host is penalised. A report that still arrives is
@@ -31,7 +31,7 @@ def give_up_results(*conditions: Q, **which: Any) -> int:
     """
     now = time.time()
     in_progress = Result.objects.filter(server_state=ServerState.IN_PROGRESS, deadline__gt=now)
-    matching = in_progress.filter(*conditions, **which)
+    matching = in_progress.filter(*conditions, **filters)
     workunit_ids = dict(matching.order_by("pk").values_list("pk", "workunit"))
     DjangoStore().wake(set(workunit_ids.values()), now=now)
     Result.objects.filter(pk__in=workunit_ids, server_state=ServerState.IN_PROGRESS).update(

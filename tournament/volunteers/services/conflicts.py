@@ -11,11 +11,11 @@ from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import OPEN_JOB_STATES
 from tournament.volunteers.models import Workunit
 
-from .abandon import give_up_results
+from .abandon import abandon_results
 
 
 @transaction.atomic
-def keep_from_own_jobs(*, user: User, team: Team) -> int:
+def exclude_from_team_jobs(*, user: User, team: Team) -> int:
     """Exclude a new team member's hosts from the team's unfinished jobs.
 
     Results that those hosts already have for these jobs do not count. Return the number of
@@ -23,10 +23,10 @@ def keep_from_own_jobs(*, user: User, team: Team) -> int:
     """
     plays = Q(first__team=team) | Q(second__team=team)
     jobs = Job.objects.filter(plays, state__in=OPEN_JOB_STATES)
-    return keep_from(user, Workunit.objects.filter(label__in=jobs.values("key")))
+    return exclude_from_workunits(user, Workunit.objects.filter(label__in=jobs.values("key")))
 
 
-def keep_from(user: User, workunits: QuerySet[Workunit]) -> int:
+def exclude_from_workunits(user: User, workunits: QuerySet[Workunit]) -> int:
     """Exclude the user's hosts from those of the given workunits that are still undecided.
 
     The hosts' results in progress are abandoned. Return the number of workunits affected.
@@ -40,5 +40,5 @@ def keep_from(user: User, workunits: QuerySet[Workunit]) -> int:
     for unit in affected:
         unit.excluded = sorted({*unit.excluded, user.pk})
     Workunit.objects.bulk_update(affected, ["excluded"], batch_size=500)
-    give_up_results(user=user, workunit__in=[unit.pk for unit in affected])
+    abandon_results(user=user, workunit__in=[unit.pk for unit in affected])
     return len(affected)

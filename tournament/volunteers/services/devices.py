@@ -11,7 +11,7 @@ from tournament.domain.accounts.names import clean_title
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.models import BY_EMAIL, FOR_TABS, MAX_DEVICE_NAME, Device
 
-from .abandon import give_up_results, hold_hosts
+from .abandon import abandon_results, lock_hosts
 from .people import volunteer_of
 
 MAX_DEVICES = 20
@@ -27,7 +27,7 @@ def create_device(*, user: User, name: str) -> Device:
     Raise ValidationError if the name is invalid, or TooManyDevices if the user has reached the
     limit.
     """
-    name = clean_title(name, longest=MAX_DEVICE_NAME)
+    name = clean_title(name, max_length=MAX_DEVICE_NAME)
     with transaction.atomic():
         User.objects.select_for_update().get(pk=user.pk)
         if user.devices.filter(revoked_at=None).count() >= MAX_DEVICES:
@@ -42,10 +42,10 @@ def revoke_device(*, device: Device) -> None:
     """Revoke the device's account key and immediately reassign its hosts' work."""
 
     def revoke() -> None:
-        hold_hosts(device=device.pk)
+        lock_hosts(device=device.pk)
         revoked = Device.objects.filter(pk=device.pk, revoked_at=None)
         if revoked.update(revoked_at=timezone.now()):
-            give_up_results(host__device=device.pk)
+            abandon_results(host__device=device.pk)
 
     atomically(revoke)
     device.refresh_from_db(fields=["revoked_at"])
@@ -53,14 +53,14 @@ def revoke_device(*, device: Device) -> None:
 
 def device_for_email(*, user: User) -> Device:
     """Get or create the device for the user's clients that attach by email address."""
-    return _named(user, BY_EMAIL)
+    return _get_or_create_device(user, BY_EMAIL)
 
 
 def device_for_tabs(*, user: User) -> Device:
     """Get or create the device that all of the user's browser tabs share."""
-    return _named(user, FOR_TABS)
+    return _get_or_create_device(user, FOR_TABS)
 
 
-def _named(user: User, name: str) -> Device:
+def _get_or_create_device(user: User, name: str) -> Device:
     device = user.devices.filter(revoked_at=None, name=name).order_by("pk").first()
     return device or create_device(user=user, name=name)

@@ -7,23 +7,23 @@ from collections.abc import Iterable
 from django.db.models import Q
 
 from pymw_bridge.boinc.rows import Workunit
-from tournament.core.database.locks import hold
+from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline.controls import play_afresh
+from tournament.pipeline.controls import reset_job
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Host
 from tournament.volunteers.states import Reach
 
-from .abandon import give_up_results
+from .abandon import abandon_results
 
 Actor = User | None
-ON_THE_WAY = (*OPEN_JOB_STATES, JobState.DONE)
+REQUEUEABLE_STATES = (*OPEN_JOB_STATES, JobState.DONE)
 
 
 class CannotTrust(Exception):
@@ -59,7 +59,7 @@ def untrust(*, host: Host, actor: Actor) -> None:
             _save(row, trusted=False)
             # The host may no longer compute work restricted to trusted hosts, and it can no longer
             # provide a trusted confirmation.
-            give_up_results(Q(reach=Reach.TRUSTED) | Q(for_trusted=True), host=row.pk)
+            abandon_results(Q(reach=Reach.TRUSTED) | Q(for_trusted=True), host=row.pk)
             message = f"Revoked trust in {row}."
             record(action="untrust", sentence=message, actor=actor, host=row)
 
@@ -94,9 +94,9 @@ def after_distrust(
 
     Return the number of requeued jobs.
     """
-    give_up_results(host=host.pk)
-    jobs = _jobs({workunit.key for workunit in unconfirmed})
-    requeued = [job for job in jobs if _play_again(job, host, actor)]
+    abandon_results(host=host.pk)
+    jobs = _jobs_for_tasks({workunit.key for workunit in unconfirmed})
+    requeued = [job for job in jobs if _requeue_job(job, host, actor)]
     message = f"Blocked {host}: {reason.rstrip('.')}. {describe_reruns(len(requeued))}"
     record(action="distrust", sentence=message, actor=actor, host=host)
     return len(requeued)
@@ -118,26 +118,28 @@ def restore(*, host: Host, actor: Actor) -> None:
     atomically(change)
 
 
-def _jobs(task_keys: set[str]) -> list[Job]:
+def _jobs_for_tasks(task_keys: set[str]) -> list[Job]:
     """Return the jobs that these task keys belong to, and lock their tournaments.
 
     Unfinished jobs are included, because a workunit's result may be just about to be stored.
     """
     keys = {key.rpartition("#")[0] for key in task_keys}
-    jobs = Job.objects.filter(key__in=keys, state__in=ON_THE_WAY).select_related("tournament")
+    jobs = Job.objects.filter(key__in=keys, state__in=REQUEUEABLE_STATES).select_related(
+        "tournament"
+    )
     found = [job for job in jobs.order_by("tournament", "pk") if job.task_key in task_keys]
     # Lock all the tournaments up front. Otherwise the first tournament's totals would be stored
     # before the second tournament is locked.
     concerned = Tournament.objects.filter(pk__in={job.tournament_id for job in found})
-    hold(concerned)
+    lock_rows(concerned)
     return found
 
 
-def _play_again(job: Job, host: Host, actor: Actor) -> bool:
+def _requeue_job(job: Job, host: Host, actor: Actor) -> bool:
     # privacy.deletion finds the host's name in stored events by the words "had computed" after it.
     why = f"{host} had computed this pairing and is now blocked."
     try:
-        play_afresh(job=job, actor=actor, why=why)
+        reset_job(job=job, actor=actor, why=why)
     except IllegalTransition:  # the tournament was cancelled, so its jobs are not played again
         return False
     return True

@@ -13,10 +13,10 @@ from tournament.domain.courses.models import FIRST, AnyCourse, key_of
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Volunteer, Workunit
-from tournament.volunteers.selectors import admitted_to, foreign_batches
+from tournament.volunteers.selectors import admitted_to, other_courses_batches
 
-from .abandon import give_up_results, hold_hosts
-from .conflicts import keep_from
+from .abandon import abandon_results, lock_hosts
+from .conflicts import exclude_from_workunits
 
 
 def volunteer_of(*, user: User) -> Volunteer:
@@ -25,7 +25,7 @@ def volunteer_of(*, user: User) -> Volunteer:
     A user who signed up with an invitation code is admitted automatically.
     """
     volunteer, is_new = Volunteer.objects.get_or_create(
-        user=user, defaults={"nonce": new_nonce(), **_welcome(user)}
+        user=user, defaults={"nonce": new_nonce(), **_initial_admission(user)}
     )
     if is_new and volunteer.admitted:
         volunteer.courses.set(
@@ -44,7 +44,7 @@ def admit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
             record(action="admit", sentence=f"Approved {user}.", actor=actor, user=user)
 
 
-def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
+def revoke_admission(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
     """Revoke the user's admission to compute for the course.
 
     The user's hosts receive no more of the course's work, their further results for it do not
@@ -52,24 +52,24 @@ def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
     """
 
     def change() -> None:
-        hold_hosts(user=user)
+        lock_hosts(user=user)
         volunteer = _locked(user)
         if volunteer.admitted:
             volunteer.courses.remove(key_of(course))
             if not volunteer.courses.exists():
                 _save(volunteer, admitted=False, admitted_by=None, admitted_at=None)
             if not volunteer.is_admitted:
-                give_up_results(user=user)
+                abandon_results(user=user)
             elif not Volunteer.objects.filter(admitted_to(course), user=user).exists():
                 had = Workunit.objects.filter(results__user=user)
-                keep_from(user, had.exclude(batch__in=foreign_batches(course)))
+                exclude_from_workunits(user, had.exclude(batch__in=other_courses_batches(course)))
             message = f"Revoked approval for {user}."
             record(action="unadmit", sentence=message, actor=actor, user=user)
 
     atomically(change)
 
 
-def show_name(*, user: User, shows_name: bool) -> None:
+def set_name_visibility(*, user: User, shows_name: bool) -> None:
     """Set whether the user's username appears in the public table of volunteers."""
     _save(volunteer_of(user=user), shows_name=shows_name)
 
@@ -79,7 +79,7 @@ def reset_password(*, user: User) -> None:
     _save(volunteer_of(user=user), nonce=new_nonce())
 
 
-def _welcome(user: User) -> dict[str, Any]:
+def _initial_admission(user: User) -> dict[str, Any]:
     return {"admitted": True, "admitted_at": timezone.now()} if user.invited else {}
 
 

@@ -11,14 +11,14 @@ from django.db import transaction
 
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.releases import API_VERSION, next_number, versions_of
-from pymw_bridge.boinc.signing import UnusableKey, verify, verify_introduction
+from pymw_bridge.boinc.signing import UnusableKey, verify, verify_successor
 from pymw_bridge.boinc.transfer.compressed import compress
 from pymw_bridge.boinc.worker_folder import WorkerFolder
 from tournament.core.files import store
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.keyring import Keyring, keyring, save_keyring
 from tournament.volunteers.models import TAB, AppVersion
-from tournament.volunteers.project import APP_NAME, FORMER_APPS, FRIENDLY_NAME, native_app
+from tournament.volunteers.project import APP_NAME, FRIENDLY_NAME, LEGACY_APPS, native_app
 
 
 class CannotRelease(Exception):
@@ -36,7 +36,7 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
     number = number or next_number(latest)
     versions = [
         version
-        for app in ([native_app(worker.wasmtime)] if worker.wasmtime else FORMER_APPS)
+        for app in ([native_app(worker.wasmtime)] if worker.wasmtime else LEGACY_APPS)
         for version in versions_of(
             worker, app_name=app, friendly_name=FRIENDLY_NAME, number=number, kind=APP_NAME
         )
@@ -52,7 +52,7 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
         raise CannotRelease(f"{error}. Choose a different version with --number.") from error
 
 
-def offer_to_tabs() -> None:
+def register_tab_version() -> None:
     """Register an app version for browser tabs, which play the same jobs as the volunteer app."""
     defaults = {"friendly_name": FRIENDLY_NAME, "api_version": API_VERSION}
     AppVersion.objects.get_or_create(defaults, app_name=native_app(), number=1, platform=TAB)
@@ -79,7 +79,7 @@ def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool 
         return 0
     previous_keys = [key for key in (current.public_key, *current.introductions) if key]
     try:
-        introduced = _introduced(previous_keys, public_key, list(introductions))
+        introduced = _valid_introductions(previous_keys, public_key, list(introductions))
         verify(public_key, "0" * 32, "")
     except UnusableKey as error:
         raise CannotRelease(f"This is not a valid BOINC public key: {error}") from error
@@ -99,12 +99,14 @@ def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool 
     return deprecated
 
 
-def _introduced(previous_keys: list[str], public_key: str, signatures: list[str]) -> dict[str, str]:
+def _valid_introductions(
+    previous_keys: list[str], public_key: str, signatures: list[str]
+) -> dict[str, str]:
     return {
         former: signature
         for former in previous_keys
         for signature in signatures
-        if verify_introduction(former, public_key, signature)
+        if verify_successor(former, public_key, signature)
     }
 
 

@@ -16,10 +16,10 @@ from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Workunit
 
-from .abandon import give_up_results
+from .abandon import abandon_results
 
 
-class NotUnderWay(Exception):
+class WorkunitEnded(Exception):
     """The workunit has already ended. `str()` is a message for the user."""
 
 
@@ -32,7 +32,7 @@ def abort(*, workunit: Workunit, actor: User) -> None:
     store = DjangoStore()
 
     def cancel() -> None:
-        row = _under_way(store, workunit)
+        row = _lock_unfinished(store, workunit)
         mask = row.error_mask | ErrorMask.CANCELLED
         store.save_workunits([replace(row, error_mask=mask, transition_time=time.time())])
         message = f"Aborted {row.name} ({row.key})."
@@ -49,8 +49,8 @@ def reissue(*, workunit: Workunit, actor: User) -> int:
     store = DjangoStore()
 
     def give_up() -> int:
-        row = _under_way(store, workunit)
-        given_up = give_up_results(workunit=row.id)
+        row = _lock_unfinished(store, workunit)
+        given_up = abandon_results(workunit=row.id)
         abandoned = f"{given_up} unfinished result{pluralize(given_up)}"
         message = f"Reissued {row.name} ({row.key}) and abandoned {abandoned}."
         record(action="reissue", sentence=message, actor=actor, workunit=workunit)
@@ -59,7 +59,7 @@ def reissue(*, workunit: Workunit, actor: User) -> int:
     return store.atomically(give_up)
 
 
-def cancel_unwanted() -> int:
+def cancel_orphaned_workunits() -> int:
     """Cancel the workunits of jobs that were cancelled or requeued while no master was running.
 
     No task will ever reattach to these workunits. Return the number cancelled.
@@ -74,8 +74,8 @@ def cancel_unwanted() -> int:
     )
 
 
-def _under_way(store: DjangoStore, workunit: Workunit) -> rows.Workunit:
+def _lock_unfinished(store: DjangoStore, workunit: Workunit) -> rows.Workunit:
     row = store.lock_workunit(workunit.pk)
     if row is None or row.canonical or row.error_mask:
-        raise NotUnderWay(f"{workunit} has already ended.")
+        raise WorkunitEnded(f"{workunit} has already ended.")
     return row

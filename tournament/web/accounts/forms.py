@@ -19,7 +19,7 @@ from tournament.classroom.password_reset import send_password_reset
 from tournament.domain.accounts import throttle
 from tournament.domain.accounts.models import MAX_SHOWN_NAME, User
 from tournament.domain.accounts.names import (
-    MAX_USERNAME,
+    MAX_USERNAME_LENGTH,
     clean_email,
     clean_title,
     clean_username,
@@ -29,8 +29,8 @@ from tournament.domain.accounts.names import (
 log = logging.getLogger(__name__)
 
 
-NAMES = ["first_name", "last_name"]
-FOR_GRADES = "Your full name is visible only to the course staff, who use it in grade lists."
+NAME_FIELDS = ["first_name", "last_name"]
+FULL_NAME_HELP = "Your full name is visible only to the course staff, who use it in grade lists."
 
 
 class SignUpForm(forms.ModelForm):
@@ -48,12 +48,12 @@ class SignUpForm(forms.ModelForm):
 
     class Meta:
         model = User
-        fields = ["username", "email", *NAMES]
+        fields = ["username", "email", *NAME_FIELDS]
         labels = {"username": "Username", "email": "Email address"}
         help_texts = {
-            "username": f"1 to {MAX_USERNAME} letters, digits, dots, dashes or underscores."
+            "username": f"1 to {MAX_USERNAME_LENGTH} letters, digits, dots, dashes or underscores."
             " Other students can see your username.",
-            "last_name": FOR_GRADES,
+            "last_name": FULL_NAME_HELP,
         }
 
     def __init__(self, *args: Any, is_invited: bool = False, **kwargs: Any) -> None:
@@ -111,16 +111,16 @@ class NameForm(forms.ModelForm):
 
     class Meta:
         model = User
-        fields = ["shown_name", *NAMES]
+        fields = ["shown_name", *NAME_FIELDS]
         labels = {"shown_name": "Display name"}
         help_texts = {
             "shown_name": "You can use any alphabet. Leave blank to show your username.",
-            "last_name": FOR_GRADES,
+            "last_name": FULL_NAME_HELP,
         }
 
     def clean_shown_name(self) -> str:
         name = self.cleaned_data["shown_name"]
-        name = name and clean_title(name, longest=MAX_SHOWN_NAME)
+        name = name and clean_title(name, max_length=MAX_SHOWN_NAME)
         key = same_name_key(name)
         others = User.objects.exclude(pk=self.instance.pk).filter(
             Q(shown_key=key) | Q(username=key)
@@ -157,8 +157,8 @@ class SignInForm(AuthenticationForm):
         return user.username if user else name
 
     def clean(self) -> dict[str, Any]:
-        throttle_keys = self._tried()
-        wait_time = throttle.wait(*throttle_keys)
+        throttle_keys = self._throttle_keys()
+        wait_time = throttle.retry_after(*throttle_keys)
         if wait_time is not None:
             minutes = int(wait_time.total_seconds() // 60) + 1
             raise ValidationError(
@@ -167,36 +167,36 @@ class SignInForm(AuthenticationForm):
         try:
             cleaned = super().clean()
         except ValidationError:
-            throttle.count(*throttle_keys)
+            throttle.record_attempt(*throttle_keys)
             raise
-        throttle.forget(throttle_keys[0], throttle_keys[1])
+        throttle.reset(throttle_keys[0], throttle_keys[1])
         return cleaned
 
-    def _tried(self) -> list[tuple[throttle.Limit, str]]:
+    def _throttle_keys(self) -> list[tuple[throttle.Limit, str]]:
         name = self.cleaned_data.get("username", "")
-        ip_address = throttle.place(self.request) if self.request else ""
+        ip_address = throttle.client_address(self.request) if self.request else ""
         return [
-            (throttle.SIGN_IN_NAME_AND_PLACE, f"{name}|{ip_address}"),
-            (throttle.SIGN_IN_NAME, name),
-            (throttle.SIGN_IN_PLACE, ip_address),
+            (throttle.SIGN_IN_PER_NAME_AND_IP, f"{name}|{ip_address}"),
+            (throttle.SIGN_IN_PER_NAME, name),
+            (throttle.SIGN_IN_PER_IP, ip_address),
         ]
 
 
-class ResetForm(PasswordResetForm):
+class ThrottledPasswordResetForm(PasswordResetForm):
     """A rate-limited form that sends a password reset link to an email address."""
 
     request: HttpRequest | None = None
 
     def clean_email(self) -> str:
         email = clean_email(self.cleaned_data["email"])
-        ip_address = throttle.place(self.request) if self.request else ""
-        throttle_keys = [(throttle.RESET_ADDRESS, email), (throttle.RESET_PLACE, ip_address)]
-        if throttle.wait(*throttle_keys) is not None:
+        ip_address = throttle.client_address(self.request) if self.request else ""
+        throttle_keys = [(throttle.RESET_PER_EMAIL, email), (throttle.RESET_PER_IP, ip_address)]
+        if throttle.retry_after(*throttle_keys) is not None:
             raise ValidationError(
                 "Too many reset emails have been requested. Try again in 15 minutes."
             )
         _require_mail_server()
-        throttle.count(*throttle_keys)
+        throttle.record_attempt(*throttle_keys)
         return email
 
     def save(self, *args: Any, **kwargs: Any) -> None:

@@ -17,8 +17,8 @@ urlpatterns = [
     path("accounts/email/", views.change_email, name="change_email"),
     path("accounts/password/", views.change_password, name="change_password"),
     path("accounts/connect/", connect, name="connect"),
-    path("accounts/data.zip", privacy.data, name="data"),
-    path("accounts/delete/", privacy.delete, name="delete"),
+    path("accounts/data.zip", privacy.download_data, name="data"),
+    path("accounts/delete/", privacy.delete_account, name="delete"),
     path("accounts/reset/", views.Reset.as_view(), name="reset"),
     path("accounts/reset/sent/", views.ResetSent.as_view(), name="reset_sent"),
     path(

@@ -19,14 +19,14 @@ from django.views.decorators.http import require_http_methods, require_safe
 from tournament.classroom import accounts
 from tournament.domain.accounts import throttle
 from tournament.domain.permissions import Resource
-from tournament.web.common.access import SignedInRequest, purpose_of, requires
+from tournament.web.common.access import SignedInRequest, requires, sign_in_reason_for
 
-from .forms import EmailForm, NameForm, ResetForm, SignInForm, SignUpForm
+from .forms import EmailForm, NameForm, SignInForm, SignUpForm, ThrottledPasswordResetForm
 
-OWN = "Sign in to change your name, email address or password."
+SIGN_IN_REASON = "Sign in to change your name, email address or password."
 
 
-def _next(request: HttpRequest) -> str:
+def _next_url(request: HttpRequest) -> str:
     """Return the request's `next` URL if it is on this site, otherwise the default sign-in
     redirect.
     """
@@ -40,27 +40,27 @@ def _next(request: HttpRequest) -> str:
 @require_http_methods(["GET", "HEAD", "POST"])
 def sign_up(request: HttpRequest) -> HttpResponse:
     if request.user.is_authenticated:
-        return redirect(_next(request))
+        return redirect(_next_url(request))
     form = SignUpForm(request.POST or None)
-    throttle_key = (throttle.SIGN_UP_PLACE, throttle.place(request))
-    if request.method == "POST" and throttle.wait(throttle_key) is not None:
+    throttle_key = (throttle.SIGN_UP_PER_IP, throttle.client_address(request))
+    if request.method == "POST" and throttle.retry_after(throttle_key) is not None:
         form.add_error(None, "Too many sign-ups have come from your network. Try again in an hour.")
     elif request.method == "POST" and form.is_valid():
-        throttle.count(throttle_key)
+        throttle.record_attempt(throttle_key)
         login(request, form.save())
-        return redirect(_next(request))
-    target = _next(request)
-    context = {"form": form, "next": target, "purpose": purpose_of(target)}
+        return redirect(_next_url(request))
+    target = _next_url(request)
+    context = {"form": form, "next": target, "purpose": sign_in_reason_for(target)}
     return render(request, "accounts/sign_up.html", context, status=_status(form))
 
 
-@requires(Resource.ACCOUNT, OWN)
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
 @require_safe
 def account(request: HttpRequest) -> HttpResponse:
     return render(request, "accounts/account.html")
 
 
-@requires(Resource.ACCOUNT, OWN)
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
 @require_http_methods(["GET", "HEAD", "POST"])
 def change_email(request: SignedInRequest) -> HttpResponse:
     form = EmailForm(request.user, request.POST or None)
@@ -71,7 +71,7 @@ def change_email(request: SignedInRequest) -> HttpResponse:
     return render(request, "accounts/change_email.html", {"form": form}, status=_status(form))
 
 
-@requires(Resource.ACCOUNT, OWN)
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
 @require_http_methods(["GET", "HEAD", "POST"])
 def change_name(request: SignedInRequest) -> HttpResponse:
     form = NameForm(request.POST or None, instance=request.user)
@@ -82,7 +82,7 @@ def change_name(request: SignedInRequest) -> HttpResponse:
     return render(request, "accounts/change_name.html", {"form": form}, status=_status(form))
 
 
-@requires(Resource.ACCOUNT, OWN)
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
 @require_http_methods(["GET", "HEAD", "POST"])
 def change_password(request: SignedInRequest) -> HttpResponse:
     form = PasswordChangeForm(request.user, request.POST or None)
@@ -113,7 +113,7 @@ class SignIn(auth.LoginView):
 
     def get_context_data(self, **more: Any) -> dict[str, Any]:
         context = super().get_context_data(**more)
-        return {**context, "purpose": purpose_of(context["next"])}
+        return {**context, "purpose": sign_in_reason_for(context["next"])}
 
     def form_invalid(self, form: Form) -> HttpResponse:
         return self.render_to_response(self.get_context_data(form=form), status=422)
@@ -125,7 +125,7 @@ class SignOut(auth.LogoutView):
 
 class Reset(auth.PasswordResetView):
     template_name = "accounts/reset.html"
-    form_class = ResetForm
+    form_class = ThrottledPasswordResetForm
     success_url = reverse_lazy("accounts:reset_sent")
 
     def get_form(self, form_class: type[Form] | None = None) -> Form:

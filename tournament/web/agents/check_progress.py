@@ -15,9 +15,9 @@ from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Check
 from tournament.pipeline.submissions.checks import WAITS_FOR_NUMPY
 
-RECENT = 20
+SAMPLE_SIZE = 20
 """The number of recently finished checks from which a check's duration is estimated."""
-PATIENCE = timedelta(seconds=30)
+WORKER_TIMEOUT = timedelta(seconds=30)
 """The time after which a queued check shows no queue position if no check is running.
 
 The background worker may be down in that case.
@@ -25,7 +25,7 @@ The background worker may be down in that case.
 
 
 @dataclass(frozen=True)
-class QueuePlace:
+class QueuePosition:
     """A check's position in the queue and its estimated start.
 
     `number` counts from 1. `starts` is a text such as "in about 20 s", or "" if there is no
@@ -36,7 +36,7 @@ class QueuePlace:
     starts: str
 
 
-def place_of(check: Check) -> QueuePlace | None:
+def queue_position(check: Check) -> QueuePosition | None:
     """Return the check's queue position and estimated start, using three queries.
 
     Return None if the check is not waiting for a worker, or if no worker seems to be running.
@@ -48,32 +48,34 @@ def place_of(check: Check) -> QueuePlace | None:
     now = timezone.now()
     start_times = Check.objects.filter(state=WorkState.RUNNING).values_list("started_at", flat=True)
     running = [(now - at).total_seconds() for at in start_times if at]
-    if not running and now - check.created_at > PATIENCE:
+    if not running and now - check.created_at > WORKER_TIMEOUT:
         return None
     ended = Check.objects.filter(state=WorkState.DONE).order_by("-pk")
     durations = [
         (finished - started).total_seconds()
-        for started, finished in ended.values_list("started_at", "finished_at")[:RECENT]
+        for started, finished in ended.values_list("started_at", "finished_at")[:SAMPLE_SIZE]
         if started and finished
     ]
-    return QueuePlace(ahead + 1, about(starts_in(running, ahead, durations)) if durations else "")
+    return QueuePosition(
+        ahead + 1, format_wait(seconds_until_start(running, ahead, durations)) if durations else ""
+    )
 
 
-def starts_in(running: Iterable[float], ahead: int, taken: Sequence[float]) -> float:
+def seconds_until_start(running: Iterable[float], ahead: int, durations: Sequence[float]) -> float:
     """Estimate the seconds until a check starts that has `ahead` checks before it in the queue.
 
     `running` contains the elapsed seconds of the checks in progress. Each worker takes the next
     check when it finishes its current check. `durations` contains the seconds that recent checks
     took.
     """
-    free = [_left(age, taken) for age in running] or [0.0]
+    free = [_remaining_seconds(age, durations) for age in running] or [0.0]
     heapify(free)
     for _ in range(ahead):
-        heapreplace(free, free[0] + median(taken))
+        heapreplace(free, free[0] + median(durations))
     return free[0]
 
 
-def _left(age: float, durations: Sequence[float]) -> float:
+def _remaining_seconds(age: float, durations: Sequence[float]) -> float:
     """Estimate the remaining seconds of a check that has been running for `age` seconds.
 
     The estimate uses the median of the `durations` that exceed `age`. If there are none, the check
@@ -83,7 +85,7 @@ def _left(age: float, durations: Sequence[float]) -> float:
     return median(longer) - age if longer else age
 
 
-def about(seconds: float) -> str:
+def format_wait(seconds: float) -> str:
     """Format a waiting time as a rounded phrase, such as "in about 20 s"."""
     if seconds < 5:
         return "in a moment"
@@ -92,14 +94,14 @@ def about(seconds: float) -> str:
     return f"in about {round(seconds / 60)} min"
 
 
-TITLES = {
+STEP_TITLES = {
     "load": "Load your files",
     "create_team": "Create the team",
     "moves": "Play eight moves",
     "self": "Play against itself",
     "baseline": "Play against the baseline",
 }
-SHORT = {
+SHORT_STEP_TITLES = {
     "load": "load files",
     "create_team": "create team",
     "moves": "8 moves",
@@ -115,7 +117,7 @@ def steps_of(check: Check) -> list[dict[str, Any]]:
     """
     known = {step.get("name"): step for step in check.report.get("steps", [])}
     stopped = check.state == WorkState.FAILED
-    return [_step(name, known.get(name, {}), stopped) for name in TITLES]
+    return [_step(name, known.get(name, {}), stopped) for name in STEP_TITLES]
 
 
 def _step(name: str, reported: dict[str, Any], stopped: bool) -> dict[str, Any]:
@@ -124,8 +126,8 @@ def _step(name: str, reported: dict[str, Any], stopped: bool) -> dict[str, Any]:
         state = "skipped"
     return {
         "name": name,
-        "title": TITLES[name],
-        "short": SHORT[name],
+        "title": STEP_TITLES[name],
+        "short": SHORT_STEP_TITLES[name],
         "state": state,
         "seconds": reported.get("seconds"),
         "detail": reported.get("detail", ""),

@@ -10,13 +10,13 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 
 from pacman_engine.agents import good_team_names
-from pacman_engine.teams.upload.archive import ArchiveError, Limits, our_team, read_upload
-from pacman_engine.teams.upload.junk import ASIDE_SUFFIXES, JUNK_FOLDERS
+from pacman_engine.teams.upload.archive import ArchiveError, Limits, builtin_team, read_upload
+from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.upload.unzip import megabytes
 from tournament.classroom.teams.membership import MAX_MEMBERS
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.models import MAX_TEAM_NAME, Team
-from tournament.domain.agents.people import COUNTED, people
+from tournament.domain.agents.people import NOT_CLOSED, people
 from tournament.domain.agents.selectors import teams_matching
 from tournament.web.common.number_fields import IntegerField
 
@@ -34,7 +34,7 @@ class TeamForm(forms.Form):
     )
 
     def clean_name(self) -> str:
-        return clean_title(self.cleaned_data["name"], longest=MAX_TEAM_NAME)
+        return clean_title(self.cleaned_data["name"], max_length=MAX_TEAM_NAME)
 
 
 class MergeForm(forms.Form):
@@ -58,10 +58,10 @@ class MemberForm(forms.Form):
 
     def __init__(self, *args: Any, team: Team) -> None:
         super().__init__(*args)
-        self.fields["person"].queryset = people(team.course_id, "alone").filter(COUNTED)
+        self.fields["person"].queryset = people(team.course_id, "alone").filter(NOT_CLOSED)
 
 
-class LotForm(forms.Form):
+class RandomTeamsForm(forms.Form):
     size = IntegerField(label="Team size", min_value=1, max_value=MAX_MEMBERS, initial=2)
     roster_only = forms.BooleanField(label="Only students on the roster", required=False)
 
@@ -92,7 +92,7 @@ class BaselineForm(TeamForm):
                 f"Either choose a sample team or upload a file (up to {max_size})."
             )
         try:
-            archive = read_upload(file.read(), file.name, limits) if file else our_team(shipped)
+            archive = read_upload(file.read(), file.name, limits) if file else builtin_team(shipped)
         except ArchiveError as error:
             raise ValidationError(error.sentence) from error
         return {**self.cleaned_data, "archive": archive, "filename": file.name if file else shipped}
@@ -126,31 +126,31 @@ class UploadForm(forms.Form):
     def __init__(self, *args: Any, was_too_large: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if was_too_large:
-            self.fields["file"].error_messages["required"] = self.too_large
+            self.fields["file"].error_messages["required"] = self.too_large_message
 
     @property
-    def most(self) -> int:
+    def max_bytes(self) -> int:
         """The maximum size of an uploaded file, in bytes."""
         return int(settings.UPLOAD_MAX_BYTES)
 
     @property
-    def too_large(self) -> str:
+    def too_large_message(self) -> str:
         """The error message for an oversized file, used by both the server and the
         upload script.
         """
-        limit = megabytes(self.most)
+        limit = megabytes(self.max_bytes)
         return f"The file is larger than {limit}. Remove any files that your agent does not need."
 
     @property
-    def for_people(self) -> str:
+    def skippable_suffixes(self) -> str:
         """The space-separated suffixes of files that the upload script may leave out.
 
         The script still sends such a file if the team's code refers to it.
         """
-        return " ".join(sorted({*ASIDE_SUFFIXES, ".exe", ".dll"}))
+        return " ".join(sorted({*ATTACHMENT_SUFFIXES, ".exe", ".dll"}))
 
     @property
-    def junk(self) -> str:
+    def junk_folders(self) -> str:
         """The space-separated names of folders that the upload script ignores in a dropped folder
         or zip.
         """
@@ -161,9 +161,9 @@ class UploadForm(forms.Form):
             raise ValidationError("You can upload only one file. Put your files in a .zip file.")
         return self.cleaned_data["file"]
 
-    def refuse(self, sentence: str, choices: Sequence[str] = ()) -> None:
+    def reject(self, message: str, choices: Sequence[str] = ()) -> None:
         """Add `message` as an error on the file field, and offer any `choices` as the main file."""
-        self.add_error("file", ValidationError(sentence))
+        self.add_error("file", ValidationError(message))
         if choices:
             self.choices = list(choices)
             options = [("", "Choose a file"), *((name, name) for name in choices)]

@@ -8,16 +8,20 @@ from typing import Any
 
 from django.urls import reverse
 
-from pacman_engine.trial_text import again, ordinal, outcome, title
+from pacman_engine.trial_text import describe_outcome, match_title, ordinal, rerun_arguments
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent, Trial
-from tournament.pipeline.submissions.trials import goes_first, replaced, tournament_now
+from tournament.pipeline.submissions.trials import (
+    higher_priority_work,
+    is_superseded,
+    running_tournament_name,
+)
 
-AT_HOME = "myteam"  # the name that the guide uses for a team's folder
+LOCAL_TEAM_FOLDER = "myteam"  # the name that the guide uses for a team's folder
 
 
 @dataclass(frozen=True)
-class WholeMatches:
+class TrialProgress:
     """The progress and results of a submission's trial matches, prepared for templates.
 
     `steps` has one item per match for the `report_steps` component. `faults` lists the distinct
@@ -32,7 +36,7 @@ class WholeMatches:
     over: bool
     played: int
     replaced: bool
-    first: str
+    waiting_for: str
     live: bool
 
     @property
@@ -46,7 +50,7 @@ class WholeMatches:
         return list(dict.fromkeys(found))
 
 
-def whole_matches(agent: Agent) -> WholeMatches | None:
+def trial_progress(agent: Agent) -> TrialProgress | None:
     """Return the progress of the submission's trial matches, or None if it has no trial.
 
     This takes at most eight queries, plus one if `agent.trial` was not preloaded.
@@ -57,15 +61,15 @@ def whole_matches(agent: Agent) -> WholeMatches | None:
     matches = trial.report.get("matches", [])
     played = sum(match["state"] == "played" for match in matches)
     is_queued = trial.state == WorkState.QUEUED
-    return WholeMatches(
+    return TrialProgress(
         steps=_steps(trial, matches),
         faults=_faults(matches),
         state=trial.state,
         over=trial.is_over,
         played=played,
-        replaced=played < len(matches) and replaced(agent),
-        first=goes_first() if is_queued else "",
-        live=not trial.is_over and not (is_queued and tournament_now()),
+        replaced=played < len(matches) and is_superseded(agent),
+        waiting_for=higher_priority_work() if is_queued else "",
+        live=not trial.is_over and not (is_queued and running_tournament_name()),
     )
 
 
@@ -91,10 +95,10 @@ def _url(trial: Trial, number: int) -> str:
 def _step(match: dict[str, Any], unplayed: str) -> dict[str, Any]:
     played = match["state"] == "played"
     return {
-        "title": title(match),
+        "title": match_title(match),
         "state": ("warned" if match["warnings"] else "passed") if played else unplayed,
         "seconds": match["seconds"],
-        "detail": outcome(match) if played else "",
+        "detail": describe_outcome(match) if played else "",
         "warnings": match["warnings"],
     }
 
@@ -107,7 +111,7 @@ def _faults(matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
     for match in matches:
         if match["fault"] and match["warnings"][0] not in found:
             fault = match["fault"]
-            command = shlex.join(["pacman-engine", *again(match, AT_HOME)])
+            command = shlex.join(["pacman-engine", *rerun_arguments(match, LOCAL_TEAM_FOLDER)])
             move = ordinal(fault["own_move"]) if fault["own_move"] else ""
             found[match["warnings"][0]] = {**fault, "own_move": move, "again": command}
     return list(found.values())

@@ -31,11 +31,15 @@ from tournament.volunteers.project import project_settings
 from tournament.volunteers.services.devices import TooManyDevices, device_for_email
 from tournament.web.volunteers.instructions import PLATFORMS
 
-LOOKUP_ADDRESS = throttle.Limit("BOINC look-up of an address from a place", 10)
-LOOKUP_PLACE = throttle.Limit("BOINC look-up from a place", 60, timedelta(hours=1))
-MAX_PARAMETER = 254
-WRONG = "Incorrect email address or BOINC password. Find your password on the Volunteer page."
-ELSEWHERE = "You cannot create an account from BOINC. Sign up on the project's website first."
+LOOKUP_PER_EMAIL_AND_IP = throttle.Limit("BOINC look-up of an address from a place", 10)
+LOOKUP_PER_IP = throttle.Limit("BOINC look-up from a place", 60, timedelta(hours=1))
+MAX_PARAMETER_LENGTH = 254
+WRONG_CREDENTIALS = (
+    "Incorrect email address or BOINC password. Find your password on the Volunteer page."
+)
+SIGN_UP_ON_WEBSITE = (
+    "You cannot create an account from BOINC. Sign up on the project's website first."
+)
 XML = "text/xml; charset=utf-8"
 
 
@@ -46,7 +50,7 @@ def master_page(request: HttpRequest) -> HttpResponse:
     Clients read the scheduler's URL from two tags in the page. Human visitors get a link to the
     instructions for volunteers.
     """
-    tags = mark_safe(write_master_page_lines(project_settings().addresses[0]))  # noqa: S308 - ours
+    tags = mark_safe(write_master_page_lines(project_settings().urls[0]))  # noqa: S308 - ours
     page = format_html(
         '<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n{}'
         "<title>{}</title>\n</head>\n<body>\n<p>This is the URL of a BOINC project.</p>\n"
@@ -84,19 +88,19 @@ def lookup_account(request: HttpRequest) -> HttpResponse:
     Failed attempts are rate-limited. Neither the reply nor its timing reveals whether the email
     address has an account.
     """
-    email = clean_email(request.GET.get("email_addr", "")[:MAX_PARAMETER])
-    password_hash = request.GET.get("passwd_hash", "")[:MAX_PARAMETER]
-    ip = throttle.place(request)
-    limits = ((LOOKUP_ADDRESS, f"{email}|{ip}"), (LOOKUP_PLACE, ip))
-    wait = throttle.wait(*limits)
+    email = clean_email(request.GET.get("email_addr", "")[:MAX_PARAMETER_LENGTH])
+    password_hash = request.GET.get("passwd_hash", "")[:MAX_PARAMETER_LENGTH]
+    ip = throttle.client_address(request)
+    limits = ((LOOKUP_PER_EMAIL_AND_IP, f"{email}|{ip}"), (LOOKUP_PER_IP, ip))
+    wait = throttle.retry_after(*limits)
     if wait is not None:
         minutes = int(wait.total_seconds() // 60) + 1
         advice = f"Try again in {minutes} minute{pluralize(minutes)}."
         return _error(BoincError.GENERIC, f"Too many failed attempts. {advice}")
     volunteer = _authenticate(email, password_hash)
     if volunteer is None:
-        throttle.count(*limits)
-        return _error(BoincError.BAD_PASSWD, WRONG)
+        throttle.record_attempt(*limits)
+        return _error(BoincError.BAD_PASSWD, WRONG_CREDENTIALS)
     return _account_key_response(volunteer)
 
 
@@ -106,7 +110,7 @@ def create_account(request: HttpRequest) -> HttpResponse:
 
     Results from an anonymous account would not count.
     """
-    return _error(BoincError.ACCT_CREATION_DISABLED, ELSEWHERE)
+    return _error(BoincError.ACCT_CREATION_DISABLED, SIGN_UP_ON_WEBSITE)
 
 
 def _authenticate(email: str, password_hash: str) -> Volunteer | None:

@@ -17,7 +17,7 @@ from django.http.response import HttpResponseBase
 from django.urls import resolve
 
 from pymw_bridge.boinc.store import StoreUnavailable
-from tournament.core.http.concurrency import limit_silence
+from tournament.core.http.concurrency import set_socket_timeout
 from tournament.volunteers.project import PREFIX
 
 log = logging.getLogger(__name__)
@@ -33,27 +33,27 @@ class BoincMiddleware:
         self._get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
-        if not is_of_clients(request.path_info):
+        if not is_boinc_path(request.path_info):
             return self._get_response(request)
-        limit_silence(request)
+        set_socket_timeout(request)
         try:
             match = resolve(request.path_info)
             response: HttpResponseBase = match.func(request, *match.args, **match.kwargs)
         except Http404:
-            response = plain("Not found.", status=404)
+            response = plain_response("Not found.", status=404)
         except StoreUnavailable:
-            response = plain("The project is temporarily unavailable.", status=503)
+            response = plain_response("The project is temporarily unavailable.", status=503)
         except Exception:
             # Never log the body or the query string of a request, because they contain keys.
             log.exception("%s %s failed", request.method, request.path_info)
-            response = plain("Internal server error.", status=500)
+            response = plain_response("Internal server error.", status=500)
         response.headers.setdefault("Cache-Control", "no-store")
         if not response.streaming:
             response.headers.setdefault("Content-Length", str(len(response.content)))
         return response
 
 
-def is_of_clients(path: str) -> bool:
+def is_boinc_path(path: str) -> bool:
     """Return True if the path is an endpoint for BOINC clients.
 
     No other URL on the site ends in `.php`.
@@ -61,7 +61,7 @@ def is_of_clients(path: str) -> bool:
     return path.startswith(PREFIX) or path.endswith(".php")
 
 
-def plain(text: str, *, status: int) -> HttpResponse:
+def plain_response(text: str, *, status: int) -> HttpResponse:
     """Return a one-line plain text response, to be read in a BOINC client's log."""
     return HttpResponse(f"{text}\n", status=status, content_type="text/plain; charset=utf-8")
 

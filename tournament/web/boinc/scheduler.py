@@ -7,15 +7,15 @@ import time
 from django.http import HttpRequest, HttpResponse
 from django.views.decorators.http import require_POST
 
-from pymw_bridge.boinc.scheduler import handle, put_off
-from tournament.core.http.concurrency import SENDING, Crowded, slots
-from tournament.domain.accounts.throttle import place
+from pymw_bridge.boinc.scheduler import defer_reply, handle
+from tournament.core.http.concurrency import BOINC_UPLOADS, TooBusy, slots
+from tournament.domain.accounts.throttle import client_address
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.project import downloads, project_settings, uploads
-from tournament.web.boinc.middleware import declared_length, plain
+from tournament.web.boinc.middleware import declared_length, plain_response
 
-MAX_REQUEST = 8_000_000  # up to 64 reports, each with 64 kB of program output
-SLOWEST = 20.0  # seconds allowed for receiving a request
+MAX_REQUEST_BYTES = 8_000_000  # up to 64 reports, each with 64 kB of program output
+READ_TIMEOUT = 20.0  # seconds allowed for receiving a request
 CHUNK_SIZE = 65_536
 
 
@@ -26,31 +26,33 @@ def scheduler(request: HttpRequest) -> HttpResponse:
     If no upload slot is free or the client sends too slowly, the reply is a normal one that asks
     the client to retry later. An HTTP error would make the client wait longer after each attempt.
     """
-    if (declared_length(request) or 0) > MAX_REQUEST:
-        return plain(f"The request is too large. The limit is {MAX_REQUEST} bytes.", status=413)
+    if (declared_length(request) or 0) > MAX_REQUEST_BYTES:
+        return plain_response(
+            f"The request is too large. The limit is {MAX_REQUEST_BYTES} bytes.", status=413
+        )
     try:
-        with slots(SENDING).one():
-            body = _read(request)
-    except (Crowded, OSError):
-        return HttpResponse(put_off(project_settings()), content_type="text/xml")
+        with slots(BOINC_UPLOADS).hold():
+            body = _read_body(request)
+    except (TooBusy, OSError):
+        return HttpResponse(defer_reply(project_settings()), content_type="text/xml")
     reply = handle(
         DjangoStore(),
         project_settings(),
         body,
         now=time.time(),
-        ip=place(request),
+        ip=client_address(request),
         outputs=uploads(),
         gzipped_nbytes=downloads().gzipped_nbytes,
     )
     return HttpResponse(reply, content_type="text/xml")
 
 
-def _read(request: HttpRequest) -> bytes:
+def _read_body(request: HttpRequest) -> bytes:
     """Read the request body. Raise OSError if reading fails or takes too long.
 
     `request.body` is not used, because it applies Django's size limits for forms.
     """
-    deadline = time.monotonic() + SLOWEST
+    deadline = time.monotonic() + READ_TIMEOUT
     chunks = []
     while chunk := request.read(CHUNK_SIZE):
         chunks.append(chunk)

@@ -19,41 +19,41 @@ from django.http.response import HttpResponseBase
 from django.urls import Resolver404, resolve
 
 from tournament.domain.accounts.models import User
-from tournament.domain.permissions import SIGNED_IN, TABLE, Resource, allowed, require
-from tournament.web.common.current_course import course_of, split
+from tournament.domain.permissions import PERMISSIONS, SIGNED_IN, Resource, allowed, require
+from tournament.web.common.current_course import course_of, split_course_prefix
 
-Purpose = str | Callable[..., str]
+SignInReason = str | Callable[..., str]
 """A message, or a function that builds the message from the view's URL arguments."""
 ViewFunction = Callable[..., HttpResponseBase]
 View = TypeVar("View", bound=ViewFunction)
 
 
-def purpose(told: Purpose) -> Callable[[View], View]:
+def sign_in_reason(reason: SignInReason) -> Callable[[View], View]:
     """Return a view decorator that sets the message shown to visitors who must sign in first.
 
     If a view is decorated more than once, the innermost message is used.
     """
 
     def decorate(view: View) -> View:
-        vars(view).setdefault("purpose", told)
+        vars(view).setdefault("purpose", reason)
         return view
 
     return decorate
 
 
-def purpose_of(address: str) -> str:
+def sign_in_reason_for(url: str) -> str:
     """Return the message that explains why `url` requires signing in, or "" if its view
     has none.
     """
     try:
-        found = resolve(split(urlsplit(address).path)[1])
+        found = resolve(split_course_prefix(urlsplit(url).path)[1])
     except Resolver404:
         return ""
-    reason: Purpose = getattr(found.func, "purpose", "")
+    reason: SignInReason = getattr(found.func, "purpose", "")
     return reason if isinstance(reason, str) else reason(*found.args, **found.kwargs)
 
 
-PURPOSES = {
+DEFAULT_SIGN_IN_REASONS = {
     Resource.ACCOUNT: "You need an account to see this page.",
     Resource.STAFF: "This page is for instructors and teaching assistants.",
     Resource.MANAGE: "This page is for instructors.",
@@ -66,7 +66,9 @@ def may(request: HttpRequest, resource: Resource) -> bool:
     return allowed(request.user, resource, course_of(request))
 
 
-def requires(resource: Resource, told: Purpose = "") -> Callable[[ViewFunction], ViewFunction]:
+def requires(
+    resource: Resource, reason: SignInReason = ""
+) -> Callable[[ViewFunction], ViewFunction]:
     """Return a view decorator that requires permission to access `resource`.
 
     Use it only for permissions that do not depend on a team. `reason` is the message shown to
@@ -76,11 +78,11 @@ def requires(resource: Resource, told: Purpose = "") -> Callable[[ViewFunction],
     def decorate(view: ViewFunction) -> ViewFunction:
         @wraps(view)
         def guarded(request: HttpRequest, *args: object, **kwargs: object) -> HttpResponseBase:
-            by_course = not TABLE[resource] >= SIGNED_IN
+            by_course = not PERMISSIONS[resource] >= SIGNED_IN
             require(request.user, resource, course_of(request) if by_course else None)
             return view(request, *args, **kwargs)
 
-        return purpose(told or PURPOSES.get(resource, ""))(guarded)
+        return sign_in_reason(reason or DEFAULT_SIGN_IN_REASONS.get(resource, ""))(guarded)
 
     return decorate
 

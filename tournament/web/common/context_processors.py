@@ -13,12 +13,12 @@ from django.urls import reverse
 from django.utils.functional import SimpleLazyObject
 
 from tournament import __version__
-from tournament.domain.permissions import Resource, parts_of
+from tournament.domain.permissions import Resource, course_access
 from tournament.domain.tournaments.progress import live_strip
 from tournament.web.common.access import may
-from tournament.web.common.current_course import course_of, part_of
+from tournament.web.common.current_course import course_of, current_access
 
-SHEETS = [
+STYLESHEETS = [
     f"css/{name}.css"
     for name in (
         "tokens",
@@ -51,7 +51,7 @@ SCRIPTS = [
 
 
 @dataclass(frozen=True)
-class Item:
+class NavItem:
     """An entry in the navigation bar.
 
     `word` is the label, and `short` replaces a label that is too long for a phone. `apart` marks
@@ -66,13 +66,13 @@ class Item:
     short: str = ""
 
 
-def navigation(request: HttpRequest) -> list[Item]:
+def navigation(request: HttpRequest) -> list[NavItem]:
     """Return the navigation bar's entries for the request's user."""
     user = request.user
 
-    def item(word: str, path: str, icon: str, **more: Any) -> Item:
+    def item(word: str, path: str, icon: str, **more: Any) -> NavItem:
         url = path if more.get("apart") else _home(request) + path[1:]
-        return Item(word, url, icon, request.path_info.startswith(path), **more)
+        return NavItem(word, url, icon, request.path_info.startswith(path), **more)
 
     items = [
         item("Play", "/play/", "play"),
@@ -99,19 +99,19 @@ def frame(request: HttpRequest) -> dict[str, Any]:
     """
     return {
         "frame": SimpleLazyObject(lambda: _frame(request)),
-        "here": SimpleLazyObject(lambda: part_of(request)),
+        "here": SimpleLazyObject(lambda: current_access(request)),
         "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
     }
 
 
 def _home(request: HttpRequest) -> str:
-    return course_of(request).get_absolute_url() if len(parts_of(request.user)) > 1 else "/"
+    return course_of(request).get_absolute_url() if len(course_access(request.user)) > 1 else "/"
 
 
 def _frame(request: HttpRequest) -> dict[str, Any]:
     return {
         "home": _home(request),
-        "several": len(parts_of(request.user)) > 1,
+        "several": len(course_access(request.user)) > 1,
         "universities": [
             (provider["APP"]["name"], reverse(f"{kind}_login", args=["university"]))
             for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
@@ -120,6 +120,6 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
         "strip": live_strip(course_of(request)),
         "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
         "version": __version__,
-        "sheets": SHEETS,
+        "sheets": STYLESHEETS,
         "scripts": SCRIPTS,
     }

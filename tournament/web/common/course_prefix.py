@@ -16,11 +16,11 @@ from django.urls import set_urlconf
 from django.utils import timezone
 
 from tournament.domain.courses.enrolment import ARCHIVED
-from tournament.domain.permissions import parts_of
+from tournament.domain.permissions import course_access
 
-from .current_course import COOKIE, course_of, named, split, urlconf_of
+from .current_course import COOKIE, access_from_prefix, course_of, split_course_prefix, urlconf_of
 
-_CLOSED_IN_ARCHIVES = {
+_READ_ONLY_WHEN_ARCHIVED = {
     "agents",
     "tournaments",
     "layouts",
@@ -30,10 +30,16 @@ _CLOSED_IN_ARCHIVES = {
     "contests",
     "practice",
 }
-_OF_A_COURSE = _CLOSED_IN_ARCHIVES | {"course", "standings", "play", "volunteers", "similarity"}
-_OF_A_COURSE |= {"notices", "grades"}
-_PICTURES = {"replays:gif", "replays:still"}  # identical for all users, so skip the session
-_YEAR = 365 * 86_400
+_COURSE_APPS = _READ_ONLY_WHEN_ARCHIVED | {
+    "course",
+    "standings",
+    "play",
+    "volunteers",
+    "similarity",
+}
+_COURSE_APPS |= {"notices", "grades"}
+_IMAGE_VIEWS = {"replays:gif", "replays:still"}  # identical for all users, so skip the session
+_COOKIE_MAX_AGE = 365 * 86_400
 
 
 class CourseMiddleware:
@@ -41,30 +47,34 @@ class CourseMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
-        slug, request.path_info = split(request.path_info)
+        slug, request.path_info = split_course_prefix(request.path_info)
         with timezone.override(None):
             response = self.get_response(request)
         is_page = (
             request.headers.get("Accept", "").startswith("text/html") and not response.streaming
         )
         if slug and is_page and request.COOKIES.get(COOKIE) != slug:
-            response.set_cookie(COOKIE, slug, _YEAR, secure=settings.HTTPS, samesite="Lax")
+            response.set_cookie(
+                COOKIE, slug, _COOKIE_MAX_AGE, secure=settings.HTTPS, samesite="Lax"
+            )
         return response
 
     def process_view(self, request: HttpRequest, *_: object) -> HttpResponse | None:
         found = request.resolver_match
-        if found is None or found.view_name in _PICTURES:
+        if found is None or found.view_name in _IMAGE_VIEWS:
             return None
-        is_course_view = found.app_name in _OF_A_COURSE or found.view_name in ("home", "live_strip")
-        if split(request.path)[0] and not (is_course_view and named(request)):
+        is_course_view = found.app_name in _COURSE_APPS or found.view_name in ("home", "live_strip")
+        if split_course_prefix(request.path)[0] and not (
+            is_course_view and access_from_prefix(request)
+        ):
             raise Http404("This course or page does not exist.")
         if not is_course_view:
             return None
         course = course_of(request)
         timezone.activate(course.zone)
-        if len(parts_of(request.user)) > 1:
+        if len(course_access(request.user)) > 1:
             set_urlconf(urlconf_of(course.slug))
-        is_write = request.method == "POST" and found.app_name in _CLOSED_IN_ARCHIVES
+        is_write = request.method == "POST" and found.app_name in _READ_ONLY_WHEN_ARCHIVED
         if is_write and course.archived_at:
             messages.error(request, ARCHIVED.format(course))
             return redirect("home")

@@ -18,11 +18,11 @@ from django.http import HttpRequest
 from django.urls import include, path
 
 from tournament.domain.courses.models import Course
-from tournament.domain.permissions import Part, parts_of
+from tournament.domain.permissions import CourseAccess, course_access
 
 COOKIE = "course"
 _PREFIX = re.compile(r"/courses/([-\w]+)(/.*)", re.ASCII | re.DOTALL)
-_THINGS = {
+_MODELS_BY_SEGMENT = {
     "teams": ("agents.Team", "course"),
     "agents": ("agents.Agent", "team__course"),
     "memberships": ("agents.Membership", "course"),
@@ -41,10 +41,10 @@ ORM lookup from that model to its course.
 """
 
 
-def split(address: str) -> tuple[str, str]:
+def split_course_prefix(url_path: str) -> tuple[str, str]:
     """Split a path into the course slug ("" without a `/courses/SLUG/` prefix) and the rest."""
-    found = _PREFIX.fullmatch(address)
-    return (found[1], found[2]) if found else ("", address)
+    found = _PREFIX.fullmatch(url_path)
+    return (found[1], found[2]) if found else ("", url_path)
 
 
 @cache
@@ -56,35 +56,39 @@ def urlconf_of(slug: str) -> Any:
 
 def course_of(request: HttpRequest) -> Course:
     """Return the course that the request refers to."""
-    return part_of(request).course
+    return current_access(request).course
 
 
-def part_of(request: HttpRequest) -> Part:
+def current_access(request: HttpRequest) -> CourseAccess:
     """Return the user's role and team in the request's course. The result is cached on
     the request.
     """
     if "_part" not in vars(request):
-        accesses = parts_of(request.user)
-        owner = _of_the_thing(request) if len(accesses) > 1 else None
-        vars(request)["_part"] = accesses[owner] if owner else named(request) or _own(request)
-    found: Part = vars(request)["_part"]
+        accesses = course_access(request.user)
+        owner = _course_id_of_object(request) if len(accesses) > 1 else None
+        vars(request)["_part"] = (
+            accesses[owner] if owner else access_from_prefix(request) or _default_access(request)
+        )
+    found: CourseAccess = vars(request)["_part"]
     return found
 
 
-def named(request: HttpRequest) -> Part | None:
+def access_from_prefix(request: HttpRequest) -> CourseAccess | None:
     """Return the user's access to the course in the URL's `/courses/SLUG/` prefix.
 
     Return None if the URL has no prefix or the course does not exist.
     """
-    slug, _ = split(request.path)
-    return next((one for one in parts_of(request.user).values() if one.course.slug == slug), None)
+    slug, _ = split_course_prefix(request.path)
+    return next(
+        (one for one in course_access(request.user).values() if one.course.slug == slug), None
+    )
 
 
-def _of_the_thing(request: HttpRequest) -> int | None:
+def _course_id_of_object(request: HttpRequest) -> int | None:
     segment = request.path_info.split("/")[1]
-    if segment not in _THINGS or request.resolver_match is None:
+    if segment not in _MODELS_BY_SEGMENT or request.resolver_match is None:
         return None
-    label, course_lookup = _THINGS[segment]
+    label, course_lookup = _MODELS_BY_SEGMENT[segment]
     model, given = apps.get_model(label), request.resolver_match.kwargs
     filters = {name: given[name] for name in ("pk", "slug") if name in given}
     if "token" in given:
@@ -96,7 +100,7 @@ def _of_the_thing(request: HttpRequest) -> int | None:
     )
 
 
-def _own(request: HttpRequest) -> Part:
+def _default_access(request: HttpRequest) -> CourseAccess:
     """Return the user's access to the default course, for a URL that does not identify a course.
 
     The order of preference is an active course of the user's, the active course visited last, an
@@ -104,7 +108,7 @@ def _own(request: HttpRequest) -> Part:
     """
     last = request.COOKIES.get(COOKIE) if request.method in ("GET", "HEAD") else None
 
-    def preference(access: Part) -> tuple[bool, ...]:
+    def preference(access: CourseAccess) -> tuple[bool, ...]:
         is_active, is_enrolled = not access.course.archived_at, bool(access.role)
         return (
             is_active and is_enrolled,
@@ -113,4 +117,4 @@ def _own(request: HttpRequest) -> Part:
             is_active,
         )
 
-    return max(parts_of(request.user).values(), key=preference)
+    return max(course_access(request.user).values(), key=preference)

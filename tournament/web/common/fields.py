@@ -17,7 +17,7 @@ from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.models import HIDDEN, MAX_REASON
 
 
-class PlainCheckboxes(forms.CheckboxSelectMultiple):
+class FastCheckboxSelect(forms.CheckboxSelectMultiple):
     """A checkbox list that builds its HTML directly, so that hundreds of options render quickly.
 
     Django's own widget renders two templates for each checkbox.
@@ -37,13 +37,13 @@ class PlainCheckboxes(forms.CheckboxSelectMultiple):
         return mark_safe(f'<div id="{group}">{"".join(boxes)}</div>')  # noqa: S308 - escaped above
 
 
-class MomentField(forms.DateTimeField):
+class CourseDateTimeField(forms.DateTimeField):
     """An optional date and time field in the course's time zone."""
 
-    def __init__(self, label: str, words: str) -> None:
+    def __init__(self, label: str, help_text: str) -> None:
         super().__init__(
             label=label,
-            help_text=lazy(lambda: f"{words} Time zone: {get_current_timezone_name()}.", str)(),
+            help_text=lazy(lambda: f"{help_text} Time zone: {get_current_timezone_name()}.", str)(),
             required=False,
             widget=forms.DateTimeInput(attrs={"type": "datetime-local"}, format="%Y-%m-%dT%H:%M"),
         )

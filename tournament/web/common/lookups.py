@@ -16,7 +16,7 @@ from tournament.domain.tournaments.selectors import job_with_matches
 from tournament.web.common.access import may
 
 
-def find(request: HttpRequest, slug: str) -> Tournament:
+def get_tournament(request: HttpRequest, slug: str) -> Tournament:
     """Return the tournament with the given slug, or raise `Http404`.
 
     Only instructors can fetch a draft. For staff, the returned tournament includes hidden results.
@@ -31,25 +31,25 @@ def find(request: HttpRequest, slug: str) -> Tournament:
     )
 
 
-def with_results(request: HttpRequest, slug: str) -> Tournament:
+def get_tournament_with_results(request: HttpRequest, slug: str) -> Tournament:
     """Return the tournament, or raise `PermissionDenied` if its results are hidden from
     the user.
     """
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     if tournament.is_hidden and not tournament.shows_all:
-        _withhold(request, tournament)
+        _deny_hidden_results(request, tournament)
     return tournament
 
 
-def job_for(request: HttpRequest, pk: int) -> Job:
+def get_job(request: HttpRequest, pk: int) -> Job:
     job = job_with_matches(pk)
     if job is None:
         raise Http404("There is no such pairing.")
-    _require_shown(request, job)
+    _require_visible(request, job)
     return job
 
 
-def match_for(request: HttpRequest, pk: int) -> Match:
+def get_match(request: HttpRequest, pk: int) -> Match:
     """Return a match with its job, tournament and teams preloaded.
 
     Raise `Http404` if the match does not exist, and `PermissionDenied` if it is hidden from the
@@ -59,16 +59,16 @@ def match_for(request: HttpRequest, pk: int) -> Match:
     match = found.defer("job__spec").filter(pk=pk).first()
     if match is None:
         raise Http404("There is no such match.")
-    _require_shown(request, match.job)
+    _require_visible(request, match.job)
     return match
 
 
-def _require_shown(request: HttpRequest, job: Job) -> None:
+def _require_visible(request: HttpRequest, job: Job) -> None:
     is_public = job.tournament.shows(job.finished_at)
     if not (is_public or allowed(request.user, Resource.STAFF, job.first.team)):
-        _withhold(request, job.tournament)
+        _deny_hidden_results(request, job.tournament)
 
 
-def _withhold(request: HttpRequest, tournament: Tournament) -> NoReturn:
+def _deny_hidden_results(request: HttpRequest, tournament: Tournament) -> NoReturn:
     vars(request)["withheld"] = tournament  # 403.html shows when the results become public
     raise PermissionDenied(f"The results of {tournament} are not public.")

@@ -13,7 +13,7 @@ from django.urls import reverse
 
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.replay import Replay
-from pacman_engine.rerun import foreign_version
+from pacman_engine.rerun import unsupported_version_error
 from pymw_bridge.interpreter.constants import WASMTIME
 from tournament.core.files.images import store
 from tournament.domain.agents import public_sources
@@ -24,18 +24,18 @@ if TYPE_CHECKING:
     from tournament.domain.permissions import Person
 
 
-def plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any]:
+def verification_plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any]:
     """Return the data that `static/js/play/verify.js` needs to verify a match between `agents`.
 
     `images` lists the digests of the runtime images, starting with the referee's. `archives` has
     the URLs of the red and the blue team's code. If the agents cannot be re-run, `archives` is
     empty and `reason` explains why.
     """
-    current_images = public_sources.images()
+    current_images = public_sources.image_digests()
     rules_only = {"replay": replay, "images": [current_images["plain"]], "archives": []}
-    if reason := _why_not_again(replay):
+    if reason := _rerun_blocker(replay):
         return {**rules_only, "reason": reason}
-    archives = [_address(sha256, agents, user) for sha256 in replay["evidence"]["archives"]]
+    archives = [_archive_url(sha256, agents, user) for sha256 in replay["evidence"]["archives"]]
     private = [replay[side] for side, url in zip(("red", "blue"), archives, strict=True) if not url]
     if private:
         return {**rules_only, "reason": f"The code of {' and '.join(private)} is not published."}
@@ -44,7 +44,7 @@ def plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any
     return {"replay": replay, "images": images, "archives": archives, "reason": ""}
 
 
-def _why_not_again(replay: Replay) -> str:
+def _rerun_blocker(replay: Replay) -> str:
     if "evidence" not in replay:
         return "The replay does not record which code and runtime were used."
     runtime = replay["evidence"]["runtime"]
@@ -52,11 +52,11 @@ def _why_not_again(replay: Replay) -> str:
         return "The match was played outside the sandbox."
     if runtime["wasmtime"] != WASMTIME or store().get(runtime["image"]) is None:
         return "The site no longer has the runtime image that the match was played in."
-    return foreign_version(replay) or ""
+    return unsupported_version_error(replay) or ""
 
 
-def _address(sha256: str, agents: Sequence[Agent], user: Person) -> str:
+def _archive_url(sha256: str, agents: Sequence[Agent], user: Person) -> str:
     for agent in agents:
         if agent.sha256 == sha256 and allowed(user, Resource.SOURCE, agent.team):
             return reverse("agents:source", args=[agent.pk])
-    return public_sources.address_of(sha256) if public_sources.is_public(sha256) else ""
+    return public_sources.download_url(sha256) if public_sources.is_public(sha256) else ""

@@ -19,14 +19,20 @@ from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
-from pacman_engine.playback import FILM_FORMAT, NOTES_FORMAT, as_json, film_of, notes_of
+from pacman_engine.playback import (
+    DEBUG_LOG_FORMAT,
+    PLAYBACK_FORMAT,
+    as_json,
+    build_debug_log,
+    build_playback,
+)
 from pacman_engine.replay import Replay, ReplayError, parse_replay
 from tournament import __version__
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.permissions import Resource, allowed, is_member, require
-from tournament.web.common.match_verification import plan
-from tournament.web.guide.hint_links import place_of
+from tournament.web.common.match_verification import verification_plan
+from tournament.web.guide.hint_links import guide_link
 
 
 @dataclass(frozen=True)
@@ -95,8 +101,8 @@ def viewer_for(
 def playback(request: HttpRequest, find: FindMatch, **url_args: Any) -> HttpResponseBase:
     """Send the playback document, which describes the board after each move."""
     match = find(request, **url_args)
-    name = f"{match.replay_sha256}-{FILM_FORMAT}"
-    response = _send_document(request, name, lambda: as_json(film_of(_load_replay(match))))
+    name = f"{match.replay_sha256}-{PLAYBACK_FORMAT}"
+    response = _send_document(request, name, lambda: as_json(build_playback(_load_replay(match))))
     if match.is_private:
         patch_cache_control(response, private=True)
     return response
@@ -116,13 +122,13 @@ def debug_log(
 
     def build() -> bytes:
         log = json.loads(store.get(stored.sha256))[stored.index]
-        document = notes_of(_load_replay(match), Side(side), log)
+        document = build_debug_log(_load_replay(match), Side(side), log)
         if document["fault"] and document["fault"]["hint"]:
             # The engine cannot add this link, because it does not know the guide's URLs.
-            document["fault"]["more"] = place_of(log["fault"]["hint"]).url
+            document["fault"]["more"] = guide_link(log["fault"]["hint"]).url
         return as_json(document)
 
-    name = f"{match.replay_sha256}-{stored.sha256}-{stored.index}-{side}-{NOTES_FORMAT}"
+    name = f"{match.replay_sha256}-{stored.sha256}-{stored.index}-{side}-{DEBUG_LOG_FORMAT}"
     response = _send_document(request, name, build)
     patch_cache_control(response, private=True)
     return response
@@ -134,7 +140,9 @@ def verification(request: HttpRequest, find: FindMatch, **url_args: Any) -> Http
     """Send the replay, and the URLs of the files that the visitor's browser needs to verify it."""
     match = find(request, **url_args)
     try:
-        response = JsonResponse(plan(_load_replay(match), match.load_agents(), request.user))
+        response = JsonResponse(
+            verification_plan(_load_replay(match), match.load_agents(), request.user)
+        )
     except ReplayError as error:
         raise Http404(f"This replay cannot be loaded: {error}") from error
     patch_cache_control(response, private=True, no_cache=True)

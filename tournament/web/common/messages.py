@@ -14,7 +14,7 @@ from tournament.core.errors import Refusal
 
 
 @contextmanager
-def told(request: HttpRequest, done: str = "") -> Iterator[None]:
+def flash_result(request: HttpRequest, success_message: str = "") -> Iterator[None]:
     """Flash `success_message` if the block succeeds.
 
     If it raises `Refusal`, flash the error instead.
@@ -24,10 +24,10 @@ def told(request: HttpRequest, done: str = "") -> Iterator[None]:
     except Refusal as refusal:
         messages.error(request, str(refusal))
     else:
-        messages.success(request, done)
+        messages.success(request, success_message)
 
 
-def cleaned(form: BaseForm) -> dict[str, Any]:
+def validated_data(form: BaseForm) -> dict[str, Any]:
     """Return the form's cleaned data, or raise `Refusal` with the form's first error."""
     for errors in form.errors.values():
         raise Refusal(errors[0])

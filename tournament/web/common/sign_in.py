@@ -11,9 +11,9 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
 from tournament.domain.permissions import SignInNeeded
-from tournament.web.common.current_course import split
+from tournament.web.common.current_course import split_course_prefix
 
-MY_TEAM = "/my-team/"
+MY_TEAM_PATH = "/my-team/"
 
 
 class SignInMiddleware:
@@ -33,10 +33,10 @@ class SignInMiddleware:
         messages.warning(
             request, "You were signed out, so nothing was saved. Sign in and try again."
         )
-        return redirect_to_login(_page_before(request))
+        return redirect_to_login(_return_url(request))
 
 
-def _page_before(request: HttpRequest) -> str:
+def _return_url(request: HttpRequest) -> str:
     """Return the URL to go back to after signing in, for a form posted while signed out.
 
     This is normally the referring page. The *My team* URL is used if the referrer is not on this
@@ -45,6 +45,6 @@ def _page_before(request: HttpRequest) -> str:
     """
     referrer = urlsplit(request.headers.get("Referer", ""))
     is_same_site = referrer.netloc == request.get_host()
-    if not is_same_site or split(referrer.path)[1].startswith(MY_TEAM):
+    if not is_same_site or split_course_prefix(referrer.path)[1].startswith(MY_TEAM_PATH):
         return reverse("agents:my_team")
     return referrer._replace(scheme="", netloc="", fragment="").geturl()

@@ -9,13 +9,13 @@ from statistics import median
 from typing import Any
 
 from pacman_engine.faults import Side
-from pacman_engine.fuel import seconds_of
+from pacman_engine.fuel import fuel_to_seconds
 from pacman_engine.state import AGENTS
 
 WIDTH, HEIGHT = 1000, 190  # the width is stretched to fit the page; the height is in pixels
 SIDE, TOP, BOTTOM = 6, 8, 8
-LEAST = 1e-5  # seconds; faster moves are plotted on the bottom line
-MOST_DOTS = 400  # per agent; with more moves, each dot is the slowest move of a group
+MIN_SECONDS = 1e-5  # seconds; faster moves are plotted on the bottom line
+MAX_DOTS = 400  # per agent; with more moves, each dot is the slowest move of a group
 Move = tuple[int, int, float]
 
 
@@ -43,8 +43,12 @@ class TimeUse:
         agents = [agent for agent in range(AGENTS) if Side.of(agent) == side]
         turns = [(number, (starter + number) % AGENTS) for number in range(len(fuel["moves"]))]
         return cls(
-            {agent: seconds_of(fuel["startup"][agent]) for agent in agents},
-            [(n, agent, seconds_of(fuel["moves"][n])) for n, agent in turns if agent in agents],
+            {agent: fuel_to_seconds(fuel["startup"][agent]) for agent in agents},
+            [
+                (n, agent, fuel_to_seconds(fuel["moves"][n]))
+                for n, agent in turns
+                if agent in agents
+            ],
             evidence["limits"],
         )
 
@@ -111,12 +115,12 @@ class TimePlot:
     @property
     def total(self) -> str:
         """The formatted total time of the team's moves."""
-        return short(self.seconds)
+        return format_seconds(self.seconds)
 
     @property
     def largest(self) -> str:
         """The formatted time of the team's slowest move."""
-        return short(self.slowest[2])
+        return format_seconds(self.slowest[2])
 
     @property
     def largest_move(self) -> int:
@@ -137,7 +141,7 @@ class TimePlot:
 class Scale:
     """A logarithmic scale that maps seconds to vertical positions in the plot."""
 
-    least: float
+    bottom: float
     top: float
 
     @classmethod
@@ -150,17 +154,17 @@ class Scale:
         """
         moves = [seconds for *_, seconds in use.moves]
         below = min(*moves, use.limits["warning"] / 10)
-        least = 10.0 ** floor(log10(max(below, LEAST)) + 1e-9)
+        least = 10.0 ** floor(log10(max(below, MIN_SECONDS)) + 1e-9)
         return cls(least, max(use.limits["move"], *moves) * 1.2)
 
     def y(self, seconds: float) -> float:
         """Return the vertical position of a duration, in pixels from the top."""
-        share = log10(max(seconds, self.least) / self.least) / log10(self.top / self.least)
+        share = log10(max(seconds, self.bottom) / self.bottom) / log10(self.top / self.bottom)
         return round(HEIGHT - BOTTOM - share * (HEIGHT - TOP - BOTTOM), 1)
 
     def decades(self) -> list[float]:
         """Return the powers of ten within the scale, in seconds and in ascending order."""
-        first = round(log10(self.least))
+        first = round(log10(self.bottom))
         return [10.0**n for n in range(first, 5) if 10.0**n < self.top]
 
 
@@ -172,7 +176,7 @@ def time_plot(use: TimeUse | None) -> TimePlot | None:
     last = max(number for number, *_ in use.moves)
     agents = [_agent_use(use, agent, scale, last) for agent in sorted(use.startup)]
     seconds = sum(duration for *_, duration in use.moves)
-    used = percent(seconds / (len(agents) * use.limits["total"]))
+    used = format_percent(seconds / (len(agents) * use.limits["total"]))
     slowest = max(use.moves, key=lambda move: move[2])
     return TimePlot(_lines(use.limits, scale), agents, last, used, seconds, slowest)
 
@@ -184,31 +188,32 @@ def _agent_use(use: TimeUse, agent: int, scale: Scale, last: int) -> AgentUse:
     largest = max(moves, key=lambda move: move[2], default=None)
     dots = "".join(
         f"M{_x(number, last):.1f} {scale.y(duration):.1f}h.01"
-        for number, _, duration in _thinned(moves)
+        for number, _, duration in _downsample(moves)
     )
     return AgentUse(
         agent=agent,
         path=dots,
-        startup=short(use.startup[agent]),
-        total=short(total),
-        share=percent(total / use.limits["total"]),
-        largest=short(largest[2]) if largest else "",
+        startup=format_seconds(use.startup[agent]),
+        total=format_seconds(total),
+        share=format_percent(total / use.limits["total"]),
+        largest=format_seconds(largest[2]) if largest else "",
         largest_move=largest[0] if largest else None,
-        median=short(median(seconds)) if seconds else "",
+        median=format_seconds(median(seconds)) if seconds else "",
     )
 
 
-def _thinned(moves: Sequence[Move]) -> list[Move]:
-    step = -(-len(moves) // MOST_DOTS) or 1
+def _downsample(moves: Sequence[Move]) -> list[Move]:
+    step = -(-len(moves) // MAX_DOTS) or 1
     parts = [moves[begin : begin + step] for begin in range(0, len(moves), step)]
     return [max(part, key=lambda move: move[2]) for part in parts]
 
 
 def _lines(limits: Mapping[str, float], scale: Scale) -> list[Line]:
-    grid = [Line(scale.y(seconds), short(seconds), "grid") for seconds in scale.decades()]
+    grid = [Line(scale.y(seconds), format_seconds(seconds), "grid") for seconds in scale.decades()]
     named = [("warning", "warning above"), ("move", "forfeit above")]
     marks = [
-        Line(scale.y(limits[kind]), f"{label} {short(limits[kind])}", kind) for kind, label in named
+        Line(scale.y(limits[kind]), f"{label} {format_seconds(limits[kind])}", kind)
+        for kind, label in named
     ]
     return grid + marks
 
@@ -217,7 +222,7 @@ def _x(number: int, last: int) -> float:
     return SIDE + (WIDTH - 2 * SIDE) * number / max(1, last)
 
 
-def short(seconds: float) -> str:
+def format_seconds(seconds: float) -> str:
     """Format a duration with up to three digits and a suitable unit: "0.12 ms", "34
     ms", "1.5 s".
     """
@@ -227,7 +232,7 @@ def short(seconds: float) -> str:
     return f"{text.rstrip('0').rstrip('.') if '.' in text else text} {unit}"
 
 
-def percent(share: float) -> str:
+def format_percent(share: float) -> str:
     """Format a fraction as a percentage, such as "12%", "0.3%" or "< 0.1%"."""
     if 0 < share < 0.001:
         return "< 0.1%"

@@ -6,17 +6,17 @@ from tournament.classroom import undelivered_mail
 from tournament.classroom.disputes import selectors as contests
 from tournament.classroom.grades import selectors as grades
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.selectors import Need, attention
+from tournament.domain.tournaments.selectors import TodoItem, course_todos
 from tournament.web.stalls import report
 from tournament.web.volunteers.queries import staff
 
 
-def needs_of(course: Course) -> list[Need]:
+def todo_items(course: Course) -> list[TodoItem]:
     return [
-        *report.of_course(course),
-        *attention(course),
-        *contests.needs(course),
-        *grades.needs(course),
-        *staff.needs(course),
-        *undelivered_mail.needs(course),
+        *report.course_stalls(course),
+        *course_todos(course),
+        *contests.todo_items(course),
+        *grades.todo_items(course),
+        *staff.todo_items(course),
+        *undelivered_mail.todo_items(course),
     ]

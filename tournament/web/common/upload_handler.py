@@ -9,7 +9,7 @@ from django.conf import settings
 from django.core.files.uploadedfile import UploadedFile
 from django.core.files.uploadhandler import FileUploadHandler, SkipFile
 
-IN_MEMORY = 5_000_000
+MAX_IN_MEMORY_BYTES = 5_000_000
 """The size up to which an upload is kept in memory. Larger uploads go to a temporary file."""
 
 
@@ -27,7 +27,7 @@ class CappedUpload(FileUploadHandler):
         self.file = self._empty()
 
     def _empty(self) -> SpooledTemporaryFile[bytes]:
-        return SpooledTemporaryFile(IN_MEMORY)
+        return SpooledTemporaryFile(MAX_IN_MEMORY_BYTES)
 
     def receive_data_chunk(self, raw_data: bytes, start: int) -> None:
         self.used += len(raw_data)

@@ -46,7 +46,7 @@ class CourseForm(forms.Form):
     )
 
     def clean_name(self) -> str:
-        return clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+        return clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
 
     def clean_time_zone(self) -> str:
         name = "_".join(self.cleaned_data["time_zone"].lower().split())
@@ -90,12 +90,12 @@ class RoleForm(forms.Form):
     )
 
 
-class AddForm(RoleForm):
+class AddPersonForm(RoleForm):
     name = forms.CharField(label="Username or email address", max_length=254)
     field_order = ["name", "role"]
 
 
-class MoveForm(forms.Form):
+class ChangeTeamForm(forms.Form):
     name = forms.CharField(label="Or enter a name for a new team", required=False, max_length=200)
 
     def __init__(self, *args: Any, course: Course, **kwargs: Any) -> None:
@@ -106,4 +106,4 @@ class MoveForm(forms.Form):
 
     def clean_name(self) -> str:
         name = self.cleaned_data["name"]
-        return clean_title(name, longest=MAX_TEAM_NAME) if name else ""
+        return clean_title(name, max_length=MAX_TEAM_NAME) if name else ""

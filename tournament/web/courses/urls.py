@@ -10,8 +10,8 @@ urlpatterns = [
     path("courses/", courses.index, name="list"),
     path("courses/<slug:slug>", RedirectView.as_view(url="/courses/%(slug)s/")),
     path("new-course/", courses.create, name="create"),
-    path("join/", joining.send_again, name="send_again"),
-    path("join/<slug:token>/", joining.by_link, name="join"),
+    path("join/", joining.resend_invitation, name="send_again"),
+    path("join/<slug:token>/", joining.open_invitation, name="join"),
 ]
 of_a_course = [
     path("my-team/enrol/", joining.enrol, name="enrol"),
@@ -20,9 +20,9 @@ of_a_course = [
     path("instructor/people/remind/", people.remind, name="remind"),
     path("people/<int:pk>/", people.person, name="person"),
     path("people/<int:pk>/remind/", people.remind, name="remind"),
-    path("people/<int:pk>/team/", people.move, name="move"),
-    path("people/<int:pk>/role/", people.role, name="role"),
-    path("people/<int:pk>/account/", people.give_place, name="give_place"),
+    path("people/<int:pk>/team/", people.change_team, name="move"),
+    path("people/<int:pk>/role/", people.change_role, name="role"),
+    path("people/<int:pk>/account/", people.link_account, name="give_place"),
     path("people/<int:pk>/remove/", people.remove, name="remove"),
     path("people/<int:pk>/delete/", people.delete, name="delete"),
 ]

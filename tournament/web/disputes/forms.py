@@ -11,7 +11,7 @@ from tournament.domain.tournaments.models import Match, Ruling
 from tournament.web.common.fields import ReasonField
 
 
-class ContestForm(forms.Form):
+class DisputeForm(forms.Form):
     reason = ReasonField(
         label="What do you think went wrong?",
         help_text="Visible to both teams and the staff.",

@@ -4,7 +4,7 @@ from . import views
 
 app_name = "contests"
 urlpatterns = [
-    path("matches/<int:pk>/contest/", views.contest, name="contest"),
+    path("matches/<int:pk>/contest/", views.dispute, name="contest"),
     path("matches/<int:pk>/contest/live/", views.live, name="live"),
     path("matches/<int:pk>/ruling/", views.ruling, name="ruling"),
 ]

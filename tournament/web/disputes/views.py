@@ -9,20 +9,20 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.classroom.disputes import services
-from tournament.classroom.disputes.selectors import contests_of
+from tournament.classroom.disputes.selectors import disputes_of
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource, allowed, require
 from tournament.domain.tournaments.models import Match
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.lookups import match_for
-from tournament.web.common.messages import cleaned, told
+from tournament.web.common.lookups import get_match
+from tournament.web.common.messages import flash_result, validated_data
 from tournament.web.tournaments.views.job import verdict_of
 
-from .forms import ContestForm, RulingForm
+from .forms import DisputeForm, RulingForm
 
 
-def section_of(request: HttpRequest, match: Match) -> dict[str, Any]:
+def dispute_context(request: HttpRequest, match: Match) -> dict[str, Any]:
     """Return the template context for the disputes section of a match page.
 
     The context is empty unless the user may read the debug logs of one of the two teams, as their
@@ -30,14 +30,14 @@ def section_of(request: HttpRequest, match: Match) -> dict[str, Any]:
     """
     if not any(allowed(request.user, Resource.LOGS, one.team) for one in (match.red, match.blue)):
         return {}
-    disputes, team = list(contests_of(match).select_related("team")), _own_team(request, match)
+    disputes, team = list(disputes_of(match).select_related("team")), _own_team(request, match)
     already_disputed = any(one.team == team and one.state != "failed" for one in disputes)
     return {
         "contests": disputes,
         "is_played_again": not all(one.is_over for one in disputes),
         "own_team": team,
         "may_contest": not already_disputed and bool(team or may(request, Resource.MANAGE)),
-        "contest_form": ContestForm(),
+        "contest_form": DisputeForm(),
         "ruling_form": RulingForm(match=match),
     }
 
@@ -45,24 +45,26 @@ def section_of(request: HttpRequest, match: Match) -> dict[str, Any]:
 @require_safe
 @requires(Resource.ACCOUNT)
 def live(request: HttpRequest, pk: int) -> HttpResponse:
-    match = match_for(request, pk)
-    return render(request, "disputes/_answers.html", {"match": match, **section_of(request, match)})
+    match = get_match(request, pk)
+    return render(
+        request, "disputes/_answers.html", {"match": match, **dispute_context(request, match)}
+    )
 
 
 @require_POST
 @requires(Resource.ACCOUNT)
-def contest(request: SignedInRequest, pk: int) -> HttpResponse:
+def dispute(request: SignedInRequest, pk: int) -> HttpResponse:
     """Open a dispute about a match, or accept the outcome of a dispute if `accept` is posted."""
-    match = match_for(request, pk)
+    match = get_match(request, pk)
     team = _own_team(request, match)
     if team is None:
         require(request.user, Resource.MANAGE, course_of(request))
-    with told(request):
+    with flash_result(request):
         if team and "accept" in request.POST:
             services.accept(match=match, team=team)
         else:
-            reason = cleaned(ContestForm(request.POST))["reason"]
-            services.contest(match=match, team=team, reason=reason, actor=request.user)
+            reason = validated_data(DisputeForm(request.POST))["reason"]
+            services.open_dispute(match=match, team=team, reason=reason, actor=request.user)
     return redirect(match)
 
 
@@ -70,10 +72,12 @@ def contest(request: SignedInRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
     """Preview the effects of a ruling on a match, or apply the ruling if `publish` is posted."""
-    match = match_for(request, pk)
+    match = get_match(request, pk)
     publishes = "publish" in request.POST
-    with told(request, "Ruling published. Both teams will be notified." if publishes else ""):
-        data = cleaned(RulingForm(request.POST, match=match))
+    with flash_result(
+        request, "Ruling published. Both teams will be notified." if publishes else ""
+    ):
+        data = validated_data(RulingForm(request.POST, match=match))
         if not publishes:
             preview = services.preview(match, data["ruling"])
             context = {
@@ -85,7 +89,7 @@ def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
                 "annulled": preview.job.annulled,
             }
             return render(request, "disputes/ruling.html", context | data)
-        services.rule(match=match, actor=request.user, **data)
+        services.apply_ruling(match=match, actor=request.user, **data)
     return redirect(match)
 
 

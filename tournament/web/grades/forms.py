@@ -12,22 +12,22 @@ from django.core import signing
 from django.http import QueryDict
 
 from tournament.classroom.grades import moodle
-from tournament.classroom.grades.cells import holds_text
+from tournament.classroom.grades.cells import is_text_column
 from tournament.classroom.grades.feedback import Feedback
 from tournament.classroom.grades.gradebook import NEW, Sheet
 from tournament.classroom.grades.gradebook_fill import PERCENT
 from tournament.classroom.grades.matching import suggest_column
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.platforms import CANVAS, MOODLE, SAKAI
-from tournament.classroom.rosters.table import MOST_BYTES, Unreadable
+from tournament.classroom.rosters.table import MAX_BYTES, Unreadable
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.accounts.names import clean_title
-from tournament.web.common.fields import PlainCheckboxes
+from tournament.web.common.fields import FastCheckboxSelect
 from tournament.web.common.number_fields import DecimalField, IntegerField
 
 _SALT = "tournament.grades"
 PARTS = ("for_baselines", "for_place", "for_points", "for_playing")
-MOST_NIGHTS = 14
+MAX_SCHEDULED_TOURNAMENTS = 14
 
 
 class _PartField(DecimalField):
@@ -71,7 +71,7 @@ class GradingForm(forms.Form):
         " series. The more matches a submission has played, the more reliably it can be"
         " compared with the baselines.",
         min_value=1,
-        max_value=MOST_NIGHTS,
+        max_value=MAX_SCHEDULED_TOURNAMENTS,
     )
     absent_get_zero = forms.BooleanField(
         label="Students who did not take part get 0",
@@ -88,7 +88,7 @@ class GradingForm(forms.Form):
             choices=baselines,
             coerce=int,
             required=False,
-            widget=PlainCheckboxes,
+            widget=FastCheckboxSelect,
         )
         if grading.pk is None:
             self.initial["baselines"] = list(baselines)
@@ -107,7 +107,7 @@ class GradingForm(forms.Form):
         return format_number(sum(filter(None, values), Decimal()))
 
     def clean_name(self) -> str:
-        return clean_title(self.cleaned_data["name"], longest=60)
+        return clean_title(self.cleaned_data["name"], max_length=60)
 
     def clean(self) -> None:
         data = self.cleaned_data
@@ -119,17 +119,17 @@ class GradingForm(forms.Form):
             self.add_error("baselines", "Choose at least one baseline.")
 
 
-class ExportForm(forms.Form):
+class GradebookUploadForm(forms.Form):
     file = forms.FileField(
         label="Gradebook file",
         help_text="Export the gradebook from Canvas, Moodle, Blackboard, Brightspace or Sakai and"
         " upload it unchanged. You will get it back with the grades filled in.",
-        error_messages={"required": f"Choose a file of at most {MOST_BYTES // 10**6} MB."},
+        error_messages={"required": f"Choose a file of at most {MAX_BYTES // 10**6} MB."},
     )
 
     def clean_file(self) -> Sheet:
         try:
-            return Sheet.read(self.cleaned_data["file"].read(MOST_BYTES + 1))
+            return Sheet.read(self.cleaned_data["file"].read(MAX_BYTES + 1))
         except Unreadable as error:
             raise forms.ValidationError(str(error)) from error
 
@@ -208,7 +208,7 @@ class FillForm(forms.Form):
         form.needs_confirmation = "most" in data
         return form
 
-    def asks_unit(self) -> bool:
+    def needs_unit(self) -> bool:
         """Return True if the user must choose between points and percentages.
 
         No choice is needed if both would produce the same file. Call this after validation.
@@ -234,7 +234,7 @@ class FillForm(forms.Form):
                 f"Canvas does not import a column with “{found[0]}” in its title. Rename the"
                 " assignment in Canvas and export again."
             )
-        elif platform is MOODLE and holds_text(existing := sheet.existing(column)):
+        elif platform is MOODLE and is_text_column(existing := sheet.existing(column)):
             raise forms.ValidationError(
                 f"This item is graded with a scale (“{existing[0]}”), so it cannot take points."
                 " Choose another column, or set its grade type to Value in Moodle."
@@ -245,7 +245,7 @@ class FillForm(forms.Form):
         data, sheet = self.cleaned_data, self.export
         if (column := data.get("column")) is None or "most" in self.errors:
             return
-        if not self.asks_unit():
+        if not self.needs_unit():
             data["unit"] = ""
         elif not data.get("unit"):
             self.add_error(

@@ -11,7 +11,7 @@ urlpatterns = [
     path("gradings/<int:pk>/publish/", views.publish, name="publish"),
     path("gradings/<int:pk>/remove/", views.remove, name="remove"),
     path("gradings/<int:pk>/fill/", views.fill, name="fill"),
-    path("gradings/<int:pk>/grades.csv", views.table, {"form": "csv"}, name="csv"),
-    path("gradings/<int:pk>/grades.xlsx", views.table, {"form": "xlsx"}, name="xlsx"),
-    path("my-team/grades/", views.own, name="own"),
+    path("gradings/<int:pk>/grades.csv", views.download_table, {"form": "csv"}, name="csv"),
+    path("gradings/<int:pk>/grades.xlsx", views.download_table, {"form": "xlsx"}, name="xlsx"),
+    path("my-team/grades/", views.own_grades, name="own"),
 ]

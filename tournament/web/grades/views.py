@@ -30,9 +30,9 @@ from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.results.exports import tables
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import cleaned, told
+from tournament.web.common.messages import flash_result, validated_data
 
-from .forms import ExportForm, FillForm, GradingForm
+from .forms import FillForm, GradebookUploadForm, GradingForm
 
 PER_PAGE, LATEST = 50, 5
 
@@ -60,26 +60,26 @@ def create(request: HttpRequest, slug: str) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def edit(request: HttpRequest, pk: int) -> HttpResponse:
-    return _edit_scheme(request, _found(pk))
+    return _edit_scheme(request, _get_grading(pk))
 
 
 @require_safe
 @requires(Resource.STAFF)
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
     """Show a preview of the grades that a grading scheme produces."""
-    grading = _found(pk)
+    grading = _get_grading(pk)
     preview = selectors.preview_of(grading)
     values = [one.value for one in preview.grades]
     context = {
         "grading": grading,
         "preview": preview,
-        "obstacle": selectors.obstacle(grading),
-        "open_ends": selectors.open_ends(grading),
+        "obstacle": selectors.publication_blocker(grading),
+        "open_ends": selectors.unresolved_issues(grading),
         "ungraded": selectors.ungraded(grading, preview.grades),
         "spread": values
         and {"lowest": min(values), "median": median(values), "highest": max(values)},
         "page": Paginator(preview.grades, PER_PAGE).get_page(request.GET.get("page")),
-        "form": ExportForm(),
+        "form": GradebookUploadForm(),
     }
     return render(request, "grades/detail.html", context)
 
@@ -87,8 +87,8 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def publish(request: SignedInRequest, pk: int) -> HttpResponse:
-    grading, seen = _found(pk), request.POST.get("seen", "")
-    with told(request):
+    grading, seen = _get_grading(pk), request.POST.get("seen", "")
+    with flash_result(request):
         changed = services.publish(grading=grading, seen=seen, actor=request.user)
         messages.success(request, f"Grades published ({changed} new or changed).")
     return redirect(grading)
@@ -97,8 +97,8 @@ def publish(request: SignedInRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
-    with told(request, "The grading scheme and its grades have been deleted."):
-        services.remove(grading=_found(pk), actor=request.user)
+    with flash_result(request, "The grading scheme and its grades have been deleted."):
+        services.remove(grading=_get_grading(pk), actor=request.user)
     return redirect("grades:list")
 
 
@@ -110,11 +110,11 @@ def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
 
     The page previews the outcome for each row, then offers the completed file for download.
     """
-    grading = _found(pk)
+    grading = _get_grading(pk)
     with suppress(BadSignature):  # no gradebook has been uploaded yet
         return _review(request, grading, FillForm(request.POST, grading.name))
-    with told(request):
-        sheet = cleaned(ExportForm(request.POST, request.FILES))["file"]
+    with flash_result(request):
+        sheet = validated_data(GradebookUploadForm(request.POST, request.FILES))["file"]
         return _review(request, grading, FillForm.of(sheet, grading.name))
     return redirect(grading)
 
@@ -122,31 +122,31 @@ def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
 @never_cache
 @require_safe
 @requires(Resource.STAFF)
-def table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase:
-    grading = _found(pk)
+def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase:
+    grading = _get_grading(pk)
     return download(
         request,
-        lambda: tables.write_rows("grades", lambda: selectors.rows_of(grading), form),
+        lambda: tables.write_rows("grades", lambda: selectors.export_rows(grading), form),
         name=_file_name(grading, form),
-        kind=tables.KINDS[form],
+        kind=tables.CONTENT_TYPES[form],
     )
 
 
 @require_safe
 @requires(Resource.ACCOUNT)
-def own(request: SignedInRequest) -> HttpResponse:
+def own_grades(request: SignedInRequest) -> HttpResponse:
     grades = selectors.own_grades(request.user.pk, course_of(request))
     return render(request, "grades/own.html", {"grades": grades})
 
 
-def _found(pk: int) -> Grading:
+def _get_grading(pk: int) -> Grading:
     return get_object_or_404(Grading.objects.select_related("tournament"), pk=pk)
 
 
 def _edit_scheme(request: HttpRequest, grading: Grading) -> HttpResponse:
     form = GradingForm(request.POST or None, grading=grading)
     if form.is_valid():
-        with told(request):
+        with flash_result(request):
             services.save(grading=grading, **form.cleaned_data)
             total = format_number(grading.most)
             messages.success(request, f"Scheme saved. The highest possible grade is {total}.")
@@ -160,7 +160,7 @@ def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpRespo
     context: dict[str, Any] = {"grading": grading, "form": form, "platform": sheet.platform}
     if form.is_valid() and not form.needs_confirmation:
         export = prepare_export(grading, sheet, form.cleaned_data)
-        if request.POST.get("download") == export.seal:
+        if request.POST.get("download") == export.digest:
             name = _file_name(grading, "txt" if sheet.platform.separator == "\t" else "csv")
             return download(request, lambda: io.BytesIO(export.content), name=name, kind="text/csv")
         if "download" in request.POST:
@@ -173,8 +173,8 @@ def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpRespo
             "filled": len(export.filled),
             "missing": export.missing,
             "most": export.out_of,
-            "seal": export.seal,
-            "doubt": selectors.doubt_about_files(grading),
+            "seal": export.digest,
+            "doubt": selectors.export_warning(grading),
         }
     return render(request, "grades/fill.html", context)
 

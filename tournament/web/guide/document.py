@@ -22,7 +22,7 @@ class Section:
 
 
 @dataclass(frozen=True)
-class Text:
+class GuidePage:
     """A parsed page of the guide. The first section contains the title and the introduction."""
 
     sections: tuple[Section, ...]

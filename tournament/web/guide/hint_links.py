@@ -7,13 +7,13 @@ from functools import cache
 from typing import NamedTuple, TypedDict
 
 from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
-from tournament.web.guide.links import address
+from tournament.web.guide.links import site_url
 
-FAULTS = "troubleshooting.md#common-errors"
-PLACES = {
-    HintCode.PYTHON_2_SYNTAX: FAULTS,
-    HintCode.CHANGED_IN_PYTHON_3: FAULTS,
-    HintCode.REMOVED_FROM_PYTHON: FAULTS,
+COMMON_ERRORS = "troubleshooting.md#common-errors"
+LINKS_BY_CODE = {
+    HintCode.PYTHON_2_SYNTAX: COMMON_ERRORS,
+    HintCode.CHANGED_IN_PYTHON_3: COMMON_ERRORS,
+    HintCode.REMOVED_FROM_PYTHON: COMMON_ERRORS,
     HintCode.PASTED_TEXT: "troubleshooting.md#errors-in-pasted-code",
     HintCode.MIXED_INDENTATION: "troubleshooting.md#errors-in-pasted-code",
     HintCode.INVALID_CHARACTER: "troubleshooting.md#errors-in-pasted-code",
@@ -100,7 +100,7 @@ OLD_WORDING = {
         r"not available|no such name|Agents can import|own files next to|weights of networks"
         r"|only with a whole computer|sandbox has no|Did you mean"
     ),
-    FAULTS: r"Python 2\b(?!: read)|2to3|Python has (no|it no)|shuffle takes|In Python 3, ",
+    COMMON_ERRORS: r"Python 2\b(?!: read)|2to3|Python has (no|it no)|shuffle takes|In Python 3, ",
     "recipes.md#load-data-files": (
         r"file of data|pickle|git LFS|numpy holds|as binary|another encoding|no JSON|JSON has"
         r"|Windows machine|own folder"
@@ -146,7 +146,7 @@ class GuideLink(NamedTuple):
     code: HintCode | None
 
 
-class Places(TypedDict):
+class HintUrls(TypedDict):
     """The guide URLs for all hints, in the form that `static/js/play/report.js` reads."""
 
     byCode: dict[str, str]
@@ -155,23 +155,23 @@ class Places(TypedDict):
 
 
 @cache
-def places() -> Places:
+def hint_urls() -> HintUrls:
     """Return the guide URL for each hint code and for each pattern that matches an old
     hint's text.
     """
     return {
-        "byCode": {code: address(link) for code, link in PLACES.items()},
-        "byOldWording": [(pattern, address(link)) for link, pattern in OLD_WORDING.items()],
-        "fallback": address(FAULTS),
+        "byCode": {code: site_url(link) for code, link in LINKS_BY_CODE.items()},
+        "byOldWording": [(pattern, site_url(link)) for link, pattern in OLD_WORDING.items()],
+        "fallback": site_url(COMMON_ERRORS),
     }
 
 
-def place_of(hint: str) -> GuideLink:
+def guide_link(hint: str) -> GuideLink:
     """Return the text of a stored hint or warning, and the URL of its section in the guide."""
     code, text = parse_hint(hint)
     if code is None and _OLD_FILES_WARNING in text:
         code = HintCode.FILES_NOT_SAVED
-    urls = places()
+    urls = hint_urls()
     if code is not None:
         return GuideLink(text, urls["byCode"][code], code)
     matches = (url for pattern, url in urls["byOldWording"] if re.search(pattern, text))

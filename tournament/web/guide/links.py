@@ -10,8 +10,8 @@ from django.urls import reverse
 
 from tournament.web.guide.contents import NAMES, title
 
-_TEXT = re.compile(r"(?P<name>[\w-]+)\.md(?P<anchor>#.*)?")
-_ELSEWHERE = re.compile(r"https?://|#")
+_PAGE_LINK = re.compile(r"(?P<name>[\w-]+)\.md(?P<anchor>#.*)?")
+_UNCHANGED_LINK = re.compile(r"https?://|#")
 
 
 def anchors(headings: Iterable[str]) -> Iterator[str]:
@@ -23,28 +23,28 @@ def anchors(headings: Iterable[str]) -> Iterator[str]:
         yield f"{plain}-{repeats}" if repeats else plain
 
 
-def address(link: str) -> str:
+def site_url(link: str) -> str:
     """Return the site URL for a link in `docs/`, or "" if the site does not serve the
     linked file.
     """
-    if _ELSEWHERE.match(link):
+    if _UNCHANGED_LINK.match(link):
         return link
-    found = _TEXT.fullmatch(link)
+    found = _PAGE_LINK.fullmatch(link)
     if found is None or found["name"] not in NAMES:
         return ""
     return reverse("guide:text", args=[found["name"]]) + (found["anchor"] or "")
 
 
-def words(link: str, text: str) -> str:
+def link_text(link: str, text: str) -> str:
     """Return the text to show for a link, replacing a guide page's bare file name with
     its title.
     """
-    found = _TEXT.fullmatch(link)
+    found = _PAGE_LINK.fullmatch(link)
     if found is None or text != link or found["name"] not in NAMES:
         return text
     return title(found["name"])
 
 
-def picture(link: str) -> str:
+def image_url(link: str) -> str:
     """Return the static URL of an image in `docs/images/`."""
     return static(f"guide/{link.removeprefix('images/')}")

@@ -8,20 +8,20 @@ from typing import TYPE_CHECKING
 from tournament.web.guide.contents import FOLDER, NAMES, PAGES, Reader
 
 if TYPE_CHECKING:
-    from tournament.web.guide.document import Text
+    from tournament.web.guide.document import GuidePage
 
 
 @cache
-def text(name: str) -> Text:
+def load_page(name: str) -> GuidePage:
     """Return the parsed guide page called `name`. Raise `KeyError` if there is no such page."""
     if name not in NAMES:
         raise KeyError(name)
-    from tournament.web.guide.markup import read  # only web processes need the parser
+    from tournament.web.guide.markup import parse_page  # only web processes need the parser
 
-    return read((FOLDER / f"{name}.md").read_text(encoding="utf-8"))
+    return parse_page((FOLDER / f"{name}.md").read_text(encoding="utf-8"))
 
 
 @cache
-def shelves() -> dict[Reader, list[tuple[str, Text]]]:
+def pages_by_reader() -> dict[Reader, list[tuple[str, GuidePage]]]:
     """Return all guide pages as (name, page) pairs, grouped by audience."""
-    return {reader: [(name, text(name)) for name in names] for reader, names in PAGES.items()}
+    return {reader: [(name, load_page(name)) for name in names] for reader, names in PAGES.items()}

@@ -11,17 +11,17 @@ from django.utils.safestring import SafeString
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-from tournament.web.guide.document import Section, Text
-from tournament.web.guide.links import address, anchors, picture, words
+from tournament.web.guide.document import GuidePage, Section
+from tournament.web.guide.links import anchors, image_url, link_text, site_url
 
 
-def read(source: str) -> Text:
+def parse_page(source: str) -> GuidePage:
     """Parse a Markdown document into a page of sections. The document must start with its title."""
     markdown = MarkdownIt("commonmark", {"html": False}).enable("table")
     for name, rule in _RULES.items():
         markdown.add_render_rule(name, rule)
     tokens = markdown.parse(source)
-    _lead_on_the_site(tokens)
+    _rewrite_links(tokens)
     _label_cells(tokens)
     starts = [index for index, token in enumerate(tokens) if token.type == "heading_open"]
     titles = [_plain(tokens[start + 1]) for start in starts]
@@ -33,7 +33,7 @@ def read(source: str) -> Text:
         body = _without_contents(below) if level == 1 else tokens[start:end]
         html = SafeString(markdown.renderer.render(body, markdown.options, {}))
         sections.append(Section(level, title, anchor, tuple(_passages(below)), html))
-    return Text(tuple(sections))
+    return GuidePage(tuple(sections))
 
 
 def _plain(inline: Token) -> str:
@@ -42,7 +42,7 @@ def _plain(inline: Token) -> str:
     return "".join(" " if c.type in breaks else c.content for c in inline.children or ())
 
 
-def _lead_on_the_site(tokens: Sequence[Token]) -> None:
+def _rewrite_links(tokens: Sequence[Token]) -> None:
     """Point links and images at their site URLs.
 
     Links to files outside the guide become plain text.
@@ -50,12 +50,12 @@ def _lead_on_the_site(tokens: Sequence[Token]) -> None:
     children = (child for token in tokens for child in token.children or ())
     for child, after in pairwise([*children, Token("", "", 0)]):
         if child.type == "image":
-            child.attrSet("src", picture(str(child.attrGet("src"))))
+            child.attrSet("src", image_url(str(child.attrGet("src"))))
             child.attrSet("loading", "lazy")
         elif child.type == "link_open":
             link = str(child.attrGet("href"))
-            child.attrs = {"href": address(link)}
-            after.content = words(link, after.content)
+            child.attrs = {"href": site_url(link)}
+            after.content = link_text(link, after.content)
             if not child.attrs["href"]:
                 child.tag, child.attrs = "span", {"title": f"{link} in the source repository"}
             tag = child.tag
@@ -112,7 +112,7 @@ def _heading_close(_: Any, tokens: Sequence[Token], index: int, *more: Any) -> s
     return format_html(link, anchor, title, tokens[index].tag)
 
 
-def _sample(_: Any, tokens: Sequence[Token], index: int, *more: Any) -> str:
+def _code_sample(_: Any, tokens: Sequence[Token], index: int, *more: Any) -> str:
     token = tokens[index]
     lines = escape(token.content.rstrip("\n"))
     if token.info == "console":  # CSS draws the prompt, so that it is not copied
@@ -142,8 +142,8 @@ def _table_close(*_: Any) -> str:
 
 _RULES: dict[str, Callable[..., str]] = {
     "heading_close": _heading_close,
-    "fence": _sample,
-    "code_block": _sample,
+    "fence": _code_sample,
+    "code_block": _code_sample,
     "table_open": _table_open,
     "table_close": _table_close,
 }

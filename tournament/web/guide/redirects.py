@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from functools import cache
 
-from tournament.web.guide.links import address
+from tournament.web.guide.links import site_url
 
 MOVED_PAGES = {
     "students": "getting-started",
@@ -178,5 +178,5 @@ MOVED_SECTIONS = {
 @cache
 def moved_sections(name: str) -> str:
     """Return JSON that maps a page's former anchors to their current URLs, or "" if none moved."""
-    urls = {anchor: address(link) for anchor, link in MOVED_SECTIONS.get(name, {}).items()}
+    urls = {anchor: site_url(link) for anchor, link in MOVED_SECTIONS.get(name, {}).items()}
     return json.dumps(urls) if urls else ""

@@ -8,5 +8,5 @@ app_name = "guide"
 
 urlpatterns = [
     path("search/", views.search, name="search"),
-    path("<slug:name>/", views.text, name="text"),
+    path("<slug:name>/", views.page, name="text"),
 ]

@@ -20,15 +20,15 @@ from tournament.web.guide.contents import Reader
 from tournament.web.guide.redirects import MOVED_PAGES, moved_sections
 from tournament.web.guide.search import ranking
 
-LONGEST_QUESTION = 500
+MAX_QUESTION_LENGTH = 500
 
 
 @require_safe
 def index(request: HttpRequest) -> HttpResponse:
     """Render the guide's index, with an overview of the game, all pages and this site's limits."""
     context = {
-        "all_texts": _all_texts(),
-        "board": loader.text("rules").chapter("the-board"),
+        "all_texts": _table_of_contents(),
+        "board": loader.load_page("rules").chapter("the-board"),
         "max_members": MAX_MEMBERS,
         "largest": megabytes(settings.UPLOAD_MAX_BYTES),
         "per_hour": settings.UPLOADS_PER_HOUR,
@@ -37,28 +37,28 @@ def index(request: HttpRequest) -> HttpResponse:
 
 
 @cache
-def _all_texts() -> SafeString:
+def _table_of_contents() -> SafeString:
     """Render the list of all guide pages and their chapters.
 
     The result is cached, because it is the same for every visitor and contains about a hundred
     URLs.
     """
-    return render_to_string("guide/_shelves.html", {"shelves": loader.shelves()})
+    return render_to_string("guide/_shelves.html", {"shelves": loader.pages_by_reader()})
 
 
 @require_safe
-def text(request: HttpRequest, name: str) -> HttpResponse:
+def page(request: HttpRequest, name: str) -> HttpResponse:
     """Render one page of `docs/`, or redirect from a page's former name."""
     if name in MOVED_PAGES:
         return redirect("guide:text", MOVED_PAGES[name], permanent=True)
     try:
-        found = loader.text(name)
+        found = loader.load_page(name)
     except KeyError:
         raise Http404("The guide has no such page.") from None
     context = {
         "text": found,
         "name": name,
-        "shelves": loader.shelves(),
+        "shelves": loader.pages_by_reader(),
         "moved": moved_sections(name),
     }
     return render(request, "guide/text.html", context)
@@ -67,7 +67,7 @@ def text(request: HttpRequest, name: str) -> HttpResponse:
 @require_safe
 def search(request: HttpRequest) -> HttpResponse:
     """Render the sections of the guide that best answer the question in the `q` parameter."""
-    question = request.GET.get("q", "").strip()[:LONGEST_QUESTION]
+    question = request.GET.get("q", "").strip()[:MAX_QUESTION_LENGTH]
     visitor = Reader.INSTRUCTOR if may(request, Resource.STAFF) else Reader.STUDENT
     query, results = ranking.search(question, visitor)
     context = {"question": question, "query": query, "results": results}

@@ -13,10 +13,10 @@ from django.utils.datastructures import MultiValueDict
 
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 from pacman_engine.layout_file import MAX_BYTES, layout_text, read_layout
-from pacman_engine.layout_flaws import flaws
+from pacman_engine.layout_flaws import find_flaws
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.layouts.models import MAX_NAME
-from tournament.domain.layouts.services import clean_name, refuse_twin
+from tournament.domain.layouts.services import clean_name, reject_duplicate
 
 _TEXTAREA_ATTRS = {
     "rows": 16,
@@ -63,7 +63,7 @@ class LayoutForm(forms.Form):
         self.course = course
         file = files.get("file") if files else None
         self.has_file = data is not None and isinstance(file, UploadedFile)
-        self._unreadable = ""
+        self._file_error = ""
         if data is not None and isinstance(file, UploadedFile):
             data = self._with_file(data.copy(), file)
         super().__init__(data, files)
@@ -79,7 +79,7 @@ class LayoutForm(forms.Form):
         try:
             data["text"] = layout_text(file.read(MAX_BYTES + 1))
         except LayoutError as error:
-            data["text"], self._unreadable = "", str(error)
+            data["text"], self._file_error = "", str(error)
         return data
 
     def clean_text(self) -> str:
@@ -88,18 +88,18 @@ class LayoutForm(forms.Form):
         The parsed layout is stored in `self.layout`, and warnings about unfairness in
         `self.remarks`.
         """
-        if self._unreadable:
-            raise ValidationError(self._unreadable)
+        if self._file_error:
+            raise ValidationError(self._file_error)
         text: str = self.cleaned_data["text"]
         try:
             self.layout = read_layout(text)
         except LayoutError as error:
             raise ValidationError(str(error)) from error
-        found = flaws(self.layout)
+        found = find_flaws(self.layout)
         self.remarks = found.unfair
-        if found.useless:
-            raise ValidationError(found.useless)
-        refuse_twin(self.layout, self.course)
+        if found.unplayable:
+            raise ValidationError(found.unplayable)
+        reject_duplicate(self.layout, self.course)
         return text
 
     def clean_name(self) -> str:

@@ -9,7 +9,7 @@ app_name = "layouts"
 urlpatterns = [
     path("layouts/", views.index, name="list"),
     path("layouts/new/", views.add, name="add"),
-    path("layouts/look/", views.look, name="look"),
+    path("layouts/look/", views.preview, name="look"),
     path("layouts/all.zip", views.download_all, name="download_all"),
     path("layouts/<str:name>.lay", views.download, name="download"),
     re_path(

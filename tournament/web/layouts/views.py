@@ -17,7 +17,7 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from pacman_engine.layout import Layout
 from tournament.domain.layouts import services
 from tournament.domain.layouts.models import CourseLayout
-from tournament.domain.layouts.selectors import shipped, tournaments_on
+from tournament.domain.layouts.selectors import built_in_layouts, tournaments_using
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.access import SignedInRequest, may, requires
@@ -47,7 +47,7 @@ def index(request: HttpRequest) -> HttpResponse:
     """List the course's own layouts and the built-in ones. Only instructors see retired layouts."""
     may_manage = may(request, Resource.MANAGE)
     rows = list(course_of(request).layouts.select_related("added_by"))
-    played = tournaments_on(
+    played = tournaments_using(
         [row.name for row in rows], drafts=may_manage, course=course_of(request)
     )
     cards = [
@@ -57,7 +57,7 @@ def index(request: HttpRequest) -> HttpResponse:
     ]
     context = {
         "own": cards,
-        "shipped": [Card(layout) for layout in shipped(rows)],
+        "shipped": [Card(layout) for layout in built_in_layouts(rows)],
         "may_manage": may_manage,
     }
     return render(request, "layouts/list.html", context)
@@ -90,7 +90,7 @@ def _try_to_add(request: SignedInRequest, form: LayoutForm) -> bool:
 
 @require_POST
 @requires(Resource.MANAGE)
-def look(request: HttpRequest) -> HttpResponse:
+def preview(request: HttpRequest) -> HttpResponse:
     """Render a live preview of the layout being edited, with its errors and warnings."""
     return render(
         request,
@@ -136,7 +136,7 @@ def download(request: HttpRequest, name: str) -> HttpResponseBase:
     row = next((one for one in found if one.name == name), None)
     if row is None:
         raise Http404("There is no such layout.")
-    return _file(f"{row.text}\n".encode(), f"{row.name}.lay", "text/plain")
+    return _attachment(f"{row.text}\n".encode(), f"{row.name}.lay", "text/plain")
 
 
 @require_safe
@@ -147,10 +147,10 @@ def download_all(request: HttpRequest) -> HttpResponseBase:
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
         for row in course_of(request).layouts.filter(retired=False):
             archive.writestr(f"{row.name}.lay", f"{row.text}\n")
-    return _file(packed.getvalue(), "layouts.zip", "application/zip")
+    return _attachment(packed.getvalue(), "layouts.zip", "application/zip")
 
 
-def _file(data: bytes, name: str, content_type: str) -> FileResponse:
+def _attachment(data: bytes, name: str, content_type: str) -> FileResponse:
     return FileResponse(
         io.BytesIO(data), as_attachment=True, filename=name, content_type=content_type
     )

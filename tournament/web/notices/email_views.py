@@ -49,7 +49,7 @@ def index(request: HttpRequest) -> HttpResponse:
 
 @require_POST
 @requires(Resource.TEAMS)
-def send_again(request: HttpRequest) -> HttpResponse:
+def resend(request: HttpRequest) -> HttpResponse:
     count = send_all_again(_selected(request))
     messages.success(request, f"{count} email{pluralize(count)} queued.")
     return redirect("notices:undelivered")

@@ -2,13 +2,14 @@
 
 from django import forms
 
-from tournament.results.notices.deadlines import AHEAD
+from tournament.results.notices.deadlines import REMINDER_LEAD_TIME
 
 
-class MailForm(forms.Form):
+class EmailSettingsForm(forms.Form):
     """A form for choosing which emails to receive. The field names match fields of `User`."""
 
     mails_notices = forms.BooleanField(label="Every notification", required=False)
     mails_deadlines = forms.BooleanField(
-        label=f"A reminder {AHEAD.seconds // 3600} hours before each deadline", required=False
+        label=f"A reminder {REMINDER_LEAD_TIME.seconds // 3600} hours before each deadline",
+        required=False,
     )

@@ -8,15 +8,15 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.classroom.series.feed import address_of
+from tournament.classroom.series.feed import feed_url
 from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
 from tournament.results.notices.selectors import notices_of
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.current_course import course_of, part_of
-from tournament.web.common.messages import cleaned
+from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.messages import validated_data
 
-from .forms import MailForm
+from .forms import EmailSettingsForm
 
 PER_PAGE = 20
 
@@ -27,19 +27,21 @@ def index(request: SignedInRequest) -> HttpResponse:
     """List the user's notifications in this course, and save the user's email settings on POST."""
     user, course = request.user, course_of(request)
     if request.method == "POST":
-        User.objects.filter(pk=user.pk).update(**cleaned(MailForm(request.POST)))
+        User.objects.filter(pk=user.pk).update(**validated_data(EmailSettingsForm(request.POST)))
         messages.success(request, "Email settings saved.")
         return redirect("notices:list")
     context = {
         "page": Paginator(notices_of(user.pk, course), PER_PAGE).get_page(request.GET.get("page")),
-        "form": MailForm(initial={name: getattr(user, name) for name in MailForm.base_fields}),
-        "calendar": address_of(course, part_of(request).team),
+        "form": EmailSettingsForm(
+            initial={name: getattr(user, name) for name in EmailSettingsForm.base_fields}
+        ),
+        "calendar": feed_url(course, current_access(request).team),
     }
     return render(request, "notices/list.html", context)
 
 
 @require_POST
 @requires(Resource.ACCOUNT)
-def read(request: SignedInRequest) -> HttpResponse:
+def mark_all_read(request: SignedInRequest) -> HttpResponse:
     notices_of(request.user.pk, course_of(request)).filter(is_read=False).update(is_read=True)
     return redirect("home" if "home" in request.POST else "agents:my_team")

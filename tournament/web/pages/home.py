@@ -15,22 +15,22 @@ from tournament.domain.agents import selectors as agents
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import progress
 from tournament.domain.tournaments import selectors as tournaments
-from tournament.domain.tournaments.labels import volunteers_help
+from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.states import TournamentState
-from tournament.domain.tournaments.team_deadlines import open_cups
+from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.results.notices.selectors import unread
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.replays.selectors import latest_gif
 from tournament.results.standings.selectors import entries_of, history
-from tournament.web.agents.views.team import held_invitation, outcome_context, status_context
+from tournament.web.agents.views.team import outcome_context, session_invitation_id, status_context
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
-from tournament.web.common.todo import needs_of
+from tournament.web.common.todo import todo_items
 from tournament.web.stalls.background import failures
-from tournament.web.volunteers.queries.public import volunteers_now
+from tournament.web.volunteers.queries.public import online_capacity
 
-TOP = 10
-SOON = 3
+MAX_TOP_TEAMS = 10
+MAX_UPCOMING = 3
 
 
 @require_safe
@@ -39,13 +39,13 @@ def home(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     lines = leaderboard(course=course)
     context: dict[str, Any] = {
-        "top": [line for line in lines if line.rank][:TOP],
+        "top": [line for line in lines if line.rank][:MAX_TOP_TEAMS],
         "gif": latest_gif(course),
         "running": tournaments.visible_tournaments(drafts=False, course=course).filter(
             state=TournamentState.RUNNING
         )[:5],
-        "coming": open_cups(course, None)[:SOON],
-        "helpers": volunteers_now() if volunteers_help() else None,
+        "coming": open_deadlines(course, None)[:MAX_UPCOMING],
+        "helpers": online_capacity() if uses_volunteers() else None,
     }
     if not request.user.is_authenticated:
         context["scheduler_url"] = f"{settings.SITE_URL}{reverse('boinc:scheduler')}"
@@ -58,10 +58,10 @@ def home(request: HttpRequest) -> HttpResponse:
         context |= {**status_context(team, lines), **outcome_context(seasons)}
     else:
         context["invitations"] = agents.invitations_for(
-            request.user, held_invitation(request), course
+            request.user, session_invitation_id(request), course
         )
     if may(request, Resource.MANAGE):
-        context["needs"] = [*needs_of(course), *failures()]
+        context["needs"] = [*todo_items(course), *failures()]
     return render(request, "home_signed_in.html", context)
 
 

@@ -18,26 +18,26 @@ from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from pacman_engine.versions import version_of
-from pymw_bridge.boinc.transfer.compressed import compress, compressed
+from pymw_bridge.boinc.transfer.compressed import compress, compressed_copy
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.wasmtime_versions import RELEASE
 from tournament.core.files.downloads import download as send
 from tournament.core.files.images import store
-from tournament.core.sandbox_backends import BUILD, current_image_or_none, missing_numpy
+from tournament.core.sandbox_backends import BUILD_COMMAND, current_image_or_none, missing_numpy
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.selectors import pinned_images
 from tournament.web.common.access import requires
-from tournament.web.replays.views import FOR_EVER
+from tournament.web.replays.views import CACHE_IMMUTABLE
 
-PYTHON = "3.14"
-NAMED = 5
+PYTHON_VERSION = "3.14"
+MAX_NAMED_TOURNAMENTS = 5
 _GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(?!\.\d*[1-9]))")
-_PACKING = Lock()
+_COMPRESSION_LOCK = Lock()
 
 
 @dataclass(frozen=True)
-class Shown:
+class ImageRow:
     """A runtime image to be listed, with the names of the tournaments that are pinned
     to the image.
     """
@@ -55,8 +55,8 @@ class Shown:
         """The names of the latest tournaments that use the image, followed by a count
         of the rest.
         """
-        more = len(self.tournaments) - NAMED
-        names = ", ".join(self.tournaments[:NAMED])
+        more = len(self.tournaments) - MAX_NAMED_TOURNAMENTS
+        names = ", ".join(self.tournaments[:MAX_NAMED_TOURNAMENTS])
         return f"{names} and {more} more" if more > 0 else names
 
     @property
@@ -71,7 +71,9 @@ def runtime(request: HttpRequest) -> HttpResponse:
     current = current_image_or_none()
     pinned = pinned_images()
     rows = [
-        Shown(image, current is not None and image.sha256 == current.sha256, pinned[image.sha256])
+        ImageRow(
+            image, current is not None and image.sha256 == current.sha256, pinned[image.sha256]
+        )
         for image in store().all()
         if image.sha256 in pinned or image == current
     ]
@@ -80,8 +82,8 @@ def runtime(request: HttpRequest) -> HttpResponse:
         "older": [one for one in rows if not one.is_current],
         "wasmtime": RELEASE,
         "fuel_table": WASMTIME,
-        "python": PYTHON,
-        "build": BUILD,
+        "python": PYTHON_VERSION,
+        "build": BUILD_COMMAND,
         "missing_numpy": missing_numpy(),
         "builds_here": request.user.is_authenticated and request.user.is_instructor,
     }
@@ -99,7 +101,7 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
     if image is None:
         raise Http404("Runtime image not found.")
     accepts_gzip = _GZIP.search(request.headers.get("Accept-Encoding", ""))
-    gzipped = _packed(image) if accepts_gzip else None
+    gzipped = _gzipped_path(image) if accepts_gzip else None
     etag = f'"{sha256}.gz"' if gzipped else f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()
@@ -112,17 +114,17 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
         if gzipped:
             response["Content-Encoding"] = "gzip"
     response["Vary"] = "Accept-Encoding"
-    response["Cache-Control"] = FOR_EVER
+    response["Cache-Control"] = CACHE_IMMUTABLE
     response["ETag"] = etag
     response["X-Content-Type-Options"] = "nosniff"
     return response
 
 
-def _packed(image: Image) -> Path | None:
+def _gzipped_path(image: Image) -> Path | None:
     """Return the path of the image's gzipped copy, which is created on first use.
 
     Return None if the copy cannot be stored.
     """
-    with _PACKING:
+    with _COMPRESSION_LOCK:
         compress(image.path)
-    return compressed(image.path)
+    return compressed_copy(image.path)

@@ -12,29 +12,29 @@ from tournament.domain.accounts import throttle
 PATH = "arrival/"
 HEADER = "X-Arrival"
 """The header that carries the access token, which is signed with the site's secret key."""
-_MINUTE = 60
+_TOKEN_MAX_AGE = 60
 
 
-def new_pass() -> str:
+def new_token() -> str:
     """Return a signed token that grants access to the proxy check endpoint for one minute."""
     return _signer().sign("doctor")
 
 
 @csrf_exempt  # so that a POST is rejected before its body is read
 @require_safe
-def arrival(request: HttpRequest) -> JsonResponse:
+def describe_request(request: HttpRequest) -> JsonResponse:
     """Return the host name, scheme, client IP address and port that the site sees, as JSON.
 
     Respond with 404 unless the request carries a valid token.
     """
     try:
-        _signer().unsign(request.headers.get(HEADER, ""), max_age=_MINUTE)
+        _signer().unsign(request.headers.get(HEADER, ""), max_age=_TOKEN_MAX_AGE)
     except signing.BadSignature as error:
         raise Http404 from error
     seen = {
         "host": request.get_host(),
         "secure": request.is_secure(),
-        "address": throttle.place(request),
+        "address": throttle.client_address(request),
         "forwarded": "X-Forwarded-For" in request.headers,
         "port": request.META.get("REMOTE_PORT", ""),
     }

@@ -27,9 +27,9 @@ from tournament.web.common.access import requires
 
 PROJECT = "pacman-tournament"
 WHEEL = f"{PROJECT.replace('-', '_')}-{__version__}-py3-none-any.whl"
-INFORMATION = f"{PROJECT.replace('-', '_')}-{__version__}.dist-info"
+DIST_INFO = f"{PROJECT.replace('-', '_')}-{__version__}.dist-info"
 _ANY_VERSION = re.compile(r"pacman_tournament-\d+(\.\d+)*-py3-none-any\.whl")
-_OF_THIS_MACHINE = {"INSTALLER", "REQUESTED", "direct_url.json", "uv_cache.json"}
+_INSTALLER_FILES = {"INSTALLER", "REQUESTED", "direct_url.json", "uv_cache.json"}
 """Metadata files that an installer adds and that do not belong in a wheel."""
 
 
@@ -50,35 +50,35 @@ def download(request: HttpRequest, name: str) -> HttpResponseBase:
         if _ANY_VERSION.fullmatch(name):  # course handouts contain the URL of an earlier release
             return redirect("kit", WHEEL)
         raise Http404("Package not found. The Get started page has the install command.")
-    return send_file(request, lambda: io.BytesIO(packed()), name=WHEEL, kind="application/zip")
+    return send_file(request, lambda: io.BytesIO(wheel_bytes()), name=WHEEL, kind="application/zip")
 
 
 @cache
-def packed() -> bytes:
+def wheel_bytes() -> bytes:
     """Return a wheel of the running version of the project, built once per process on first use."""
     is_checkout = (settings.BASE_DIR / "pyproject.toml").is_file()
-    return _built() if is_checkout else _packed_again(distribution(PROJECT))
+    return _build_wheel() if is_checkout else _repack_wheel(distribution(PROJECT))
 
 
-def _built() -> bytes:
+def _build_wheel() -> bytes:
     with tempfile.TemporaryDirectory() as folder:
         command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", folder]
         subprocess.run(command, cwd=settings.BASE_DIR, check=True, capture_output=True)  # noqa: S603
         return (Path(folder) / WHEEL).read_bytes()
 
 
-def _packed_again(installed: Distribution) -> bytes:
+def _repack_wheel(installed: Distribution) -> bytes:
     """Rebuild the wheel of an installed package from the files listed in its `RECORD`."""
     listed = [
         file
         for file in installed.files or ()
-        if file.hash and ".." not in file.parts and file.name not in _OF_THIS_MACHINE
+        if file.hash and ".." not in file.parts and file.name not in _INSTALLER_FILES
     ]
     record = [f"{file},{file.hash.mode}={file.hash.value},{file.size}" for file in listed]
     wheel = io.BytesIO()
     with zipfile.ZipFile(wheel, "w", zipfile.ZIP_DEFLATED) as archive:
         for file in listed:
             archive.writestr(file.as_posix(), file.read_binary())
-        name = f"{INFORMATION}/RECORD"
+        name = f"{DIST_INFO}/RECORD"
         archive.writestr(name, "\n".join([*record, f"{name},,", ""]))
     return wheel.getvalue()

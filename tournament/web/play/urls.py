@@ -7,6 +7,6 @@ from . import views
 app_name = "play"
 urlpatterns = [
     path("play/", views.page, name="page"),
-    path("agents/<int:pk>/play/", views.version, name="version"),
-    re_path(r"^play/teams/(?P<sha256>[0-9a-f]{64})\.zip$", views.team, name="team"),
+    path("agents/<int:pk>/play/", views.open_submission, name="version"),
+    re_path(r"^play/teams/(?P<sha256>[0-9a-f]{64})\.zip$", views.team_archive, name="team"),
 ]

@@ -9,7 +9,7 @@ from django.views.decorators.http import require_safe
 
 from pacman_engine.agents import BASELINE, good_team_names
 from pacman_engine.cli.new import STYLES, starter
-from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES
+from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES
 from pacman_engine.layout import DEFAULT_LAYOUT
 from tournament.classroom.practice.selectors import conditions_of, own_versions
 from tournament.core.files import store
@@ -19,12 +19,12 @@ from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.permissions import Resource, require
-from tournament.web.agents.check_progress import TITLES
+from tournament.web.agents.check_progress import STEP_TITLES
 from tournament.web.agents.forms import UploadForm
-from tournament.web.agents.views.matches import FOR_THE_TEAM
-from tournament.web.common.access import purpose, requires
-from tournament.web.common.current_course import course_of, part_of
-from tournament.web.guide.hint_links import places
+from tournament.web.agents.views.matches import TEAM_ONLY_REASON
+from tournament.web.common.access import requires, sign_in_reason
+from tournament.web.common.current_course import course_of, current_access
+from tournament.web.guide.hint_links import hint_urls
 
 
 @with_editor
@@ -36,8 +36,8 @@ def page(request: HttpRequest) -> HttpResponse:
 
 @with_editor
 @require_safe
-@purpose(FOR_THE_TEAM)
-def version(request: HttpRequest, pk: int) -> HttpResponse:
+@sign_in_reason(TEAM_ONLY_REASON)
+def open_submission(request: HttpRequest, pk: int) -> HttpResponse:
     """Render the *Play* page with a submission's code in the editor.
 
     With `?file=NAME&line=NUMBER`, the page's script opens that file at that line.
@@ -50,7 +50,7 @@ def version(request: HttpRequest, pk: int) -> HttpResponse:
 @gzip_page
 @require_safe
 @requires(Resource.PLAY)
-def team(request: HttpRequest, sha256: str) -> HttpResponse:
+def team_archive(request: HttpRequest, sha256: str) -> HttpResponse:
     """Send the code of a baseline or a published submission as a zip archive."""
     if not public_sources.is_public(sha256):
         raise Http404("This team does not exist, or its code has not been published.")
@@ -65,22 +65,22 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
         "agent": agent,
         "baselines": {name: baselines[name] for name in good_team_names()},
         "published": public_sources.published(course_of(request)),
-        "uploaded": own_versions(part_of(request).team),
+        "uploaded": own_versions(current_access(request).team),
         "usual": OPPONENTS,
-        "usual_matches": USUAL_MATCHES,
+        "usual_matches": TYPICAL_MATCHES,
         "board": DEFAULT_LAYOUT,
         "upload": UploadForm(),
         "given": {
-            "images": public_sources.images(),
+            "images": public_sources.image_digests(),
             "withoutNumpy": missing_numpy(),
             "starter": starter(STYLES[0]),
-            "baseline": public_sources.address_of(baselines[BASELINE].sha256),
+            "baseline": public_sources.download_url(baselines[BASELINE].sha256),
             "boards": {
                 layout.name: layout.text for layout in offered_layouts(course=course_of(request))
             },
             "conditions": conditions_of(course_of(request).pk),
-            "steps": TITLES,
-            "hintPlaces": places(),
+            "steps": STEP_TITLES,
+            "hintPlaces": hint_urls(),
         },
     }
     return render(request, "play/page.html", context)

@@ -9,11 +9,11 @@ from typing import Any
 
 from django import forms
 
-from pacman_engine.comparison import MOST_PAIRS, OPPONENTS, USUAL_MATCHES
+from pacman_engine.comparison import MAX_PAIRS, OPPONENTS, TYPICAL_MATCHES
 from pacman_engine.layout import Layout
 from tournament.classroom.practice.opponents import BASELINES, PARTNERS, Opponent
 from tournament.domain.agents.models import Agent
-from tournament.web.common.fields import PlainCheckboxes
+from tournament.web.common.fields import FastCheckboxSelect
 from tournament.web.common.number_fields import IntegerField
 
 Offered = Mapping[str, Sequence[Opponent]]
@@ -55,7 +55,7 @@ class PracticeForm(forms.Form):
             initial=[*by_name][:2],
             label="Layouts",
             help_text="You play two matches on each layout, one as red and one as blue.",
-            widget=PlainCheckboxes,
+            widget=FastCheckboxSelect,
             error_messages={**STALE_CHOICE_ERRORS, "required": "Select at least one layout."},
         )
         self.fields["publishes"] = forms.BooleanField(
@@ -78,7 +78,7 @@ class ComparisonForm(forms.Form):
             choices=by_key.items(),
             coerce=by_key.get,
             initial=[one.key for one in offered.get(BASELINES, ())] or OPPONENTS,
-            widget=PlainCheckboxes,
+            widget=FastCheckboxSelect,
             error_messages={**STALE_CHOICE_ERRORS, "required": "Select at least one opponent."},
             required="browser" not in self.data,
         )
@@ -89,7 +89,7 @@ class ComparisonForm(forms.Form):
             self.add_error("old", "Choose two different submissions.")
 
 
-class LendingForm(forms.Form):
+class PracticeLimitsForm(forms.Form):
     """A course's limits on practice matches and comparisons. Each field is a field of `Course`."""
 
     practice_matches = IntegerField(
@@ -103,8 +103,8 @@ class LendingForm(forms.Form):
     )
     comparison_matches = IntegerField(
         label="Maximum matches per comparison",
-        help_text=f"Detecting a small difference takes about {USUAL_MATCHES} matches."
+        help_text=f"Detecting a small difference takes about {TYPICAL_MATCHES} matches."
         " Confirming that two submissions are equally strong can take twice as many.",
         min_value=20,
-        max_value=2 * MOST_PAIRS,
+        max_value=2 * MAX_PAIRS,
     )

@@ -10,20 +10,20 @@ from tournament.classroom.practice import opponents
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.agents.models import Agent
-from tournament.web.common.access import purpose
+from tournament.web.common.access import sign_in_reason
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
 
-from .views import PRIVATE, visible
+from .views import PRIVATE, get_visible_practice
 
 
 @with_sandbox
 @require_safe
-@purpose(PRIVATE)
+@sign_in_reason(PRIVATE)
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     found = _get_match(request, pk, number)
     practice = found.practice
     agent, setup = practice.match_at(number - 1)
-    opponent = opponents.of_match(practice, setup)
+    opponent = opponents.for_match(practice, setup)
     context = {
         "practice": practice,
         "title": f"{agent} vs {opponent}",
@@ -40,7 +40,7 @@ def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
 
 
 def _get_match(request: HttpRequest, pk: int, number: int) -> PracticeMatch:
-    return get_object_or_404(visible(request, pk).matches, number=number)
+    return get_object_or_404(get_visible_practice(request, pk).matches, number=number)
 
 
 def _watchable(match: PracticeMatch) -> WatchableMatch:
@@ -51,7 +51,7 @@ def _watchable(match: PracticeMatch) -> WatchableMatch:
         logs[setup.side.other] = StoredLog(practice.partner, match.partner_logs)
 
     def load_agents() -> list[Agent]:
-        others = (one.agent for one in opponents.named(practice.opponents).values())
+        others = (one.agent for one in opponents.by_key(practice.opponents).values())
         return [agent, *filter(None, others)]
 
     return WatchableMatch(match.replay_sha256, logs, load_agents, is_private=True)

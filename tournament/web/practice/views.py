@@ -10,7 +10,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from pacman_engine.comparison import USUAL_MATCHES
+from pacman_engine.comparison import TYPICAL_MATCHES
 from pacman_engine.layout import Layout
 from tournament.classroom.courses.lifecycle import change_course
 from tournament.classroom.practice import opponents, selectors, services
@@ -20,11 +20,11 @@ from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import team_of
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.permissions import Resource, allowed, is_member, require
-from tournament.web.common.access import SignedInRequest, may, purpose, requires
+from tournament.web.common.access import SignedInRequest, may, requires, sign_in_reason
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import cleaned, told
+from tournament.web.common.messages import flash_result, validated_data
 
-from .forms import ComparisonForm, LendingForm, PracticeForm
+from .forms import ComparisonForm, PracticeForm, PracticeLimitsForm
 
 PRIVATE = "Only the teams involved can see these practice matches."
 PER_PAGE = 24
@@ -41,7 +41,7 @@ def index(request: SignedInRequest) -> HttpResponse:
     team = team_of(request.user, course_of(request))
     if team is None:
         return redirect("agents:my_team")
-    versions, offered = selectors.own_versions(team.pk), opponents.offered(team)
+    versions, offered = selectors.own_versions(team.pk), opponents.available_to(team)
     boards, posted = offered_layouts(course=team.course_id), request.method == "POST"
     compares = "old" in request.POST
     forms = {
@@ -60,7 +60,7 @@ def index(request: SignedInRequest) -> HttpResponse:
         require(request.user, Resource.UPLOAD, team)
         try:
             return redirect(
-                _start_practice(form.cleaned_data, boards, here="browser" in request.POST)
+                _start_practice(form.cleaned_data, boards, in_browser="browser" in request.POST)
             )
         except Refusal as refusal:
             form.add_error(None, str(refusal))
@@ -68,14 +68,14 @@ def index(request: SignedInRequest) -> HttpResponse:
         **forms,
         "team": team,
         "versions": versions,
-        "usual_matches": USUAL_MATCHES,
+        "usual_matches": TYPICAL_MATCHES,
         "quota": selectors.quota_of(team),
         "practices": selectors.with_titles(selectors.practices_of(team, private=True)[:LATEST]),
     }
     return render(request, "practice/index.html", context, status=422 if posted else 200)
 
 
-def _start_practice(data: dict[str, Any], boards: list[Layout], *, here: bool) -> str:
+def _start_practice(data: dict[str, Any], boards: list[Layout], *, in_browser: bool) -> str:
     """Start the requested practice or comparison, and return the URL of its page.
 
     With `in_browser`, a comparison is not started on the server. The URL of the page that plays it
@@ -83,7 +83,7 @@ def _start_practice(data: dict[str, Any], boards: list[Layout], *, here: bool) -
     """
     if "old" not in data:
         return services.practise(**data).get_absolute_url()
-    if here:
+    if in_browser:
         return f"{reverse('play:version', args=[data['new'].pk])}?old={data['old'].pk}"
     return services.compare(**data, boards=boards).get_absolute_url()
 
@@ -96,22 +96,22 @@ def allow(request: SignedInRequest) -> HttpResponse:
     if team is not None:
         require(request.user, Resource.UPLOAD, team)
         when = "now" if wanted else "no longer"
-        with told(request, f"Other teams can {when} practise against your team."):
+        with flash_result(request, f"Other teams can {when} practise against your team."):
             services.allow(team=team, allowed=wanted)
     return redirect("practice:index")
 
 
 @requires(Resource.MANAGE)
 @require_POST
-def lend(request: HttpRequest) -> HttpResponse:
-    with told(request, "Practice limits saved."):
-        change_course(course=course_of(request), **cleaned(LendingForm(request.POST)))
+def set_limits(request: HttpRequest) -> HttpResponse:
+    with flash_result(request, "Practice limits saved."):
+        change_course(course=course_of(request), **validated_data(PracticeLimitsForm(request.POST)))
     return redirect("course:settings")
 
 
 @require_safe
 @requires(Resource.STANDINGS)
-def of_team(request: HttpRequest, slug: str) -> HttpResponse:
+def team_practices(request: HttpRequest, slug: str) -> HttpResponse:
     """List the team's practice runs that the visitor may see."""
     team = get_object_or_404(Team, slug=slug)
     found = selectors.practices_of(team, private=allowed(request.user, Resource.LOGS, team))
@@ -121,12 +121,12 @@ def of_team(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 @require_safe
-@purpose(PRIVATE)
+@sign_in_reason(PRIVATE)
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
-    practice = visible(request, pk)
+    practice = get_visible_practice(request, pk)
     own = _own_team(request, practice)
     context = {
-        **_progress(request, practice),
+        **_progress_context(request, practice),
         "title": selectors.with_titles([practice])[0][1],
         "own": own,
         "publishes": practice.team_publishes
@@ -138,12 +138,16 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 
 @require_safe
 def live(request: HttpRequest, pk: int) -> HttpResponse:
-    return render(request, "practice/_progress.html", _progress(request, visible(request, pk)))
+    return render(
+        request,
+        "practice/_progress.html",
+        _progress_context(request, get_visible_practice(request, pk)),
+    )
 
 
 @require_POST
 def stop(request: HttpRequest, pk: int) -> HttpResponse:
-    practice = visible(request, pk)
+    practice = get_visible_practice(request, pk)
     if not may(request, Resource.MANAGE):
         require(request.user, Resource.UPLOAD, practice.team)
     services.end(practice=practice, state=PracticeState.CANCELLED, why="Stopped early.")
@@ -152,14 +156,14 @@ def stop(request: HttpRequest, pk: int) -> HttpResponse:
 
 @require_POST
 def publish(request: HttpRequest, pk: int) -> HttpResponse:
-    practice = visible(request, pk)
+    practice = get_visible_practice(request, pk)
     team = _own_team(request, practice) or practice.team
     require(request.user, Resource.UPLOAD, team)
     services.publish(practice=practice, team=team, wanted=bool(request.POST.get("wanted")))
     return redirect(practice)
 
 
-def visible(request: HttpRequest, pk: int) -> Practice:
+def get_visible_practice(request: HttpRequest, pk: int) -> Practice:
     """Return the practice run with this primary key, if the visitor may see it.
 
     A private run raises SignInNeeded or PermissionDenied unless the visitor may read the debug logs
@@ -177,15 +181,15 @@ def _own_team(request: HttpRequest, practice: Practice) -> Team | None:
     return next((team for team in teams if team and is_member(request.user, team)), None)
 
 
-def _progress(request: HttpRequest, practice: Practice) -> dict[str, Any]:
+def _progress_context(request: HttpRequest, practice: Practice) -> dict[str, Any]:
     matches = list(practice.matches.all())
     comparison = selectors.comparison_of(practice, matches)
-    rows = Paginator(selectors.rows_of(practice, matches), PER_PAGE)
+    rows = Paginator(selectors.result_rows(practice, matches), PER_PAGE)
     return {
         "practice": practice,
-        "wait": selectors.wait_of(practice) if practice.is_open else None,
+        "wait": selectors.queue_status(practice) if practice.is_open else None,
         "comparison": comparison and comparison.document(),
-        "tally": selectors.tally_words(matches),
+        "tally": selectors.tally_text(matches),
         "page": rows.get_page(request.GET.get("page")),
         "may_stop": may(request, Resource.MANAGE) or is_member(request.user, practice.team),
     }

@@ -11,9 +11,9 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.privacy.deletion import delete_person
-from tournament.classroom.privacy.export import write_data
+from tournament.classroom.privacy.export import write_personal_data
 from tournament.core.errors import Refusal
-from tournament.core.files.downloads import download, file_of
+from tournament.core.files.downloads import build_temp_file, download
 from tournament.domain.permissions import Resource
 from tournament.web.accounts.forms import DeleteForm
 from tournament.web.common.access import SignedInRequest, requires
@@ -22,10 +22,10 @@ from tournament.web.common.access import SignedInRequest, requires
 @never_cache
 @require_safe
 @requires(Resource.ACCOUNT)
-def data(request: SignedInRequest) -> HttpResponseBase:
+def download_data(request: SignedInRequest) -> HttpResponseBase:
     return download(
         request,
-        lambda: file_of(lambda file: write_data(file, request.user)),
+        lambda: build_temp_file(lambda file: write_personal_data(file, request.user)),
         name=f"{request.user.username}.zip",
         kind="application/zip",
     )
@@ -33,7 +33,7 @@ def data(request: SignedInRequest) -> HttpResponseBase:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.ACCOUNT)
-def delete(request: SignedInRequest) -> HttpResponse:
+def delete_account(request: SignedInRequest) -> HttpResponse:
     form = DeleteForm(request.user, request.POST or None)
     if form.is_valid():
         try:

@@ -12,25 +12,25 @@ from django.views.decorators.http import require_safe
 from pacman_engine.faults import Side
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.permissions import Resource, require
-from tournament.domain.tournaments.labels import end_words
+from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Match
 from tournament.web.common.access import requires
-from tournament.web.common.lookups import match_for
+from tournament.web.common.lookups import get_match
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
-from tournament.web.disputes.views import section_of
+from tournament.web.disputes.views import dispute_context
 
 
 @with_sandbox
 @require_safe
 @requires(Resource.REPLAY)
 def match(request: HttpRequest, pk: int) -> HttpResponse:
-    found = match_for(request, pk)
+    found = get_match(request, pk)
     context = {
         "match": found,
         "job": found.job,
         "tournament": found.job.tournament,
         "title": f"{found.red.team.name} vs {found.blue.team.name}",
-        "end": end_words(found.end),
+        "end": end_label(found.end),
         "tabs": [
             {
                 "url": reverse("replays:match", args=[other.pk]),
@@ -40,7 +40,7 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
             for other in found.job.matches.all()
         ],
         "viewer": viewer_for(request, _watchable(found), "replays:", pk),
-        **section_of(request, found),
+        **dispute_context(request, found),
     }
     return render(request, "replays/match.html", context)
 
@@ -48,7 +48,7 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
 def find(request: HttpRequest, pk: int) -> WatchableMatch:
     """Look up a tournament match for the viewer's JSON views, unless its result is withheld."""
     require(request.user, Resource.REPLAY)
-    return _watchable(match_for(request, pk))
+    return _watchable(get_match(request, pk))
 
 
 def _watchable(match: Match) -> WatchableMatch:

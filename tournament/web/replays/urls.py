@@ -18,5 +18,5 @@ urlpatterns = [
     path("matches/<int:pk>/proof.json", match_viewer.verification, _FIND, name="proof"),
     re_path(_NOTES, match_viewer.debug_log, _FIND, name="notes"),
     path("matches/<int:pk>/replay.json", views.replay, name="replay"),
-    path("matches/<int:pk>/picture/", views.draw, name="draw"),
+    path("matches/<int:pk>/picture/", views.redraw_gif, name="draw"),
 ]

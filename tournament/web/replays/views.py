@@ -15,13 +15,13 @@ from django.views.decorators.http import require_POST, require_safe
 from tournament.core.files import store
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Match
-from tournament.domain.tournaments.visibility import shown
+from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.replays.models import Gif
-from tournament.results.replays.services import draw_again
+from tournament.results.replays.services import regenerate_gif
 from tournament.web.common.access import requires
-from tournament.web.common.lookups import match_for
+from tournament.web.common.lookups import get_match
 
-FOR_EVER = "public, max-age=31536000, immutable"
+CACHE_IMMUTABLE = "public, max-age=31536000, immutable"
 
 
 @require_safe
@@ -40,7 +40,7 @@ def still(request: HttpRequest, sha256: str) -> HttpResponseBase:
 @requires(Resource.REPLAY)
 def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
     """Serve a match's replay as a JSON download, which `pacman_engine verify` can re-simulate."""
-    match = match_for(request, pk)
+    match = get_match(request, pk)
     response = HttpResponse(store.get(match.replay_sha256), content_type="application/json")
     name = slugify(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
     response["Content-Disposition"] = f'attachment; filename="{name}.json"'
@@ -49,10 +49,10 @@ def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
 
 @require_POST
 @requires(Resource.MANAGE)
-def draw(request: HttpRequest, pk: int) -> HttpResponse:
+def redraw_gif(request: HttpRequest, pk: int) -> HttpResponse:
     """Regenerate a match's GIF after rendering failed or the file was lost."""
     match = get_object_or_404(Match.objects.select_related("job").defer("job__spec"), pk=pk)
-    draw_again(match=match)
+    regenerate_gif(match=match)
     return redirect(match.job)
 
 
@@ -61,14 +61,14 @@ def _serve_image(
 ) -> HttpResponseBase:
     # Serve only digests that belong to a match's images, because the store also contains private
     # files.
-    is_public = Gif.objects.filter(condition, shown("match__job__")).exists()
+    is_public = Gif.objects.filter(condition, public_jobs("match__job__")).exists()
     if not is_public:
-        match_for(request, get_list_or_404(Gif, condition)[0].match_id)
+        get_match(request, get_list_or_404(Gif, condition)[0].match_id)
     etag = f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()
     else:
         response = FileResponse(store.path(sha256).open("rb"), content_type=content_type)
-    response["Cache-Control"] = FOR_EVER if is_public else "private, no-cache"
+    response["Cache-Control"] = CACHE_IMMUTABLE if is_public else "private, no-cache"
     response["ETag"] = etag
     return response

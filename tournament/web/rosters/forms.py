@@ -15,14 +15,14 @@ from django.core import signing
 from django.core.exceptions import ValidationError
 from django.http import QueryDict
 
-from tournament.classroom.rosters.columns import conflict, guess
+from tournament.classroom.rosters.columns import duplicate_meaning, guess_meanings
 from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.plan import Plan, plan_of
+from tournament.classroom.rosters.plan import Plan, plan_import
 from tournament.classroom.rosters.questions import Questions
-from tournament.classroom.rosters.rows import address_in, read_lines
+from tournament.classroom.rosters.rows import extract_email, read_lines
 from tournament.classroom.rosters.table import (
     ENCODINGS,
-    MOST_BYTES,
+    MAX_BYTES,
     TOO_LARGE,
     Table,
     Unreadable,
@@ -34,7 +34,7 @@ from tournament.domain.courses.models import Course
 _SALT = "tournament.rosters"
 
 
-class ListForm(forms.Form):
+class RosterUploadForm(forms.Form):
     """A roster, uploaded as a file or pasted as text. `cleaned_data["table"]` is the
     parsed table.
     """
@@ -58,19 +58,19 @@ class ListForm(forms.Form):
     def __init__(self, *args: Any, upload_too_large: bool = False) -> None:
         super().__init__(*args)
         self._upload_too_large = upload_too_large
-        self.fields["text"].widget.attrs |= {"data-max-bytes": MOST_BYTES, "data-error": TOO_LARGE}
+        self.fields["text"].widget.attrs |= {"data-max-bytes": MAX_BYTES, "data-error": TOO_LARGE}
 
     def clean(self) -> dict[str, Any]:
         if self._upload_too_large:
-            megabytes = min(MOST_BYTES, settings.UPLOAD_MAX_BYTES) / 10**6
+            megabytes = min(MAX_BYTES, settings.UPLOAD_MAX_BYTES) / 10**6
             raise ValidationError(f"The file is too large. The limit is {megabytes:g} MB.")
         file, text, encoding = (self.cleaned_data.get(name) or "" for name in self.fields)
         if not file and not text:
             raise ValidationError(
-                f"Choose a file or paste a list of at most {MOST_BYTES // 10**6} MB."
+                f"Choose a file or paste a list of at most {MAX_BYTES // 10**6} MB."
             )
         try:
-            data = self.cleaned_data["file"].read(MOST_BYTES + 1) if file else b""
+            data = self.cleaned_data["file"].read(MAX_BYTES + 1) if file else b""
             return {"table": read_file(data, encoding) if file else read_text(text)}
         except Unreadable as error:
             raise ValidationError(str(error)) from error
@@ -114,19 +114,23 @@ class ReviewForm(forms.Form):
         """Return the form for a newly read table, prefilled with the guessed column meanings."""
         data = QueryDict("invite=on", mutable=True)
         data["table"] = signing.dumps(astuple(table), salt=_SALT, compress=True)
-        data.update({f"column-{at}": meaning for at, meaning in enumerate(guess(table))})
+        data.update({f"column-{at}": meaning for at, meaning in enumerate(guess_meanings(table))})
         return cls(data)
 
     def clean_rule(self) -> str:
         local, at, domain = self.cleaned_data["rule"].partition("@")
         local = re.sub(r"(?i)[{<]?(login|number)[}>]?", lambda word: word[1].upper(), local)
         rule = f"{local}{at}{domain.lower()}"
-        if rule and rule != "LOGIN" and not (address_in(rule) and re.search("LOGIN|NUMBER", rule)):
+        if (
+            rule
+            and rule != "LOGIN"
+            and not (extract_email(rule) and re.search("LOGIN|NUMBER", rule))
+        ):
             raise ValidationError("Enter an email address that contains LOGIN or NUMBER.")
         return rule
 
     def clean(self) -> None:
-        if twice := conflict(self.sheet.header, self.meanings):
+        if twice := duplicate_meaning(self.sheet.header, self.meanings):
             raise ValidationError(
                 f"Two columns are set to “{twice.label}”. Change one of them.", code="conflict"
             )
@@ -147,4 +151,4 @@ class ReviewForm(forms.Form):
         """Return the import plan for the course, based on the fields that passed validation."""
         questions = Questions(self.data)
         lines = read_lines(self.sheet, self.meanings, self.cleaned_data.get("rule", ""), questions)
-        return plan_of(course, lines, self.meanings, questions, self.assistants)
+        return plan_import(course, lines, self.meanings, questions, self.assistants)

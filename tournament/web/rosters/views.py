@@ -10,27 +10,27 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
-from tournament.classroom.rosters.columns import doubts
-from tournament.classroom.rosters.rows import Do
+from tournament.classroom.rosters.columns import column_warnings
+from tournament.classroom.rosters.rows import LineAction
 from tournament.classroom.rosters.services import import_roster
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 
-from .forms import ListForm, ReviewForm
+from .forms import ReviewForm, RosterUploadForm
 
-SHOWN = 500
+MAX_ROWS = 500
 """Maximum number of rows in each list on the review page."""
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def page(request: SignedInRequest) -> HttpResponse:
+def import_page(request: SignedInRequest) -> HttpResponse:
     with suppress(BadSignature):  # no roster has been uploaded yet
         return _review(request, ReviewForm(request.POST))
     data = (request.POST, request.FILES) if request.method == "POST" else ()
-    form = ListForm(*data, upload_too_large=getattr(request, "upload_too_large", False))
+    form = RosterUploadForm(*data, upload_too_large=getattr(request, "upload_too_large", False))
     if form.is_valid():
         return _review(request, ReviewForm.of(form.cleaned_data["table"]))
     return render(request, "rosters/list.html", {"form": form}, status=422 if form.errors else 200)
@@ -45,17 +45,17 @@ def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
     plan = form.plan(course_of(request))
     values = [question for question in plan.questions if question.is_value]
     questions = [question for question in plan.questions if not question.is_value]
-    skipped = [line for line in plan.lines if line.do == Do.SKIP and not line.was_asked]
+    skipped = [line for line in plan.lines if line.action == LineAction.SKIP and not line.was_asked]
     context = {
         "form": form,
         "plan": plan,
-        "notes": [*form.sheet.notes, *doubts(form.sheet, form.meanings)],
-        "odd": list(plan.notes.items())[:SHOWN],
-        "steps": sorted(plan.steps, key=lambda step: (not step.words, not step.line.is_staff))[
-            :SHOWN
-        ],
-        "questions": questions[:SHOWN],
-        "too_many_questions": len(questions) > SHOWN,
+        "notes": [*form.sheet.notes, *column_warnings(form.sheet, form.meanings)],
+        "odd": list(plan.notes.items())[:MAX_ROWS],
+        "steps": sorted(
+            plan.steps, key=lambda step: (not step.description, not step.line.is_staff)
+        )[:MAX_ROWS],
+        "questions": questions[:MAX_ROWS],
+        "too_many_questions": len(questions) > MAX_ROWS,
         "values": values,
         "values_are_doubtful": any(question.is_doubtful for question in values),
         "overwritten": [step for step in plan.steps if step.overwrites],

@@ -9,19 +9,19 @@ from typing import Any
 from django import forms
 from django.utils import timezone
 
-from tournament.classroom.series.dates import MOST_DAYS, TOO_LONG, read_dates, write_dates
+from tournament.classroom.series.dates import MAX_DAYS, TOO_LONG, read_dates, write_dates
 from tournament.classroom.series.models import MAX_NAME, Series
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.models import Tournament
-from tournament.web.common.fields import PlainCheckboxes
-from tournament.web.tournaments.forms import TournamentForm, initial_of
+from tournament.web.common.fields import FastCheckboxSelect
+from tournament.web.tournaments.forms import TournamentForm, initial_data
 
 SCHEDULE_FIELDS = ("at", "first_day", "last_day", "weekdays", "also", "without")
 
 
-def _day(label: str, help_text: str) -> forms.DateField:
+def _date_field(label: str, help_text: str) -> forms.DateField:
     widget = forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d")
     return forms.DateField(label=label, help_text=help_text, required=False, widget=widget)
 
@@ -42,15 +42,15 @@ class SeriesForm(TournamentForm):
         initial=time(2),
         widget=forms.TimeInput(attrs={"type": "time"}, format="%H:%M"),
     )
-    first_day = _day("First day", "Leave blank to start today.")
-    last_day = _day("Last day", "Leave blank to run only on the extra dates.")
+    first_day = _date_field("First day", "Leave blank to start today.")
+    last_day = _date_field("Last day", "Leave blank to run only on the extra dates.")
     weekdays = forms.TypedMultipleChoiceField(
         label="Days of the week",
         choices=list(enumerate(day_name)),
         coerce=int,
         initial=list(range(len(day_name))),
         required=False,
-        widget=PlainCheckboxes,
+        widget=FastCheckboxSelect,
     )
     also = forms.CharField(
         label="Extra dates",
@@ -76,7 +76,7 @@ class SeriesForm(TournamentForm):
         self.fields["at"].help_text = f"The deadline for each tournament. Time zone: {course.zone}."
 
     def clean_name(self) -> str:
-        name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+        name = clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
         others = (one for one in self.of_course.series.all() if one != self.series)
         if same_name_key(name) in {same_name_key(one.name) for one in others}:
             raise forms.ValidationError("A series with this name already exists.")
@@ -101,7 +101,7 @@ class SeriesForm(TournamentForm):
         """
         data, today = self.cleaned_data, timezone.localdate().isoformat()
         old = {name: getattr(self.series, name, []) for name in ("also", "without")}
-        unskipped = Series(course=self.of_course, **(self._when() | {"without": []})).days
+        unskipped = Series(course=self.of_course, **(self._date_values() | {"without": []})).days
         ends = [*unskipped, *filter(None, (data["first_day"], data["last_day"]))]
         first, last = (pick(ends, default=date.max).isoformat() for pick in (min, max))
         past = [day for day in data["also"] if day < today and day not in old["also"]]
@@ -119,40 +119,40 @@ class SeriesForm(TournamentForm):
         if all(name in data for name in SCHEDULE_FIELDS):
             if data["last_day"]:
                 data["first_day"] = data["first_day"] or timezone.localdate()
-            if problem := self._problem(Series(course=self.of_course, **self._when())):
+            if problem := self._dates_error(Series(course=self.of_course, **self._date_values())):
                 self.add_error("last_day", problem)
         return data
 
-    def _problem(self, series: Series) -> str:
+    def _dates_error(self, series: Series) -> str:
         first, last = series.first_day, series.last_day
         if first and not last:
             return "Enter a last day, or leave the first day blank as well."
-        if first and last and not 0 <= (last - first).days < MOST_DAYS:
+        if first and last and not 0 <= (last - first).days < MAX_DAYS:
             return "The last day is before the first day." if last < first else TOO_LONG
         days = series.days
         if far := [day for day in days if _is_too_far_from_today(day)]:
             return f"Check the year of {far[0]}. It is too far from today."
-        if days and (days[-1] - days[0]).days >= MOST_DAYS:
+        if days and (days[-1] - days[0]).days >= MAX_DAYS:
             return TOO_LONG
         if self.series is None and not series.days_from(timezone.now()):
             return "This series has no future dates. Enter a last day or some extra dates."
         return ""
 
-    def _when(self) -> dict[str, Any]:
+    def _date_values(self) -> dict[str, Any]:
         return {name: self.cleaned_data[name] for name in SCHEDULE_FIELDS}
 
     def values(self) -> dict[str, Any]:
         pattern = super().values()
         own = {name: pattern.pop(name) for name in ("name", "shown_until", "public_at")}
         teams = [team.pk for team in pattern.pop("teams")]
-        return {**own, **self._when(), "teams": teams, "pattern": pattern}
+        return {**own, **self._date_values(), "teams": teams, "pattern": pattern}
 
 
 def _initial(series: Series) -> dict[str, Any]:
     template = Tournament(name=series.name, all_ready=not series.teams, **series.pattern)
     template.shown_until, template.public_at = series.shown_until, series.public_at
     return {
-        **initial_of(template),
+        **initial_data(template),
         **{name: getattr(series, name) for name in (*SCHEDULE_FIELDS, "teams")},
         **{name: write_dates(getattr(series, name)) for name in ("also", "without")},
     }

@@ -10,19 +10,19 @@ from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from tournament.classroom.series import feed, services
-from tournament.classroom.series.dates import rule_words
+from tournament.classroom.series.dates import describe_schedule
 from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.selectors import visible_tournaments
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import told
-from tournament.web.tournaments.views.manage import copied
+from tournament.web.common.messages import flash_result
+from tournament.web.tournaments.views.manage import copied_settings
 
 from .forms import SeriesForm
 
-SHOWN = 10
+PER_PAGE = 10
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -30,7 +30,9 @@ SHOWN = 10
 def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
     series = None if pk is None else get_object_or_404(Series, pk=pk)
     course = course_of(request)
-    form = SeriesForm(request.POST or None, course=course, series=series, initial=copied(request))
+    form = SeriesForm(
+        request.POST or None, course=course, series=series, initial=copied_settings(request)
+    )
     if not form.is_valid():
         context = {
             "form": form,
@@ -39,13 +41,15 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
         }
         return render(request, "series/form.html", context, status=400 if form.errors else 200)
     about_dates = form.warnings_about_dates()
-    with told(request, "Series saved. Its tournaments will start automatically."):
+    with flash_result(request, "Series saved. Its tournaments will start automatically."):
         if series is None:
             series = services.create_series(course=course, **form.values())
         else:
             services.change(series=series, actor=request.user, **form.values())
             series.refresh_from_db()
-        for warning in filter(None, [*about_dates, _kept_runs_warning(series), _own(series)]):
+        for warning in filter(
+            None, [*about_dates, _kept_runs_warning(series), _overrides_warning(series)]
+        ):
             messages.warning(request, warning)
     return redirect(series or "tournaments:list")
 
@@ -60,7 +64,7 @@ def _kept_runs_warning(series: Series) -> str:
         f"{one} (deadline: {format_moment(one.submissions_close_at, series.course.zone)})"
         if one.submissions_close_at
         else one.name
-        for one in services.customised_nights(series)
+        for one in services.customised_drafts(series)
     ]
     if not runs:
         return ""
@@ -75,8 +79,8 @@ def _removed_dates_warning(series: Series) -> str:
     """Return a warning about what happens to individually edited tournaments if their dates are
     removed.
     """
-    kept = services.customised_nights(series)
-    names = [f"“{one}”" for one in services.own_settings(series) if one not in kept]
+    kept = services.customised_drafts(series)
+    names = [f"“{one}”" for one in services.drafts_with_overrides(series) if one not in kept]
     if not names:
         return _kept_runs_warning(series)
     return (
@@ -86,8 +90,8 @@ def _removed_dates_warning(series: Series) -> str:
     )
 
 
-def _own(series: Series) -> str:
-    names = get_text_list([f"“{one}”" for one in services.own_settings(series)], "and")
+def _overrides_warning(series: Series) -> str:
+    names = get_text_list([f"“{one}”" for one in services.drafts_with_overrides(series)], "and")
     return f"The changes that you made separately to {names} were kept." if names else ""
 
 
@@ -99,9 +103,9 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
     days = series.days_from(series.next_at)
     context = {
         "series": series,
-        "rule": rule_words(series),
-        "page": Paginator(nights.order_by("-night"), SHOWN).get_page(request.GET.get("page")),
-        "moments": [series.moment(day) for day in days[:SHOWN]],
+        "rule": describe_schedule(series),
+        "page": Paginator(nights.order_by("-night"), PER_PAGE).get_page(request.GET.get("page")),
+        "moments": [series.moment(day) for day in days[:PER_PAGE]],
         "left": len(days),
         "kept": _removed_dates_warning(series),
     }
@@ -112,7 +116,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def end(request: HttpRequest, pk: int) -> HttpResponse:
     series = get_object_or_404(Series, pk=pk)
-    with told(request, "Series ended. No more tournaments will be scheduled."):
+    with flash_result(request, "Series ended. No more tournaments will be scheduled."):
         services.end(series=series)
         messages.warning(request, _kept_runs_warning(series))
     return redirect(series)
@@ -121,5 +125,7 @@ def end(request: HttpRequest, pk: int) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def calendar(request: HttpRequest) -> HttpResponse:
-    content = feed.calendar_of(course_of(request), feed.team_in(request.GET.get("team", "")))
+    content = feed.render_calendar(
+        course_of(request), feed.team_from_token(request.GET.get("team", ""))
+    )
     return HttpResponse(content, content_type="text/calendar; charset=utf-8")

@@ -32,14 +32,16 @@ class SignatureError(Exception):
 class Adapter(DefaultSocialAccountAdapter):  # type: ignore[misc]
     def pre_social_login(self, request: HttpRequest, sociallogin: Any) -> NoReturn:
         provider = sociallogin.provider
-        parse_claims = claims.of_saml if provider.id == SAML else claims.of_oidc
+        parse_claims = claims.from_saml if provider.id == SAML else claims.from_oidc
         try:
             user_claims = parse_claims(sociallogin.account.extra_data, provider.app.settings)
-            response = views.arrived(request, user_claims, sociallogin.get_redirect_url(request))
+            response = views.complete_sign_in(
+                request, user_claims, sociallogin.get_redirect_url(request)
+            )
         except Refusal as refusal:
             if isinstance(refusal, claims.ClaimsRejected):
                 log.warning("Single sign-on rejected: %s", refusal.reason)
-            response = views.failed(request, str(refusal))
+            response = views.render_failure(request, str(refusal))
         raise ImmediateHttpResponse(response)
 
     def on_authentication_error(
@@ -55,4 +57,4 @@ class Adapter(DefaultSocialAccountAdapter):  # type: ignore[misc]
             raise SignatureError(saml_error)
         oidc_error = " ".join(request.GET.get(name, "") for name in ("error", "error_description"))
         reason = exception or saml_error or oidc_error.strip()[:300] or None
-        raise ImmediateHttpResponse(views.broke(request, reason))
+        raise ImmediateHttpResponse(views.handle_error(request, reason))

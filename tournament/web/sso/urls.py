@@ -10,7 +10,7 @@ from django.utils.module_loading import import_string
 
 from tournament.core.sso_settings import OIDC, SAML
 
-from .views import guarded
+from .views import catch_provider_errors
 
 _MODULES = {OIDC: "oidc_views", SAML: "saml_views"}
 _ROUTES = {
@@ -29,7 +29,7 @@ _ROUTES = {
 urlpatterns = [
     path(
         f"accounts/{route}",
-        guarded(import_string(f"{__package__}.{_MODULES[kind]}.{view}")),
+        catch_provider_errors(import_string(f"{__package__}.{_MODULES[kind]}.{view}")),
         name=f"{kind}_{view}",
     )
     for kind in settings.SOCIALACCOUNT_PROVIDERS

@@ -20,12 +20,14 @@ from tournament.classroom.sso.claims import Claims
 from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.messages import told
+from tournament.web.common.messages import flash_result
 
 log = logging.getLogger(__name__)
 
-PENDING, PATIENCE = "university", 900  # session key, and lifetime in seconds
-AWAY = "Your university's sign-in service is not responding. Please try again later."
+PENDING_SESSION_KEY, PENDING_TIMEOUT = "university", 900  # session key, and lifetime in seconds
+PROVIDER_UNAVAILABLE = (
+    "Your university's sign-in service is not responding. Please try again later."
+)
 FAILED = (
     "The sign-in was cancelled, or your university's response could not be verified. Please try "
     "again."
@@ -49,7 +51,7 @@ NOT_ON_ROSTER = (
 View = Callable[..., HttpResponse]
 
 
-def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpResponse:
+def complete_sign_in(request: HttpRequest, claims: Claims, target: str | None) -> HttpResponse:
     """Sign in the user that the identity provider's claims describe, and redirect to `target`.
 
     If the identity must first be linked to an existing account, store the claims in the session and
@@ -63,7 +65,11 @@ def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpRes
     needs_linking = request.user.is_authenticated and services.owner_of(claims) != request.user
     user = None if needs_linking else services.sign_in(claims)
     if user is None:
-        request.session[PENDING] = [asdict(claims), target, time.time() + PATIENCE]
+        request.session[PENDING_SESSION_KEY] = [
+            asdict(claims),
+            target,
+            time.time() + PENDING_TIMEOUT,
+        ]
         return redirect("accounts:connect")
     if user.last_login is None:
         messages.success(
@@ -95,7 +101,7 @@ def connect(request: SignedInRequest) -> HttpResponse:
 
     Confirmation is required because the browser may be signed in at the university as someone else.
     """
-    pending_claims, target, until = request.session.get(PENDING, ({}, "", 0))
+    pending_claims, target, until = request.session.get(PENDING_SESSION_KEY, ({}, "", 0))
     if until < time.time():
         messages.warning(
             request,
@@ -105,22 +111,26 @@ def connect(request: SignedInRequest) -> HttpResponse:
         return redirect("accounts:account")
     if request.method != "POST":
         return render(request, "sso/connect.html", {"claims": pending_claims})
-    del request.session[PENDING]
-    with told(request, "Your university account is now linked. You can use it to sign in."):
+    del request.session[PENDING_SESSION_KEY]
+    with flash_result(request, "Your university account is now linked. You can use it to sign in."):
         services.connect(Claims(**pending_claims), request.user)
     return redirect(target)
 
 
-def failed(request: HttpRequest, sentence: str, status: int = 401) -> HttpResponse:
-    return render(request, "sso/failed.html", {"sentence": sentence}, status=status)
+def render_failure(request: HttpRequest, message: str, status: int = 401) -> HttpResponse:
+    return render(request, "sso/failed.html", {"sentence": message}, status=status)
 
 
-def broke(request: HttpRequest, error: Exception | str | None) -> HttpResponse:
+def handle_error(request: HttpRequest, error: Exception | str | None) -> HttpResponse:
     log.warning("Single sign-on failed: %r", error)
-    return failed(request, AWAY, 503) if isinstance(error, OSError) else failed(request, FAILED)
+    return (
+        render_failure(request, PROVIDER_UNAVAILABLE, 503)
+        if isinstance(error, OSError)
+        else render_failure(request, FAILED)
+    )
 
 
-def guarded(view: View) -> View:
+def catch_provider_errors(view: View) -> View:
     """Wrap a single sign-on view so that any exception except `Http404` renders an error page.
 
     If the provider is unavailable or sends invalid data, the three libraries involved can raise
@@ -134,6 +144,6 @@ def guarded(view: View) -> View:
         except Http404:
             raise
         except Exception as error:
-            return broke(request, error)
+            return handle_error(request, error)
 
     return guard

@@ -18,7 +18,7 @@ from tournament.domain.tournaments.models import QueueSweep
 
 from .stall import FOR_INSTRUCTORS, Stall, age, elapsed, latest
 
-TAKE_TIMEOUT = timedelta(minutes=1)
+PICKUP_TIMEOUT = timedelta(minutes=1)
 """The longest time that due work may wait while no worker is active at all."""
 FINISH_TIMEOUT = timedelta(minutes=15)
 """The longest time that a queue may go without a finished task while workers are busy."""
@@ -35,7 +35,7 @@ class _Queue:
     since: datetime
 
     def __str__(self) -> str:
-        return f"{self.kind.words}: {self.size}"
+        return f"{self.kind.label}: {self.size}"
 
 
 def record_sweep() -> None:
@@ -63,13 +63,13 @@ def stalls() -> list[Stall]:
     empty_at = {kind: sweep.empty_at for kind, sweep in sweeps.items()}
     names = {backlog.kind for backlog in backlogs}
     queues = [_queue(kind, empty_at.get(kind.name)) for kind in work.kinds() if kind.name in names]
-    overdue = [queue for queue in queues if queue and age(queue.since) > TAKE_TIMEOUT]
+    overdue = [queue for queue in queues if queue and age(queue.since) > PICKUP_TIMEOUT]
     if not overdue:
         return [*blocked.values()]
     since = latest(min(queue.since for queue in overdue), *map(_last_activity, work.kinds()))
-    if age(since) > TAKE_TIMEOUT:
-        is_running = any(age(sweep.swept_at) < TAKE_TIMEOUT for sweep in sweeps.values())
-        return [_not_taken(overdue, since, worker_is_running=is_running), *blocked.values()]
+    if age(since) > PICKUP_TIMEOUT:
+        is_running = any(age(sweep.swept_at) < PICKUP_TIMEOUT for sweep in sweeps.values())
+        return [_not_picked_up(overdue, since, worker_is_running=is_running), *blocked.values()]
     slow = (_not_finished(queue) for queue in overdue if queue.kind.name not in blocked)
     return [*filter(None, slow), *blocked.values()]
 
@@ -80,7 +80,7 @@ def failures() -> list[Stall]:
     """
     return [
         Stall(
-            f"{counted(backlog.failed, 'background task')} failed ({backlog.words}).",
+            f"{counted(backlog.failed, 'background task')} failed ({backlog.label}).",
             reverse("agents:instructor"),
             hint=FOR_INSTRUCTORS,
             is_error=False,
@@ -94,7 +94,7 @@ def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
     """Summarise the due and abandoned tasks of one kind. Return None if there are no such tasks."""
     due = kind.due(kind.model._default_manager.filter(state=WorkState.QUEUED))
     found = due.aggregate(size=Count("pk"), oldest=Min("created_at"))
-    abandoned = work.expired(kind.model)
+    abandoned = work.abandoned_rows(kind.model)
     created = [*filter(None, [found["oldest"]]), *(row.created_at for row in abandoned)]
     if not created:
         return None
@@ -110,13 +110,13 @@ def _last_activity(kind: work.Kind) -> datetime | None:
     rows = kind.model._default_manager
     recent = rows.filter(state=WorkState.RUNNING, started_at__gt=timezone.now() - work.LEASE)
     running = recent.only("state", "owner", "lease_until")
-    if not all(map(work.is_lost, running)):
+    if not all(map(work.is_abandoned, running)):
         return timezone.now()
     times = rows.aggregate(started=Max("started_at"), finished=Max("finished_at"))
     return max(filter(None, times.values()), default=None)
 
 
-def _not_taken(queues: list[_Queue], since: datetime, *, worker_is_running: bool) -> Stall:
+def _not_picked_up(queues: list[_Queue], since: datetime, *, worker_is_running: bool) -> Stall:
     waiting = ", ".join(map(str, queues))
     summary = f"Background work has made no progress for {elapsed(since)} ({waiting})."
     if worker_is_running:
@@ -155,7 +155,7 @@ def _not_finished(queue: _Queue) -> Stall | None:
 def _blocked(backlog: Backlog) -> Stall:
     tasks = counted(backlog.waiting, "background task")
     return Stall(
-        f"{tasks} delayed ({backlog.words}): {backlog.reason}",
+        f"{tasks} delayed ({backlog.label}): {backlog.reason}",
         advice="The site retries automatically. If the delay continues, tell the site's operator.",
         hint="The background worker keeps retrying. Its log has the full error.",
         is_error=False,

@@ -19,18 +19,18 @@ from tournament.core.background.work import WorkState
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import AuditEvent
-from tournament.domain.tournaments.selectors import HELD
+from tournament.domain.tournaments.selectors import AUTO_PAUSED
 from tournament.pipeline.planning import extensions
-from tournament.pipeline.planning.start import PATIENCE as CHECK_TIMEOUT
+from tournament.pipeline.planning.start import AUTO_START_TIMEOUT as CHECK_TIMEOUT
 
 from .stall import latest
 from .tournaments import PROGRESS_TIMEOUT, SLOW_FACTOR, START_TIMEOUT, longest_match, queue_progress
 
-_STOPPING_ACTIONS = ("finish", "pause", "cancel", HELD)
+_STOPPING_ACTIONS = ("finish", "pause", "cancel", AUTO_PAUSED)
 
 
 @dataclass(frozen=True)
-class Duty:
+class MasterTask:
     """A piece of the master's due work, with the time of its last progress and its
     stall timeout.
     """
@@ -40,14 +40,14 @@ class Duty:
     timeout: timedelta
 
 
-def duties(course: Course) -> list[Duty]:
+def master_tasks(course: Course) -> list[MasterTask]:
     """Return the work other than tournaments that the master process should be doing
     for a course.
     """
     return [*_practice(course), *_disputes(course), *_scheduled(course)]
 
 
-def _practice(course: Course) -> Iterator[Duty]:
+def _practice(course: Course) -> Iterator[MasterTask]:
     """Yield one `MasterTask` for the course's waiting practice requests, if any are due.
 
     All courses share one practice queue, which is paused while any tournament is running.
@@ -63,10 +63,10 @@ def _practice(course: Course) -> Iterator[Duty]:
         stops.values_list("at", flat=True).first(),
     )
     longest = max(longest_match(one["length"], one["limits"]) for _, one in waiting)
-    yield Duty(counted(len(waiting), "practice request"), since, PROGRESS_TIMEOUT + longest)
+    yield MasterTask(counted(len(waiting), "practice request"), since, PROGRESS_TIMEOUT + longest)
 
 
-def _disputes(course: Course) -> Iterator[Duty]:
+def _disputes(course: Course) -> Iterator[MasterTask]:
     """Yield one `MasterTask` for the course's disputes that are waiting to be re-run, if any.
 
     The disputes of all courses are re-run one at a time, after the jobs that were claimed earlier.
@@ -81,16 +81,20 @@ def _disputes(course: Course) -> Iterator[Duty]:
     if started is not None:
         _, since = queue_progress(started, since)
     longest = timedelta(seconds=max(seconds or 0.0 for *_, seconds in rows))
-    yield Duty(counted(len(created), "dispute"), since, PROGRESS_TIMEOUT + SLOW_FACTOR * longest)
+    yield MasterTask(
+        counted(len(created), "dispute"), since, PROGRESS_TIMEOUT + SLOW_FACTOR * longest
+    )
 
 
-def _scheduled(course: Course) -> Iterator[Duty]:
+def _scheduled(course: Course) -> Iterator[MasterTask]:
     now = timezone.now()
     hidden = course.tournaments.filter(public_at__lte=now)
     for name, at in hidden.values_list("name", "public_at"):
-        yield Duty(f"publishing the results of {name}", at or now, START_TIMEOUT)
+        yield MasterTask(f"publishing the results of {name}", at or now, START_TIMEOUT)
     for name, at in course.series.filter(next_at__lte=now).values_list("name", "next_at"):
-        yield Duty(f"scheduling the next run of {name}", at or now, START_TIMEOUT)
-    ended = extensions.ended().filter(tournament__course=course)
+        yield MasterTask(f"scheduling the next run of {name}", at or now, START_TIMEOUT)
+    ended = extensions.unsettled_extensions().filter(tournament__course=course)
     for team, until, started in ended.values_list("team__name", "until", "tournament__started_at"):
-        yield Duty(f"entering {team} after its extension", latest(until, started), CHECK_TIMEOUT)
+        yield MasterTask(
+            f"entering {team} after its extension", latest(until, started), CHECK_TIMEOUT
+        )

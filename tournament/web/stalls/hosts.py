@@ -8,7 +8,7 @@ from django.conf import settings
 from django.urls import reverse
 from django.utils import timezone
 
-from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.volunteers.queries.availability import shortage_of
@@ -43,7 +43,7 @@ _EXPLANATIONS = {
 }
 
 
-def no_host(tournament: Tournament, *, only_urgent: bool = False) -> Stall | None:
+def host_shortage_stall(tournament: Tournament, *, only_urgent: bool = False) -> Stall | None:
     """Return a `Stall` if no available host may play a draft or running tournament, otherwise None.
 
     With `only_urgent`, a draft is not reported while there is still time for hosts to come online.
@@ -62,7 +62,7 @@ def no_host(tournament: Tournament, *, only_urgent: bool = False) -> Stall | Non
             return None
         advice, takes_over = f"{remedy}.", " Until then, this server will play every pairing."
     elif settings.PYMW_INTERFACE == "fallback":
-        wait = duration(settings.VOLUNTEER_PATIENCE)
+        wait = format_duration(settings.VOLUNTEER_PATIENCE)
         takes_over = f" Otherwise this server will take over after {wait}."
     page = "tournaments:settings" if is_running else "tournaments:detail"
     return Stall(

@@ -12,11 +12,11 @@ from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import GRACE, end_of
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.selectors import attention
-from tournament.domain.tournaments.states import COMING_STATES, TournamentState
+from tournament.domain.tournaments.selectors import course_todos
+from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
 
 from . import background, hosts, tournaments
-from .duties import Duty, duties
+from .duties import MasterTask, master_tasks
 from .stall import ASK_TO_RESTART_MASTER, FOR_INSTRUCTORS, RESTART_MASTER, Stall, age, elapsed
 
 MASTER_TIMEOUT = timedelta(seconds=30)
@@ -25,45 +25,46 @@ for a restart.
 """
 
 
-def of_site() -> list[Stall]:
+def site_stalls() -> list[Stall]:
     """Return all of the site's stalls for the operator, including work that needs an instructor."""
     found = [*background.stalls(), *background.failures()]
     courses = list(Course.objects.filter(archived_at=None))
     for course in courses:
         held = [
-            Stall(one.sentence, hint=FOR_INSTRUCTORS, is_error=False) for one in attention(course)
+            Stall(one.sentence, hint=FOR_INSTRUCTORS, is_error=False)
+            for one in course_todos(course)
         ]
         prefix = f"{course.name}: " if len(courses) > 1 else ""
         found += [
-            replace(one, sentence=prefix + one.sentence) for one in (*of_master(course), *held)
+            replace(one, sentence=prefix + one.sentence) for one in (*master_stalls(course), *held)
         ]
     return found
 
 
-def of_course(course: Course) -> list[Stall]:
+def course_stalls(course: Course) -> list[Stall]:
     """Return the stalls of a course, and those of the background queues that all courses share."""
-    return [*background.stalls(), *of_master(course)]
+    return [*background.stalls(), *master_stalls(course)]
 
 
-def of_master(course: Course) -> list[Stall]:
+def master_stalls(course: Course) -> list[Stall]:
     """Return the stalls in the work that the master process does for a course."""
     if course.archived_at:
         return []
-    active = course.tournaments.filter(state__in=(*COMING_STATES, TournamentState.RUNNING))
+    active = course.tournaments.filter(state__in=(*UPCOMING_STATES, TournamentState.RUNNING))
     due = {tournament: _due_since(tournament) for tournament in active}
-    others = duties(course)
+    others = master_tasks(course)
     waiting = [name for one, since in due.items() for name in _overdue(one.name, since)]
     waiting += [name for task in others for name in _overdue(task.name, task.since)]
     has_master = not waiting or current_master() is not None
-    found = _duty_stalls(others) if has_master else [_no_master(waiting)]
+    found = _master_task_stalls(others) if has_master else [_no_master(waiting)]
     for tournament, since in due.items():
-        stall = hosts.no_host(tournament, only_urgent=True)
-        for one in _tournament_stalls(tournament, since if has_master else None, stall):
+        stall = hosts.host_shortage_stall(tournament, only_urgent=True)
+        for one in _shortage_and_progress_stalls(tournament, since if has_master else None, stall):
             found.append(replace(one, sentence=f"{tournament.name}: {one.sentence}"))
     return found
 
 
-def of_tournament(tournament: Tournament) -> list[Stall]:
+def tournament_stalls(tournament: Tournament) -> list[Stall]:
     """Return the stalls to show on a tournament's own pages."""
     since = _due_since(tournament)
     if tournament.state == TournamentState.STARTING and since is None:
@@ -71,7 +72,9 @@ def of_tournament(tournament: Tournament) -> list[Stall]:
     if _overdue(tournament.name, since) and current_master() is None:
         return [_no_master([tournament.name])]
     is_running = tournament.state == TournamentState.RUNNING
-    return _tournament_stalls(tournament, since, hosts.no_host(tournament) if is_running else None)
+    return _shortage_and_progress_stalls(
+        tournament, since, hosts.host_shortage_stall(tournament) if is_running else None
+    )
 
 
 def _due_since(tournament: Tournament) -> datetime | None:
@@ -80,7 +83,7 @@ def _due_since(tournament: Tournament) -> datetime | None:
     Return None if no step is due.
     """
     if tournament.state == TournamentState.RUNNING:
-        return tournaments.last_result(tournament)
+        return tournaments.last_result_time(tournament)
     if tournament.state == TournamentState.STARTING:
         return tournaments.ready_since(tournament)
     closes = tournament.submissions_close_at
@@ -95,7 +98,7 @@ def _overdue(name: str, since: datetime | None) -> list[str]:
     return [name] if since is not None and age(since) > MASTER_TIMEOUT else []
 
 
-def _tournament_stalls(
+def _shortage_and_progress_stalls(
     tournament: Tournament, since: datetime | None, no_host: Stall | None
 ) -> list[Stall]:
     """Return a tournament's stalls, which are the given host shortage and any lack of progress.
@@ -107,13 +110,13 @@ def _tournament_stalls(
     if since is None or (no_host and no_host.is_error):
         return found
     if tournament.state == TournamentState.RUNNING:
-        stall = tournaments.not_progressing(tournament, since)
+        stall = tournaments.progress_stall(tournament, since)
     else:
-        stall = tournaments.not_started(tournament, since)
+        stall = tournaments.start_stall(tournament, since)
     return [*found, stall] if stall else found
 
 
-def _duty_stalls(due: Iterable[Duty]) -> list[Stall]:
+def _master_task_stalls(due: Iterable[MasterTask]) -> list[Stall]:
     return [
         Stall(
             f"The master process is running, but has made no progress on {task.name} for "

@@ -7,8 +7,8 @@ from datetime import datetime, timedelta
 
 from django.utils import timezone
 
-from tournament.domain.tournaments.labels import duration
-from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.labels import format_duration
+from tournament.domain.tournaments.selectors import TodoItem
 
 ASK_TO_RESTART_MASTER = (
     "Ask the site's operator to check the master process, which runs tournaments, and restart it."
@@ -20,7 +20,7 @@ FOR_INSTRUCTORS = "An instructor can resolve this from the course's overview pag
 
 
 @dataclass(frozen=True)
-class Stall(Need):
+class Stall(TodoItem):
     """A to-do item about work that makes no progress.
 
     `advice` is for instructors and `hint` is for the operator. `is_error` is False if the work will
@@ -38,7 +38,7 @@ def age(moment: datetime) -> timedelta:
 def elapsed(moment: datetime) -> str:
     """Return the time since `moment` as text, such as "6 min"."""
     days = age(moment).days
-    return f"{days} days" if days > 1 else duration(age(moment).total_seconds())
+    return f"{days} days" if days > 1 else format_duration(age(moment).total_seconds())
 
 
 def latest(moment: datetime, *others: datetime | None) -> datetime:

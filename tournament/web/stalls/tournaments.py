@@ -12,15 +12,15 @@ from django.db.models import Max, Q
 from django.urls import reverse
 
 from pacman_engine.teams.limits import TimeLimits
-from tournament.core.lab import LAB
+from tournament.core.lab import LAB_INTERFACE
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Check
-from tournament.domain.tournaments.entrants import awaited
+from tournament.domain.tournaments.entrants import awaited_agents
 from tournament.domain.tournaments.estimate import MATCHES_PER_JOB
-from tournament.domain.tournaments.labels import REASSIGNED, volunteers_help, who_computes
+from tournament.domain.tournaments.labels import REASSIGNED, effective_computed_by, uses_volunteers
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
-from tournament.web.volunteers.queries.availability import hosts_holding
+from tournament.web.volunteers.queries.availability import count_working_hosts
 
 from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, elapsed, latest
 
@@ -37,7 +37,7 @@ def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
     return timedelta(seconds=length * TimeLimits.parse(limits).warning)
 
 
-def last_result(tournament: Tournament) -> datetime:
+def last_result_time(tournament: Tournament) -> datetime:
     """Return the time at which a running tournament last finished a job or was given new jobs."""
     queued = tournament.events.filter(action__in=_QUEUEING_ACTIONS).values_list("at", flat=True)
     return latest(
@@ -60,7 +60,7 @@ def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime,
     return finished, latest(finished, running.aggregate(last=Max("progressed_at"))["last"])
 
 
-def not_progressing(tournament: Tournament, since: datetime) -> Stall | None:
+def progress_stall(tournament: Tournament, since: datetime) -> Stall | None:
     """Return a `Stall` if a running tournament has made no progress for too long, otherwise None.
 
     `since` is the time of the tournament's last result. Progress of the jobs that are ahead in the
@@ -74,11 +74,11 @@ def not_progressing(tournament: Tournament, since: datetime) -> Stall | None:
     finished, moved = queue_progress(own["claimed"], since)
     timeout = _timeout(tournament, own["longest"] or 0.0)
     if age(moved) > timeout:
-        return _explained(tournament, moved)
+        return _describe_stall(tournament, moved)
     # Jobs that are restarted over and over report progress, but never finish.
     longest_job = MATCHES_PER_JOB * longest_match(tournament.length, tournament.limits)
     if age(finished) > timeout + SLOW_FACTOR * longest_job:
-        return _explained(tournament, finished)
+        return _describe_stall(tournament, finished)
     return None
 
 
@@ -89,16 +89,19 @@ def _timeout(tournament: Tournament, longest_job: float) -> timedelta:
     waiting for remote hosts.
     """
     timeout = max(PROGRESS_TIMEOUT, timedelta(seconds=SLOW_FACTOR * longest_job))
-    is_remote = settings.PYMW_INTERFACE == LAB or who_computes(tournament) != ComputedBy.SERVER
+    is_remote = (
+        settings.PYMW_INTERFACE == LAB_INTERFACE
+        or effective_computed_by(tournament) != ComputedBy.SERVER
+    )
     if is_remote and settings.PYMW_INTERFACE != "boinc":
         timeout += timedelta(seconds=settings.VOLUNTEER_PATIENCE)
     return timeout
 
 
-def _explained(tournament: Tournament, since: datetime) -> Stall:
+def _describe_stall(tournament: Tournament, since: datetime) -> Stall:
     summary = f"No progress for {elapsed(since)}."
-    if volunteers_help() and who_computes(tournament) != ComputedBy.SERVER:
-        holding = hosts_holding(tournament)
+    if uses_volunteers() and effective_computed_by(tournament) != ComputedBy.SERVER:
+        holding = count_working_hosts(tournament)
         cause = (
             f"Waiting for results from {counted(holding, 'host')}."
             if holding
@@ -131,7 +134,7 @@ def ready_since(tournament: Tournament) -> datetime | None:
     Return None if it is still waiting, or if no start was requested.
     """
     asked_at = tournament.start_asked_at
-    if asked_at is None or awaited(tournament):
+    if asked_at is None or awaited_agents(tournament):
         return None
     checks = Check.objects.filter(
         agent__team__course=tournament.course_id, created_at__lte=asked_at
@@ -139,7 +142,7 @@ def ready_since(tournament: Tournament) -> datetime | None:
     return latest(asked_at, checks.aggregate(last=Max("finished_at"))["last"])
 
 
-def not_started(tournament: Tournament, since: datetime) -> Stall | None:
+def start_stall(tournament: Tournament, since: datetime) -> Stall | None:
     """Return a `Stall` if a tournament that was due to start at `since` is overdue,
     otherwise None.
     """

@@ -11,13 +11,13 @@ from dataclasses import dataclass, field
 
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState
-from tournament.domain.tournaments.visibility import shown_of
+from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.replays.models import Gif
-from tournament.results.standings.aggregates import played_of
+from tournament.results.standings.aggregates import job_result
 from tournament.results.standings.points import Tally, tally_of
-from tournament.results.standings.selectors import Line
+from tournament.results.standings.selectors import StandingsLine
 
-BLOCK = 16
+BLOCK_SIZE = 16
 
 
 @dataclass
@@ -58,7 +58,7 @@ class Cell:
 
 @dataclass(frozen=True)
 class Row:
-    line: Line
+    line: StandingsLine
     cells: list[Cell | None]
 
 
@@ -66,16 +66,20 @@ class Row:
 class CrossTable:
     """One block of the cross-table. A cell is None where a team would meet itself."""
 
-    columns: list[Line]
+    columns: list[StandingsLine]
     rows: list[Row]
 
 
 def cross_table(
-    tournament: Tournament, lines: Sequence[Line], *, row_block: int = 0, column_block: int = 0
+    tournament: Tournament,
+    lines: Sequence[StandingsLine],
+    *,
+    row_block: int = 0,
+    column_block: int = 0,
 ) -> CrossTable:
     """Build one block of the cross-table from the rows of the standings, in two queries."""
-    rows = list(lines[row_block * BLOCK : (row_block + 1) * BLOCK])
-    columns = list(lines[column_block * BLOCK : (column_block + 1) * BLOCK])
+    rows = list(lines[row_block * BLOCK_SIZE : (row_block + 1) * BLOCK_SIZE])
+    columns = list(lines[column_block * BLOCK_SIZE : (column_block + 1) * BLOCK_SIZE])
     jobs = _jobs(tournament, [*rows, *columns])
     drawn = Gif.objects.filter(match__job__in=[job.pk for job in jobs], sha256__gt="")
     films = set(drawn.values_list("match__job", flat=True))
@@ -86,7 +90,9 @@ def cross_table(
     return CrossTable(columns, [Row(line, _row(line, columns, cells)) for line in rows])
 
 
-def _row(line: Line, columns: list[Line], cells: dict[tuple[int, int], Cell]) -> list[Cell | None]:
+def _row(
+    line: StandingsLine, columns: list[StandingsLine], cells: dict[tuple[int, int], Cell]
+) -> list[Cell | None]:
     own = line.entry.pk
     return [
         None if column.entry.pk == own else cells.get((own, column.entry.pk), Cell())
@@ -94,9 +100,9 @@ def _row(line: Line, columns: list[Line], cells: dict[tuple[int, int], Cell]) ->
     ]
 
 
-def _jobs(tournament: Tournament, lines: list[Line]) -> list[Job]:
+def _jobs(tournament: Tournament, lines: list[StandingsLine]) -> list[Job]:
     entries = {line.entry.pk for line in lines}
-    wanted = Job.objects.filter(shown_of(tournament), first__in=entries, second__in=entries)
+    wanted = Job.objects.filter(visible_jobs_of(tournament), first__in=entries, second__in=entries)
     return list(
         wanted.only(
             "pk",
@@ -119,14 +125,15 @@ def _add_job(cells: dict[tuple[int, int], Cell], job: Job, *, film: bool, first:
     cell = cells.setdefault(pair, Cell())
     cell.jobs.append(job)
     if job.state == JobState.DONE and not job.annulled:
-        cell.tally += tally_of(played_of(job), first=first)
+        cell.tally += tally_of(job_result(job), first=first)
         cell.film = film
 
 
 def blocks(teams: int) -> list[tuple[int, int, int]]:
     """Return (block index, first rank, last rank) for each block of the table. Ranks start at 1."""
     return [
-        (start // BLOCK, start + 1, min(start + BLOCK, teams)) for start in range(0, teams, BLOCK)
+        (start // BLOCK_SIZE, start + 1, min(start + BLOCK_SIZE, teams))
+        for start in range(0, teams, BLOCK_SIZE)
     ]
 
 
@@ -140,7 +147,7 @@ STATE_LABELS = {
 
 
 @dataclass(frozen=True)
-class CellWords:
+class FormattedCell:
     """A cross-table cell, formatted for the `components/crosstab_cells.html` template."""
 
     outcome: str
@@ -152,31 +159,31 @@ class CellWords:
 
 
 @dataclass(frozen=True)
-class RowWords:
-    line: Line
-    cells: list[CellWords]
+class FormattedRow:
+    line: StandingsLine
+    cells: list[FormattedCell]
 
 
-def rows_in_words(table: CrossTable) -> list[RowWords]:
-    return [RowWords(row.line, _format_row(row, table.columns)) for row in table.rows]
+def format_rows(table: CrossTable) -> list[FormattedRow]:
+    return [FormattedRow(row.line, _format_row(row, table.columns)) for row in table.rows]
 
 
-def _format_row(row: Row, columns: list[Line]) -> list[CellWords]:
+def _format_row(row: Row, columns: list[StandingsLine]) -> list[FormattedCell]:
     return [
         _format_cell(cell, row.line.entry.team.name, column.entry.team.name)
         for cell, column in zip(row.cells, columns, strict=True)
     ]
 
 
-def _format_cell(cell: Cell | None, own: str, other: str) -> CellWords:
+def _format_cell(cell: Cell | None, own: str, other: str) -> FormattedCell:
     if cell is None:
-        return CellWords("self")
+        return FormattedCell("self")
     pair = f"{own} vs {other}"
     if cell.job is None:
-        return CellWords("", label=f"{pair}: no pairing to show")
+        return FormattedCell("", label=f"{pair}: no pairing to show")
     url = cell.job.get_absolute_url()
     if not cell.result:
-        return CellWords(cell.state, url=url, label=f"{pair}: {STATE_LABELS[cell.state]}")
+        return FormattedCell(cell.state, url=url, label=f"{pair}: {STATE_LABELS[cell.state]}")
     tally = cell.tally
     score = f"{tally.matches_won}\N{EN DASH}{tally.matches_lost}"
     label = (
@@ -185,7 +192,7 @@ def _format_cell(cell: Cell | None, own: str, other: str) -> CellWords:
     decided = _deciding_score(cell)
     if decided:
         label += ", which broke the tie"
-    return CellWords(cell.result, score, decided, url, cell.film, label)
+    return FormattedCell(cell.result, score, decided, url, cell.film, label)
 
 
 def _deciding_score(cell: Cell) -> int:

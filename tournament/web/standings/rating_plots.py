@@ -25,14 +25,14 @@ class Axis(NamedTuple):
     high: float
 
     @classmethod
-    def around(cls, ratings: Iterable[Rating], air: float = 0.0) -> Axis:
+    def around(cls, ratings: Iterable[Rating], padding: float = 0.0) -> Axis:
         ends = [one.points + sign * one.margin for one in ratings for sign in (-1, 1)]
         low, high = min(ends, default=0), max(ends, default=0)
-        extra = max(air * (high - low), 10)
+        extra = max(padding * (high - low), 10)
         return cls(low - extra, high + extra)
 
     @classmethod
-    def of_a_field(cls, ratings: Sequence[Rating]) -> Axis:
+    def without_outliers(cls, ratings: Sequence[Rating]) -> Axis:
         """Return an axis for the ratings of a course's teams, ignoring outliers.
 
         Ratings without any matches are ignored. So are ratings far below the median, such as those
@@ -75,7 +75,7 @@ class Box(NamedTuple):
     rating: VersionRating
     x: Interval
     y: Interval
-    has_room: bool
+    show_label: bool
 
 
 class Change(NamedTuple):
@@ -141,7 +141,11 @@ def _boxes(versions: Sequence[VersionRating], y_axis: Axis) -> Iterator[Box]:
 
 def _change(before: VersionRating, after: VersionRating) -> Change:
     weaker, stronger = sorted((before.strength, after.strength))
-    percent = stronger.percent_over(weaker)
+    percent = stronger.percent_stronger_than(weaker)
     return Change(
-        after, before, after.points - before.points, percent, stronger.surely_beats(weaker)
+        after,
+        before,
+        after.points - before.points,
+        percent,
+        stronger.is_significantly_stronger_than(weaker),
     )

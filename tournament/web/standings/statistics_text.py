@@ -7,15 +7,15 @@ from typing import Any
 from django.core.paginator import Paginator
 
 from tournament.domain.courses.models import FIRST, AnyCourse
-from tournament.domain.tournaments.labels import duration, end_words, fault_words
+from tournament.domain.tournaments.labels import end_label, fault_label, format_duration
 from tournament.domain.tournaments.models import Tournament
 from tournament.results.standings.statistics import statistics
 
 MILLION = 1_000_000
-LAYOUTS = 50  # every random maze counts as a layout
+LAYOUTS_PER_PAGE = 50  # every random maze counts as a layout
 
 
-def figures(
+def statistics_context(
     tournament: Tournament | None = None, *, page: str | None = None, course: AnyCourse = FIRST
 ) -> dict[str, Any]:
     """Return the template context with the match statistics of a tournament or a whole course.
@@ -33,11 +33,11 @@ def figures(
         "moves_unit": "million" if many else "",
         "margin": f"{total.margin:.1f}",
         "average_moves": f"{total.average_moves:.0f}",
-        "time": duration(total.seconds),
+        "time": format_duration(total.seconds),
         "average_time": f"{total.average_seconds:.1f}",
-        "faults": [(fault_words(kind), number) for kind, number in _by_frequency(found.faults)],
-        "ends": [(end_words(end), number) for end, number in sorted(found.ends.items())],
-        "page": Paginator(layouts, LAYOUTS).get_page(page),
+        "faults": [(fault_label(kind), number) for kind, number in _by_frequency(found.faults)],
+        "ends": [(end_label(end), number) for end, number in sorted(found.ends.items())],
+        "page": Paginator(layouts, LAYOUTS_PER_PAGE).get_page(page),
     }
 
 

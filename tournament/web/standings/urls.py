@@ -6,7 +6,7 @@ from . import views
 
 app_name = "standings"
 urlpatterns = [
-    path("leaderboard/", views.board, name="leaderboard"),
-    path("leaderboard/compare/", views.two, name="two"),
-    path("leaderboard/statistics/", views.numbers, name="statistics"),
+    path("leaderboard/", views.leaderboard_page, name="leaderboard"),
+    path("leaderboard/compare/", views.compare_teams, name="two"),
+    path("leaderboard/statistics/", views.statistics_page, name="statistics"),
 ]

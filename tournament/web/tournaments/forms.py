@@ -15,15 +15,15 @@ from django.utils.functional import cached_property
 
 from pacman_engine.layout import Layout
 from pacman_engine.teams.limits import TimeLimits
-from tournament.core.sandbox_backends import Standing, offered
+from tournament.core.sandbox_backends import BackendStatus, offered_backends
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.layouts.selectors import offered_layouts
-from tournament.domain.tournaments.formats import MAX_TEAMS, Schedule, System, most_teams
-from tournament.domain.tournaments.labels import choices_here
+from tournament.domain.tournaments.formats import MAX_TEAMS, Schedule, System, max_teams
+from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import (
     MAX_LENGTH,
     MAX_NAME,
@@ -34,19 +34,19 @@ from tournament.domain.tournaments.models import (
     RulesName,
     Tournament,
 )
-from tournament.pipeline.errors import TOO_FEW, not_here, wrong_size
+from tournament.pipeline.errors import TOO_FEW_TEAMS, backend_unavailable_message, size_error
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.web.common import number_fields
-from tournament.web.common.fields import MomentField, PlainCheckboxes, ReasonField
-from tournament.web.tournaments.visibility_form import ResultsForm, results_of
+from tournament.web.common.fields import CourseDateTimeField, FastCheckboxSelect, ReasonField
+from tournament.web.tournaments.visibility_form import VisibilityForm, initial_visibility
 
 MAX_MAZES = 20
 MAX_SEED = 10**9
 # A deadline further in the past than this is rejected as a typo if the start is automatic.
-LONG_AGO = timedelta(days=30)
+MAX_DEADLINE_AGE = timedelta(days=30)
 ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
 SCHEDULE = ("system", "rounds", "group_size", "finalists")
-SOME_FORMS_LACK = ("submissions_close_at", "starts_itself", "computed_by")
+REMOVABLE_FIELDS = ("submissions_close_at", "starts_itself", "computed_by")
 DEFAULTS = TimeLimits()
 LIMITS = ("startup", "move", "warning", "warnings", "total")
 BACKENDS = {
@@ -68,7 +68,7 @@ def _seconds_field(name: str, label: str, help_text: str, maximum: int) -> numbe
     )
 
 
-class TournamentForm(ResultsForm):
+class TournamentForm(VisibilityForm):
     """All the tournament settings that an instructor chooses before the start."""
 
     name = forms.CharField(max_length=MAX_NAME)
@@ -86,12 +86,12 @@ class TournamentForm(ResultsForm):
         label="Selected teams",
         queryset=Team.objects.none(),
         required=False,
-        widget=PlainCheckboxes,
+        widget=FastCheckboxSelect,
     )
     baselines = forms.TypedMultipleChoiceField(
-        label="Selected baselines", coerce=int, required=False, widget=PlainCheckboxes
+        label="Selected baselines", coerce=int, required=False, widget=FastCheckboxSelect
     )
-    submissions_close_at = MomentField(
+    submissions_close_at = CourseDateTimeField(
         "Submission deadline",
         "Leave blank to accept submissions until you start the tournament.",
     )
@@ -100,7 +100,7 @@ class TournamentForm(ResultsForm):
         label="Format",
         choices={
             System.ROUND_ROBIN: "Round robin: every team plays every other team (up to"
-            f" {most_teams()} teams)",
+            f" {max_teams()} teams)",
             System.SWISS: f"Swiss: each round pairs teams with similar points (up to {MAX_TEAMS}"
             " teams)",
             System.GROUPS: f"Groups: the best teams of each group play a final (up to {MAX_TEAMS}"
@@ -136,7 +136,7 @@ class TournamentForm(ResultsForm):
         label="Layouts",
         help_text="Each pairing uses two of these layouts, picked at random.",
         required=False,
-        widget=PlainCheckboxes,
+        widget=FastCheckboxSelect,
     )
     mazes = forms.CharField(
         label="Random mazes",
@@ -219,12 +219,12 @@ class TournamentForm(ResultsForm):
     ) -> None:
         self.course = tournament.course_id if tournament else course
         self.tournament = tournament
-        kwargs["initial"] = kwargs.get("initial") or initial_of(tournament)
+        kwargs["initial"] = kwargs.get("initial") or initial_data(tournament)
         super().__init__(*args, **kwargs)
-        self.standings = offered()
-        self._offer_who_computes()
+        self.backend_statuses = offered_backends()
+        self._set_up_computed_by()
         self.fields["backend"].choices = [  # type: ignore[attr-defined]
-            (one.name, BACKENDS[one.name]) for one in self.standings if _can_be_chosen(one)
+            (one.name, BACKENDS[one.name]) for one in self.backend_statuses if _can_be_chosen(one)
         ]
         # Include teams whose first submission is still being checked. It may be ready by the start.
         has_submitted = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
@@ -241,8 +241,8 @@ class TournamentForm(ResultsForm):
         if tournament is None:
             self.initial.setdefault("layouts", [layout.name for layout in layouts])
 
-    def _offer_who_computes(self) -> None:
-        offered = choices_here()
+    def _set_up_computed_by(self) -> None:
+        offered = computed_by_choices()
         if not offered:
             del self.fields["computed_by"]
             return
@@ -254,14 +254,14 @@ class TournamentForm(ResultsForm):
     @property
     def notes(self) -> list[str]:
         """Messages that explain what each sandbox backend is missing on this server."""
-        return [not_here(one) for one in self.standings if one.missing]
+        return [backend_unavailable_message(one) for one in self.backend_statuses if one.missing]
 
     @property
     def offers_native(self) -> bool:
-        return any(one.name == Backend.NATIVE and one.complete for one in self.standings)
+        return any(one.name == Backend.NATIVE and one.complete for one in self.backend_statuses)
 
     @property
-    def limits_are_wrong(self) -> bool:
+    def has_limit_errors(self) -> bool:
         return any(self[name].errors for name in LIMITS)
 
     @property
@@ -321,14 +321,14 @@ class TournamentForm(ResultsForm):
         if data.get("starts_itself") and data.get("submissions_close_at", True) is None:
             self.add_error("submissions_close_at", "An automatic start needs a deadline.")
         closes: datetime | None = data.get("submissions_close_at")
-        if data.get("starts_itself") and closes and closes < timezone.now() - LONG_AGO:
+        if data.get("starts_itself") and closes and closes < timezone.now() - MAX_DEADLINE_AGE:
             self.add_error(
                 "submissions_close_at",
                 f"{closes:%-d %B %Y} has passed, so the tournament would start at once. Check the"
                 " date, or turn off the automatic start.",
             )
-        problem = wrong_size(self._schedule(), *self._teams())
-        if data.get("starts_itself", True) and problem not in ("", TOO_FEW):
+        problem = size_error(self._schedule(), *self._teams())
+        if data.get("starts_itself", True) and problem not in ("", TOO_FEW_TEAMS):
             self.add_error("system", problem)
 
     def _check_extensions(self, teams: Iterable[Team]) -> None:
@@ -344,7 +344,7 @@ class TournamentForm(ResultsForm):
             )
 
     def clean_name(self) -> str:
-        name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+        name = clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
         same = Tournament.objects.filter(course=self.course, name_key=same_name_key(name))
         if self.tournament is not None:
             same = same.exclude(pk=self.tournament.pk)
@@ -397,11 +397,11 @@ class TournamentForm(ResultsForm):
             **data["shown"],
             "limits": {**DEFAULTS.document(), **limits},
             "counts": data["counts"],
-            **{name: data[name] for name in SOME_FORMS_LACK if name in data},
+            **{name: data[name] for name in REMOVABLE_FIELDS if name in data},
         }
 
 
-def initial_of(tournament: Tournament | None) -> dict[str, Any]:
+def initial_data(tournament: Tournament | None) -> dict[str, Any]:
     if tournament is None:
         return {"backend": settings.SANDBOX}
     mazes = [name for name in tournament.layouts if name.startswith("RANDOM")]
@@ -420,13 +420,13 @@ def initial_of(tournament: Tournament | None) -> dict[str, Any]:
         "mazes": ", ".join(name.removeprefix("RANDOM") for name in mazes),
         "length": tournament.length,
         **vars(tournament.schedule),
-        **results_of(tournament),
+        **initial_visibility(tournament),
         "counts": tournament.counts,
         **tournament.limits,
     }
 
 
-def _can_be_chosen(status: Standing) -> bool:
+def _can_be_chosen(status: BackendStatus) -> bool:
     # The sandbox can be chosen before its image is built. The image is needed only at the start.
     return status.complete or status.name == Backend.WASM
 
@@ -435,7 +435,7 @@ def _layout_label(layout: Layout) -> str:
     return f"{layout.name} ({layout.width}\N{MULTIPLICATION SIGN}{layout.height})"
 
 
-class TakeOutForm(forms.Form):
+class RemoveEntryForm(forms.Form):
     """A request to withdraw or disqualify a team from a tournament."""
 
     state = forms.ChoiceField(
@@ -446,7 +446,7 @@ class TakeOutForm(forms.Form):
 
 
 class ExtensionForm(forms.Form):
-    until = MomentField(
+    until = CourseDateTimeField(
         "New deadline",
         "Leave blank to add the team to the tournament now, with its active submission.",
     )

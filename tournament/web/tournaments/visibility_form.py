@@ -8,10 +8,10 @@ from django import forms
 from django.utils import timezone
 
 from tournament.domain.tournaments.models import HIDDEN, Tournament
-from tournament.web.common.fields import MomentField
+from tournament.web.common.fields import CourseDateTimeField
 
 
-class ResultsForm(forms.Form):
+class VisibilityForm(forms.Form):
     """The visibility of a tournament's results (public, frozen or hidden), and when to publish
     them.
     """
@@ -27,8 +27,8 @@ class ResultsForm(forms.Form):
         required=False,
         widget=forms.RadioSelect,
     )
-    frozen_at = MomentField("Freeze at", "Leave blank to freeze the results now.")
-    public_at = MomentField("Publish at", "Leave blank to publish the results manually.")
+    frozen_at = CourseDateTimeField("Freeze at", "Leave blank to freeze the results now.")
+    public_at = CourseDateTimeField("Publish at", "Leave blank to publish the results manually.")
 
     def clean(self) -> dict[str, Any]:
         data, now = self.cleaned_data, timezone.now()
@@ -46,7 +46,7 @@ class ResultsForm(forms.Form):
         return data
 
 
-def results_of(tournament: Tournament) -> dict[str, Any]:
+def initial_visibility(tournament: Tournament) -> dict[str, Any]:
     """Return the initial data of a `VisibilityForm` for the tournament."""
     until, public_at = tournament.shown_until, tournament.public_at
     if until is None or (public_at and public_at <= timezone.now()):

@@ -7,7 +7,7 @@ from django import forms
 from tournament.domain.accounts.names import clean_title
 from tournament.volunteers.models import MAX_DEVICE_NAME
 
-MAX_REASON = 200
+MAX_REASON_LENGTH = 200
 
 
 class DeviceForm(forms.Form):
@@ -20,7 +20,7 @@ class DeviceForm(forms.Form):
     )
 
     def clean_name(self) -> str:
-        return clean_title(self.cleaned_data["name"], longest=MAX_DEVICE_NAME)
+        return clean_title(self.cleaned_data["name"], max_length=MAX_DEVICE_NAME)
 
 
 class ReasonForm(forms.Form):
@@ -29,4 +29,4 @@ class ReasonForm(forms.Form):
     The reason is stored and shown to the host's owner.
     """
 
-    reason = forms.CharField(max_length=MAX_REASON)
+    reason = forms.CharField(max_length=MAX_REASON_LENGTH)

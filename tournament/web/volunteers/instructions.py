@@ -18,7 +18,7 @@ PLATFORMS = {
     "arm64-apple-darwin": "macOS on Apple processors",
     "windows_arm64": "Windows on ARM processors",
 }
-UNTRIED = {
+UNTESTED_WARNINGS = {
     "aarch64-unknown-linux-gnu": "Tested only in an emulator so far.",
     "windows_x86_64": "Tested only under Wine so far, not on Windows itself.",
     "windows_arm64": "Not yet tested on this kind of computer.",
@@ -28,10 +28,10 @@ UNTRIED = {
 """Caveats about the volunteer app, shown until a host on that platform has returned a
 valid result.
 """
-SERVICE = "sudo systemctl enable --now boinc-client"
-ANYWHERE = "sudo boinccmd"
+ENABLE_SERVICE = "sudo systemctl enable --now boinc-client"
+BOINCCMD = "sudo boinccmd"
 # `boinccmd` reads the client's password from the current directory, so run it in BOINC's own.
-IN_ITS_FOLDER = "sudo sh -c 'cd /var/lib/boinc && boinccmd {}'"
+BOINCCMD_IN_DATA_DIR = "sudo sh -c 'cd /var/lib/boinc && boinccmd {}'"
 
 
 @dataclass(frozen=True)
@@ -55,9 +55,9 @@ class System:
     platforms: tuple[Platform, ...]
 
     @property
-    def is_untried(self) -> bool:
+    def is_untested(self) -> bool:
         """True if the system has a published volunteer app, but none that is known to work."""
-        return bool(self.platforms) and all(one.doubt for one in self.platforms)
+        return bool(self.platforms) and all(one.warning for one in self.platforms)
 
 
 @dataclass(frozen=True)
@@ -72,15 +72,15 @@ class Platform:
     confirmed: int = 0
 
     @property
-    def words(self) -> str:
+    def description(self) -> str:
         return PLATFORMS.get(self.name, self.name)
 
     @property
-    def doubt(self) -> str:
+    def warning(self) -> str:
         """A warning that the app may not work on this platform, or an empty string if it is known
         to work.
         """
-        return "" if self.confirmed else UNTRIED.get(self.name, "")
+        return "" if self.confirmed else UNTESTED_WARNINGS.get(self.name, "")
 
 
 def systems(*, url: str, key: str, platforms: Collection[Platform]) -> list[System]:
@@ -112,7 +112,7 @@ def commands(url: str) -> dict[str, str]:
     """
     operations = {name: f"--project {url} {name}" for name in ("suspend", "resume", "detach")}
     return {
-        name: f"{ANYWHERE} {arguments}"
+        name: f"{BOINCCMD} {arguments}"
         for name, arguments in {**operations, "messages": "--get_messages"}.items()
     }
 
@@ -120,15 +120,15 @@ def commands(url: str) -> dict[str, str]:
 def _debian_steps(attach: str) -> tuple[Step, ...]:
     return (
         Step("debian-install", "Install BOINC", "sudo apt install boinc-client"),
-        Step("debian-attach", "Attach to this project", f"{ANYWHERE} {attach}"),
+        Step("debian-attach", "Attach to this project", f"{BOINCCMD} {attach}"),
     )
 
 
 def _systemd_steps(slug: str, install: str, attach: str) -> tuple[Step, ...]:
     return (
         Step(f"{slug}-install", "Install BOINC", f"sudo {install}"),
-        Step(f"{slug}-start", "Start BOINC now and at every boot", SERVICE),
-        Step(f"{slug}-attach", "Attach to this project", IN_ITS_FOLDER.format(attach)),
+        Step(f"{slug}-start", "Start BOINC now and at every boot", ENABLE_SERVICE),
+        Step(f"{slug}-attach", "Attach to this project", BOINCCMD_IN_DATA_DIR.format(attach)),
     )
 
 

@@ -16,7 +16,7 @@ from .result_phases import Phase
 # Exit statuses that a BOINC client reports when a task was aborted manually.
 EXIT_ABORTED = frozenset({-197, 197, 202, 203})
 EXIT_UNSTARTED_LATE = 200
-UNDER_WAY = {
+PROGRESS_LABELS = {
     ClientState.NEW: "not started yet",
     ClientState.FILES_DOWNLOADING: "downloading files",
     ClientState.FILES_DOWNLOADED: "running",
@@ -26,7 +26,7 @@ UNDER_WAY = {
     ClientState.ABORTED: "aborted, not yet reported",
     ClientState.UPLOAD_FAILED: "upload failed",
 }
-ENDED = {
+PHASE_EXPLANATIONS = {
     Phase.UNSENT: "",
     Phase.CHECKING: "The server is checking that every move is legal.",
     Phase.PROVISIONAL: "Waiting for a second computer to confirm this result.",
@@ -38,18 +38,18 @@ ENDED = {
 }
 
 
-def result_words(result: Result, phase: Phase) -> str:
+def explain_result(result: Result, phase: Phase) -> str:
     """Explain a BOINC result's progress, or why it did not count.
 
     Return an empty string if the phase needs no explanation.
     """
     if phase == Phase.COMPUTING:
-        return UNDER_WAY.get(ClientState(result.client_state), "")
+        return PROGRESS_LABELS.get(ClientState(result.client_state), "")
     if phase == Phase.REFUSED:
         return result.problem or "This result differs from other computers' results for the job."
     if phase == Phase.BROKEN:
         return result.problem or _failure_reason(result)
-    return ENDED[phase]
+    return PHASE_EXPLANATIONS[phase]
 
 
 def _failure_reason(result: Result) -> str:
@@ -68,7 +68,7 @@ def _failure_reason(result: Result) -> str:
     return "The volunteer app stopped with an error."
 
 
-def trust_words(host: Host, *, admitted: bool) -> str:
+def explain_trust(host: Host, *, admitted: bool) -> str:
     """Explain whether and when the host's results are accepted. Runs no queries."""
     if host.is_server:
         return "Results computed by this server are accepted without confirmation."

@@ -35,7 +35,7 @@ class Attempt:
 
 
 @dataclass(frozen=True)
-class Waiting:
+class WaitingWorkunit:
     """The facts about a BOINC workunit that determine why it is waiting.
 
     `excluded` contains the IDs of the users who must not compute the workunit. `has_program` is
@@ -69,7 +69,7 @@ class Shortage(Enum):
 
 
 @dataclass(frozen=True)
-class Present:
+class OnlineHost:
     """A host that has contacted the server recently, is allowed to compute, and is not blocked."""
 
     owner: int
@@ -77,7 +77,7 @@ class Present:
     busy: bool = False
 
 
-def why_it_waits(workunit: Waiting, present: Sequence[Present], *, master: bool) -> str:
+def explain_wait(workunit: WaitingWorkunit, present: Sequence[OnlineHost], *, master: bool) -> str:
     """Return a sentence, without a full stop, that explains why the workunit is waiting.
 
     Return an empty string if the workunit is not waiting. `present` lists the online hosts that may
@@ -114,13 +114,13 @@ def why_it_waits(workunit: Waiting, present: Sequence[Present], *, master: bool)
     return _unsent_reason(workunit, present)
 
 
-def _in_progress_reason(workunit: Waiting) -> str:
+def _in_progress_reason(workunit: WaitingWorkunit) -> str:
     if any(attempt.phase == Phase.PROVISIONAL for attempt in workunit.attempts):
         return "Another host is confirming the provisional result"
     return ""
 
 
-def _trusted_host_reason(present: Sequence[Present], master: bool) -> str:
+def _trusted_host_reason(present: Sequence[OnlineHost], master: bool) -> str:
     if master:
         return "Waiting for confirmation by this server or a trusted host"
     if any(host.trusted for host in present):
@@ -134,7 +134,7 @@ def _trusted_host_reason(present: Sequence[Present], master: bool) -> str:
     )
 
 
-def shortage(workunit: Waiting, present: Sequence[Present]) -> Shortage | None:
+def shortage(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> Shortage | None:
     """Return the reason why none of the `present` hosts may take the workunit, or None
     if one may.
     """
@@ -149,18 +149,18 @@ def shortage(workunit: Waiting, present: Sequence[Present]) -> Shortage | None:
     return None if _untried_hosts(workunit, present) else Shortage.NO_SECOND_OWNER
 
 
-def _eligible_hosts(workunit: Waiting, present: Sequence[Present]) -> list[Present]:
+def _eligible_hosts(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> list[OnlineHost]:
     able = [host for host in present if host.trusted or workunit.reach != Reach.TRUSTED]
     return [host for host in able if host.owner not in workunit.excluded]
 
 
-def _untried_hosts(workunit: Waiting, present: Sequence[Present]) -> list[Present]:
+def _untried_hosts(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> list[OnlineHost]:
     """Return the eligible hosts whose owners have not yet been sent the workunit."""
     had = {attempt.owner for attempt in workunit.attempts if attempt.owner}
     return [host for host in _eligible_hosts(workunit, present) if host.owner not in had]
 
 
-def _unsent_reason(workunit: Waiting, present: Sequence[Present]) -> str:
+def _unsent_reason(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> str:
     """Explain why a workunit that is open to volunteers' hosts has not been sent to one yet."""
     match shortage(workunit, present):
         case Shortage.NO_APP:
@@ -181,7 +181,7 @@ def _unsent_reason(workunit: Waiting, present: Sequence[Present]) -> str:
     return "Will be sent to the next host that asks for work"
 
 
-def _second_owner_reason(workunit: Waiting, owners: set[int]) -> str:
+def _second_owner_reason(workunit: WaitingWorkunit, owners: set[int]) -> str:
     kept = {attempt.owner for attempt in workunit.attempts if attempt.phase not in _LOST}
     if owners <= kept:
         return (

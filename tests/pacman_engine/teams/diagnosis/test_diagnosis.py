@@ -8,18 +8,18 @@ import pytest
 
 from pacman_engine.cli.report import print_fault
 from pacman_engine.faults import FaultKind
-from pacman_engine.teams.diagnosis.hint_codes import MAX_HINT, HintCode, parse_hint
+from pacman_engine.teams.diagnosis.hint_codes import MAX_HINT_LENGTH, HintCode, parse_hint
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.diagnosis.newer_python import SANDBOX_PYTHON
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.runners.inprocess import InProcessTeam
-from pacman_engine.teams.runners.wasm import IsolatedTeam
+from pacman_engine.teams.runners.wasm import WasmTeam
 from pacman_engine.teams.upload.archive import ArchiveError, read_upload
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pacman_engine.teams.upload.errors import shown_apart
+from pacman_engine.teams.upload.errors import quote_names
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from tests.pacman_engine.teams.conftest import PREAMBLE, assert_hint, fault_of, setup
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 def team_of(source, files=None):
@@ -30,7 +30,7 @@ def team_of(source, files=None):
 def load_fault(source, files=None):
     team = InProcessTeam(team_of(source, files), setup())
     try:
-        return fault_of(lambda: team.load(PLENTY))
+        return fault_of(lambda: team.load(LONG_TIMEOUT))
     finally:
         team.close()
 
@@ -133,9 +133,9 @@ def test_code_for_a_newer_python_gets_a_hint_with_both_versions(minor, source):
 def test_the_sandbox_version_in_hints_is_that_of_the_image(runtime_image):
     def load():
         source = "import sys\nraise Exception(sys.version_info[:2])"
-        team = IsolatedTeam(runtime_image, team_of(source), setup())
+        team = WasmTeam(runtime_image, team_of(source), setup())
         try:
-            return fault_of(lambda: team.load(PLENTY))
+            return fault_of(lambda: team.load(LONG_TIMEOUT))
         finally:
             team.close()
 
@@ -199,7 +199,7 @@ def test_a_rejection_points_to_a_create_team_line_with_a_stray_prefix(prefix):
 
 @pytest.mark.parametrize("pattern", ["{0}/{1}.png", "{1}/{0}.png", "{0}/{1}/{0}.png"])
 def test_long_names_stay_distinct_and_short(pattern):
-    names = shown_apart([pattern.format("folder" * 500, part) for part in ("a", "b1", "b2")])
+    names = quote_names([pattern.format("folder" * 500, part) for part in ("a", "b1", "b2")])
     assert len(set(names)) == 3
     assert all(len(name) < 150 and name.endswith(".png'") for name in names)
 
@@ -219,7 +219,7 @@ def test_a_hint_always_fits_into_a_result():
         for n in range(20)
     )
     fault = TeamFault(FaultKind.LOAD, "x", error="ModuleNotFoundError", module="a", missing=missing)
-    assert len(hint_for(fault)) == MAX_HINT
+    assert len(hint_for(fault)) == MAX_HINT_LENGTH
     assert_hint(hint_for(fault), "missing-module")
 
 

@@ -9,38 +9,46 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.cli.report import print_output
-from pacman_engine.clock import Clock, Overtime
+from pacman_engine.clock import Clock, TimeLimitExceeded
 from pacman_engine.faults import FaultKind
-from pacman_engine.match_log import TeamLog, opened_log, stored_log
+from pacman_engine.match_log import TeamLog, log_for_display, stored_log
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
 from pacman_engine.teams.interface import Output
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.runners.rpc_client import fault_in, too_slow
-from pymw_bridge.interpreter.guest.scheduler import BESIDE, ENDED
-from pymw_bridge.interpreter.guest.threads import TOO_LONG
-from pymw_bridge.interpreter.traps import Ending, verdict
+from pacman_engine.teams.runners.rpc_client import fault_in, timeout_fault
+from pymw_bridge.interpreter.guest.scheduler import BLOCKED_THREAD_MESSAGE, TERMINATED_MESSAGE
+from pymw_bridge.interpreter.guest.threads import TIME_LIMIT_MESSAGE
+from pymw_bridge.interpreter.traps import TrapInfo, classify_trap
 
 
 def overtime(limits: TimeLimits, *moves: float) -> str:
     clock = Clock(limits)
     for seconds in moves[:-1]:
-        clock.moved(2, seconds)
-    with pytest.raises(Overtime) as raised:
-        clock.moved(2, moves[-1])
+        clock.record_move(2, seconds)
+    with pytest.raises(TimeLimitExceeded) as raised:
+        clock.record_move(2, moves[-1])
     return raised.value.fault.message
 
 
 def trap(error: str, refused: str = "") -> str:
-    return str(verdict(Ending(error, left=1, spent=1, refused=refused)))
+    return str(classify_trap(TrapInfo(error, left=1, spent=1, refused=refused)))
 
 
 # The message that the code produces, its recorded text, and a fact in its readable version.
 MESSAGES = [
-    (Clock(TimeLimits()).interrupted(0).message, "The move was not done after 3 s.", "than 3 s"),
-    (too_slow("load", 15, 15).message, "Loading the file was not done after 15.0 s.", "than 15 s"),
-    (too_slow("create", 10, 10).message, "createTeam was not done after 10.0 s.", "than 10 s"),
-    (too_slow("start", 4.5, 5).message, "registerInitialState was not done after 4.5 s.", "4.5 s"),
-    (too_slow("final", 3, 3).message, "final was not done after 3.0 s.", "final()"),
+    (Clock(TimeLimits()).record_timeout(0).message, "The move was not done after 3 s.", "than 3 s"),
+    (
+        timeout_fault("load", 15, 15).message,
+        "Loading the file was not done after 15.0 s.",
+        "than 15 s",
+    ),
+    (timeout_fault("create", 10, 10).message, "createTeam was not done after 10.0 s.", "than 10 s"),
+    (
+        timeout_fault("start", 4.5, 5).message,
+        "registerInitialState was not done after 4.5 s.",
+        "4.5 s",
+    ),
+    (timeout_fault("final", 3, 3).message, "final was not done after 3.0 s.", "final()"),
     (overtime(TimeLimits(), 3.5), "The move took 3.50 s; 3 s are allowed.", "3.50 s"),
     (overtime(TimeLimits(), 2, 2, 2), "This was move number 3 that took more than 1 s.", "1 s"),
     (
@@ -82,14 +90,16 @@ def test_an_agents_own_exception_is_shown_as_it_is() -> None:
 
 
 def test_a_log_is_stored_as_recorded_and_opened_as_readable() -> None:
-    log, fault = TeamLog(), Clock(TimeLimits()).interrupted(0)
+    log, fault = TeamLog(), Clock(TimeLimits()).record_timeout(0)
     log.fault(fault, 0, 0)
     stored = stored_log(log.document(), by_call=True)
-    assert opened_log(stored)["fault"]["message"].startswith("Timed out")
+    assert log_for_display(stored)["fault"]["message"].startswith("Timed out")
     assert stored["fault"]["message"] == fault.message
 
 
-@pytest.mark.parametrize("recorded", [BESIDE, ENDED, TOO_LONG])
+@pytest.mark.parametrize(
+    "recorded", [BLOCKED_THREAD_MESSAGE, TERMINATED_MESSAGE, TIME_LIMIT_MESSAGE]
+)
 def test_a_message_about_threads_is_readable_as_a_fault_and_in_stderr(
     recorded: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -103,7 +113,7 @@ def test_a_message_about_threads_is_readable_as_a_fault_and_in_stderr(
     log.printed(Output("", recorded, False, (call,)))
     for by_call in (False, True):
         stored = stored_log(log.document(), by_call=by_call)
-        assert opened_log(stored)["stderr"] == readable
+        assert log_for_display(stored)["stderr"] == readable
         assert recorded in str(stored)
     print_output("red", log.document())
     assert readable in capsys.readouterr().out

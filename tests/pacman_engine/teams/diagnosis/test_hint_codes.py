@@ -8,7 +8,7 @@ import pytest
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.hint_codes import (
-    MAX_HINT,
+    MAX_HINT_LENGTH,
     Hint,
     HintCode,
     format_hint,
@@ -24,13 +24,16 @@ def test_every_code_is_kebab_case_and_can_be_read_back() -> None:
         assert parse_hint(format_hint(Hint(code, "Use grid[x] [y]."))) == (code, "Use grid[x] [y].")
 
 
-@pytest.mark.parametrize("length", [MAX_HINT - 14, MAX_HINT - 13, MAX_HINT - 12, 5 * MAX_HINT])
+@pytest.mark.parametrize(
+    "length",
+    [MAX_HINT_LENGTH - 14, MAX_HINT_LENGTH - 13, MAX_HINT_LENGTH - 12, 5 * MAX_HINT_LENGTH],
+)
 def test_a_long_hint_loses_text_but_not_its_code(length: int) -> None:
     stored = format_hint(Hint(HintCode.EMPTY_LIST, "x" * length))
-    assert len(stored) <= MAX_HINT
+    assert len(stored) <= MAX_HINT_LENGTH
     code, text = parse_hint(stored)
     assert code is HintCode.EMPTY_LIST
-    assert text.endswith("…") == (length + len(" [empty-list]") > MAX_HINT)
+    assert text.endswith("…") == (length + len(" [empty-list]") > MAX_HINT_LENGTH)
 
 
 @pytest.mark.parametrize(

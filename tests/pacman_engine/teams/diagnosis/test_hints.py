@@ -8,8 +8,8 @@ from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.interface import TeamFault
-from pacman_engine.teams.runners.rpc_client import too_slow
-from pymw_bridge.interpreter.guest.scheduler import BESIDE, ENDED
+from pacman_engine.teams.runners.rpc_client import timeout_fault
+from pymw_bridge.interpreter.guest.scheduler import BLOCKED_THREAD_MESSAGE, TERMINATED_MESSAGE
 from tests.pacman_engine.teams.conftest import assert_hint
 
 CRASHES = {
@@ -24,8 +24,8 @@ CRASHES = {
     "RecursionError: maximum recursion depth exceeded": "recursion-too-deep",
     "SystemExit: 1": "missing-method raiseNotDefined",
     "SystemExit: SIGALRM came, and no handler was set for it": "unhandled-alarm signal.signal",
-    f"RuntimeError: {BESIDE}": "no-concurrency",
-    f"RuntimeError: {ENDED}": "no-concurrency",
+    f"RuntimeError: {BLOCKED_THREAD_MESSAGE}": "no-concurrency",
+    f"RuntimeError: {TERMINATED_MESSAGE}": "no-concurrency",
     "FileNotFoundError: [Errno 2] No such file or directory: 'w.txt'": "file-not-found",
     "PermissionError: [Errno 13] Permission denied: '/tmp/x'": "file-not-allowed",
     "SyntaxError: Missing parentheses in call to 'print'": "python-2-syntax 2to3",
@@ -291,4 +291,4 @@ def test_the_hint_for_a_move_timeout_mentions_threads():
 
 
 def test_a_timeout_in_create_team_is_not_blamed_on_its_result():
-    assert_hint(hint_for(too_slow("create", 15.0, 15.0)), "slow-start createTeam")
+    assert_hint(hint_for(timeout_fault("create", 15.0, 15.0)), "slow-start createTeam")

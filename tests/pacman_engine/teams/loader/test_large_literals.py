@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.teams.loader.large_literals import LARGE, TableLoader, without_tables
+from pacman_engine.teams.loader.large_literals import (
+    LARGE_SOURCE_SIZE,
+    TableLoader,
+    extract_large_literals,
+)
 
-ROWS = [f"(({n}, 'a}},b'), North): {n / 2}" for n in range(LARGE // 20)]
-NUMBERS = ", ".join(map(str, range(LARGE // 5)))
+ROWS = [f"(({n}, 'a}},b'), North): {n / 2}" for n in range(LARGE_SOURCE_SIZE // 20)]
+NUMBERS = ", ".join(map(str, range(LARGE_SOURCE_SIZE // 5)))
 SPLITTABLE = {
     "a dictionary": f"{{{', '.join(ROWS)}}}",
     "one with a row a line, and comments": "{  # don't {\n    "
@@ -19,8 +23,8 @@ SPLITTABLE = {
     "a set": f"{{{NUMBERS}}}",
 }
 UNSPLITTABLE = {
-    "a comprehension": f"[(a, b) for a, b in [{', '.join(['(1, 2)'] * (LARGE // 8))}]]",
-    "a function": f"[{', '.join(['lambda a, b: a'] * (LARGE // 15))}]",
+    "a comprehension": f"[(a, b) for a, b in [{', '.join(['(1, 2)'] * (LARGE_SOURCE_SIZE // 8))}]]",
+    "a function": f"[{', '.join(['lambda a, b: a'] * (LARGE_SOURCE_SIZE // 15))}]",
 }
 
 
@@ -37,7 +41,7 @@ def run(source, path):
 
 @pytest.mark.parametrize("literal", SPLITTABLE.values(), ids=SPLITTABLE)
 def test_a_large_literal_is_the_same_in_pieces(tmp_path, literal):
-    short, found = without_tables(source_of(literal))
+    short, found = extract_large_literals(source_of(literal))
     assert len(short) < len(literal) / 10
     assert len(found[0][1]) > 2
     module = run(source_of(literal), tmp_path / "learnt.py")

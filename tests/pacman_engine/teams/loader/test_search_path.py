@@ -13,7 +13,7 @@ from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from tests.pacman_engine.teams.conftest import setup
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 MAIN = """
 import json, os, sys
@@ -152,7 +152,7 @@ def loaded(backend, main, source, files):
     def load():
         team, fault = opener(backend, archive)(setup()), None
         try:
-            team.load(PLENTY)
+            team.load(LONG_TIMEOUT)
         except TeamFault as error:
             fault = error
         finally:

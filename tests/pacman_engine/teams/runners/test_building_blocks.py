@@ -23,7 +23,7 @@ from pacman_engine.teams.runners.wire import (
     state_message,
 )
 from pymw_bridge.interpreter.native.frames import BadFrame, FrameBuffer, pack
-from pymw_bridge.interpreter.output_buffer import Captured
+from pymw_bridge.interpreter.output_buffer import OutputBuffer
 
 TINY = "%%%%%%%%%%%%\n%1  .  .  2%\n%3 o    o 4%\n%%%%%%%%%%%%"
 TINY_OBSERVATION = (
@@ -90,7 +90,7 @@ def test_an_observation_is_small():
 @given(st.lists(st.binary(max_size=30), max_size=20))
 @settings(max_examples=50)
 def test_captured_output_keeps_head_tail_and_total_size(pieces):
-    kept = Captured(40)
+    kept = OutputBuffer(40)
     for piece in pieces:
         kept.feed(piece)
     whole = b"".join(pieces)

@@ -18,10 +18,10 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.replay import Winner, verify
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import Bystander
+from pacman_engine.teams.check_teams import IdleTeam
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from tests.pacman_engine.teams.conftest import PREAMBLE, archive_of, assert_hint, attacker, setup
-from tests.timeouts import PATIENT
+from tests.timeouts import GENEROUS_LIMITS
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 
@@ -35,10 +35,10 @@ def played(archive, limits=None, side=Side.RED, backend="process"):
     Agent 0 moves first.
     """
     team = Contestant("team", opener(backend, archive), {})
-    nobody = Contestant("nobody", Bystander, {})
+    nobody = Contestant("nobody", IdleTeam, {})
     spec = MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, 12)
     pair = (team, nobody) if side is Side.RED else (nobody, team)
-    record = play_match(spec, *pair, limits=limits or PATIENT)
+    record = play_match(spec, *pair, limits=limits or GENEROUS_LIMITS)
     assert verify(record.replay) == []
     assert record.logs[Side.BLUE if side is Side.RED else Side.RED]["fault"] is None
     return record.replay, record.logs[side]
@@ -397,7 +397,7 @@ SHORT = {"move_time": {"move": 0.3}, "final": {"final": 0.3}}
 @pytest.mark.parametrize("place", HANGS)
 def test_a_hanging_team_forfeits_even_if_it_catches_every_exception(place, backend):
     team, kind, move = HANGS[place]
-    limits = replace(PATIENT, **SHORT.get(kind, {"startup": 3.0}))
+    limits = replace(GENEROUS_LIMITS, **SHORT.get(kind, {"startup": 3.0}))
     replay, log = played(team, limits, backend=backend)
     (fault,) = replay["faults"]
     assert (fault["kind"], fault["agent"], fault["move"]) == (kind, 0, move)
@@ -408,7 +408,7 @@ def test_a_hanging_team_forfeits_even_if_it_catches_every_exception(place, backe
 
 @pytest.mark.parametrize("backend", BACKENDS)
 def test_slow_moves_are_distinguished_from_a_hanging_move(backend):
-    limits = replace(PATIENT, warning=0.05, warnings=2)
+    limits = replace(GENEROUS_LIMITS, warning=0.05, warnings=2)
     replay, log = played(attacker("time.sleep(0.1); return 'Stop'"), limits, backend=backend)
     assert replay["faults"] == [{"team": "red", "agent": 0, "move": 4, "kind": "warnings"}]
     assert [slow["move"] for slow in log["warnings"]] == [0, 2, 4]

@@ -15,10 +15,10 @@ from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.diagnosis.tracebacks import describe
 from pacman_engine.teams.interface import TeamFault
-from pacman_engine.teams.runners.wasm import IsolatedTeam
+from pacman_engine.teams.runners.wasm import WasmTeam
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from tests.pacman_engine.teams.conftest import archive_of, initial, observation, setup
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 # The team first fills all but a few megabytes, so that each test case runs out of memory quickly.
 TEAM = """
@@ -91,15 +91,15 @@ def fault_in(source):
     archive = archive_of(source)
 
     def play():
-        team = IsolatedTeam(current_image(), archive, setup())
+        team = WasmTeam(current_image(), archive, setup())
         try:
-            team.load(PLENTY)
-            team.create(PLENTY)
-            team.start(0, initial(), PLENTY)
+            team.load(LONG_TIMEOUT)
+            team.create(LONG_TIMEOUT)
+            team.start(0, initial(), LONG_TIMEOUT)
             for number in range(60):
                 seen = observation()
                 seen.state.score = 10 ** (50 * number)  # give every request a different length
-                team.act(0, seen, PLENTY)
+                team.act(0, seen, LONG_TIMEOUT)
         except TeamFault as fault:
             return fault
         finally:

@@ -31,7 +31,7 @@ from tests.pacman_engine.teams.conftest import (
     observation,
     setup,
 )
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 pytestmark = pytest.mark.system
 
@@ -41,7 +41,7 @@ WITHOUT_NAMESPACES = tuple(layer for layer in LAYERS if layer != "namespaces")
 
 def test_an_agent_plays_with_all_isolation_layers(play):
     team = play.ready(attacker("return 'North'"))
-    answers = [team.act(0, observation(), PLENTY) for _ in range(20)]
+    answers = [team.act(0, observation(), LONG_TIMEOUT) for _ in range(20)]
     assert {action for action, _ in answers} == {"North"}
     assert sum(seconds for _, seconds in answers) > 0
 
@@ -49,9 +49,9 @@ def test_an_agent_plays_with_all_isolation_layers(play):
 def test_both_agents_of_a_team_share_one_process(play):
     team = play.ready(attacker("agent.shared = vars(sys).setdefault('shared', []) + [agent.index]\n"
                                "sys.shared = agent.shared\nreturn str(agent.shared)"))  # fmt: skip
-    team.start(2, initial(), PLENTY)
-    assert team.act(0, observation(), PLENTY)[0] == "[0]"
-    assert team.act(2, observation(2), PLENTY)[0] == "[0, 2]"
+    team.start(2, initial(), LONG_TIMEOUT)
+    assert team.act(0, observation(), LONG_TIMEOUT)[0] == "[0]"
+    assert team.act(2, observation(2), LONG_TIMEOUT)[0] == "[0, 2]"
 
 
 # Faults that end a team.
@@ -75,8 +75,8 @@ def test_both_agents_of_a_team_share_one_process(play):
 def test_a_start_up_failure_has_the_fault_kind_of_its_phase(play, source, call, kind):
     team = play.open(archive_of(source))
     if call == "create":
-        team.load(PLENTY)
-    seconds = 0.5 if "while True" in source else PLENTY
+        team.load(LONG_TIMEOUT)
+    seconds = 0.5 if "while True" in source else LONG_TIMEOUT
     assert fault_of(lambda: getattr(team, call)(seconds)).kind is kind
 
 
@@ -84,8 +84,8 @@ def test_register_initial_state_is_bounded_too(play):
     team = play.open(
         archive_of(PREAMBLE + "    def registerInitialState(self, state):\n        while 1: pass\n")
     )
-    team.load(PLENTY)
-    team.create(PLENTY)
+    team.load(LONG_TIMEOUT)
+    team.create(LONG_TIMEOUT)
     assert fault_of(lambda: team.start(0, initial(), 0.3)).kind is FaultKind.START
 
 
@@ -159,7 +159,7 @@ def test_a_team_that_timed_out_gets_no_further_requests(play):
     with pytest.raises(TeamFault):
         team.act(0, observation(), 0.05)
     with pytest.raises(HostFault, match="not yet answered"):
-        team.ask(["written", {}], PLENTY)
+        team.ask(["written", {}], LONG_TIMEOUT)
 
 
 @pytest.mark.parametrize(
@@ -181,22 +181,22 @@ def test_faults_after_the_end_are_all_of_kind_final(play, body):
 def test_an_answer_sent_in_advance_is_a_bad_reply(play):
     forged = """b'\\0\\0\\0\\x11[4,{"ok":"Stop"}]'"""
     team = play.ready(attacker(WRITE_EVERYWHERE.format(data=forged)))
-    assert team.act(0, observation(), PLENTY)[0] == "Stop"
-    assert fault_of(lambda: team.act(0, observation(), PLENTY)).kind is FaultKind.REPLY
+    assert team.act(0, observation(), LONG_TIMEOUT)[0] == "Stop"
+    assert fault_of(lambda: team.act(0, observation(), LONG_TIMEOUT)).kind is FaultKind.REPLY
 
 
 def test_an_agent_that_only_misbehaves_later_loses_only_then(play):
     body = "agent.n = getattr(agent, 'n', 0) + 1\nif agent.n > 2: os._exit(1)\nreturn 'Stop'"
     team = play.ready(attacker(body))
-    assert [team.act(0, observation(), PLENTY)[0] for _ in range(2)] == ["Stop", "Stop"]
-    assert fault_of(lambda: team.act(0, observation(), PLENTY)).kind is FaultKind.EXIT
+    assert [team.act(0, observation(), LONG_TIMEOUT)[0] for _ in range(2)] == ["Stop", "Stop"]
+    assert fault_of(lambda: team.act(0, observation(), LONG_TIMEOUT)).kind is FaultKind.EXIT
 
 
 def test_a_process_that_is_killed_from_outside_is_the_hosts_fault(play):
     team = play.ready(attacker("return 'Stop'"))
     os.kill(team.cell.process.number, signal.SIGKILL)
     with pytest.raises(HostFault, match="killed by another program"):
-        team.act(0, observation(), PLENTY)
+        team.act(0, observation(), LONG_TIMEOUT)
 
 
 def test_a_match_without_processor_time_has_no_result(play, monkeypatch):
@@ -204,7 +204,7 @@ def test_a_match_without_processor_time_has_no_result(play, monkeypatch):
     monkeypatch.setattr(team.cell._channel, "_wall_cap", lambda seconds: 0.1)
     monkeypatch.setattr(team.cell._stopwatch, "seconds", lambda: 0.0)
     with pytest.raises(HostFault, match="overloaded"):
-        team.act(0, observation(), PLENTY)
+        team.act(0, observation(), LONG_TIMEOUT)
 
 
 def test_the_cpu_rlimit_exceeds_the_time_that_the_rules_allow(play):
@@ -252,15 +252,15 @@ def test_random_and_sets_are_the_same_in_every_run(play):
 def test_a_team_sees_nothing_of_another(play):
     first, second = (play.ready(attacker("open('mine', 'w'); return str(os.listdir('.'))"))
                      for _ in range(2))  # fmt: skip
-    assert "mine" in first.act(0, observation(), PLENTY)[0]
-    assert second.act(0, observation(), PLENTY)[0].count("mine") == 1
+    assert "mine" in first.act(0, observation(), LONG_TIMEOUT)[0]
+    assert second.act(0, observation(), LONG_TIMEOUT)[0].count("mine") == 1
 
 
 # Fault details.
 
 
 def test_a_missing_module_is_named(play):
-    fault = fault_of(lambda: play.open(archive_of("import numpy as np\nnp.e")).load(PLENTY))
+    fault = fault_of(lambda: play.open(archive_of("import numpy as np\nnp.e")).load(LONG_TIMEOUT))
     assert (fault.kind, fault.error) == (FaultKind.LOAD, "ModuleNotFoundError")
     assert fault.module == "numpy"
 
@@ -287,7 +287,7 @@ def test_of_the_framework_only_the_frame_that_raised_is_shown(play):
 
 def test_a_syntax_error_is_shown_with_its_line(play):
     team = play.open(archive_of("x = 1\n\nprint 'hello'\n"))
-    fault = fault_of(lambda: team.load(PLENTY))
+    fault = fault_of(lambda: team.load(LONG_TIMEOUT))
     last = fault.traceback[-1]
     assert (last["file"], last["line"], last["code"]) == ("myTeam.py", 3, "print 'hello'")
     assert fault.error == "SyntaxError"
@@ -323,7 +323,7 @@ def test_packages_that_the_operator_installed_can_be_imported(play, monkeypatch,
         return fastmath.word
     """
     team = play.ready(attacker(body), layers=layers)
-    assert team.act(0, observation(), PLENTY)[0] == "North"
+    assert team.act(0, observation(), LONG_TIMEOUT)[0] == "North"
 
 
 def test_a_missing_packages_folder_is_reported(monkeypatch, tmp_path):
@@ -353,7 +353,7 @@ def test_a_missing_layer_disables_native_but_not_process(
         require_backend("native")
     team = opener("process", attacker("return 'North'"))(setup())
     play.teams.append(team)
-    team.load(PLENTY)
+    team.load(LONG_TIMEOUT)
     assert len(team.cell.layers) == len(LAYERS) - 1
 
 
@@ -363,7 +363,7 @@ def test_process_needs_nothing_of_linux(play, monkeypatch):
     monkeypatch.delattr(os, "pidfd_open")
     team = opener("process", attacker("return 'North'"))(setup())
     play.teams.append(team)
-    team.load(PLENTY)
+    team.load(LONG_TIMEOUT)
     assert team.cell.layers == ("limits", "user")
 
 
@@ -376,7 +376,7 @@ def test_where_the_jail_cannot_be_built_nothing_runs(monkeypatch):
     monkeypatch.setattr(bubblewrap, "NAMESPACES", spaces)
     team = JailedTeam(attacker("return 'Stop'"), setup())
     with pytest.raises(BackendUnavailable, match=r"net namespace.*wasm"):
-        team.load(PLENTY)
+        team.load(LONG_TIMEOUT)
     team.close()
 
 

@@ -7,16 +7,16 @@ import json
 import pytest
 
 from pacman_engine.debug_draw import read_drawing
-from pacman_engine.match_log import opened_log, stored_log
+from pacman_engine.match_log import log_for_display, stored_log
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.replay import MAX_LENGTH
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import Bystander
+from pacman_engine.teams.check_teams import IdleTeam
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.runners.output import OUTPUT_BYTES, ROOM, OutputByCall
+from pacman_engine.teams.runners.output import CAPACITY, OUTPUT_BYTES, OutputByCall
 from tests.pacman_engine.teams.conftest import archive_of, setup
-from tests.timeouts import PATIENT, PLENTY
+from tests.timeouts import GENEROUS_LIMITS, LONG_TIMEOUT
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 
@@ -46,11 +46,11 @@ class Agent(CaptureAgent):
 """
 
 
-def played(source, backend="none", limits=PATIENT, length=8):
+def played(source, backend="none", limits=GENEROUS_LIMITS, length=8):
     """Play the team in `source` as red against an idle team, and return the match record."""
     team = Contestant("team", opener(backend, archive_of(source)), {})
     spec = MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, length)
-    return play_match(spec, team, Contestant("nobody", Bystander, {}), limits=limits)
+    return play_match(spec, team, Contestant("nobody", IdleTeam, {}), limits=limits)
 
 
 @pytest.mark.parametrize("backend", ["wasm", "native", "process", "none"])
@@ -96,7 +96,7 @@ class Agent(CaptureAgent):
 @pytest.mark.slow
 @pytest.mark.parametrize("backend", ["wasm", "native"])
 def test_a_timed_out_move_keeps_its_output_and_drawings(backend):
-    record = played(ENDLESS_MOVE, backend, TimeLimits(startup=PLENTY, move=0.5))
+    record = played(ENDLESS_MOVE, backend, TimeLimits(startup=LONG_TIMEOUT, move=0.5))
     assert record.replay["faults"][0]["kind"] == "move_time"
     (call,) = record.logs["red"]["calls"]
     assert (call["call"], call["stdout"]) == ("act", "I begin\n")
@@ -126,14 +126,14 @@ def test_a_constant_flood_keeps_the_start_and_end_of_each_move():
     assert len(calls) == 600
     assert all(call["stdout"].startswith("the first") for call in calls)
     assert all(call["stdout"].endswith("the last") for call in calls)
-    assert len(json.dumps(calls)) < ROOM + 600 * 200
+    assert len(json.dumps(calls)) < CAPACITY + 600 * 200
 
 
 @pytest.mark.parametrize("piece", [b"\x01", b"\xff", "ż".encode(), "🙂".encode(), b'"'])
 def test_the_output_limit_applies_to_the_json_encoded_size(piece):
     calls = by_call([piece * 10**5] * 40, length=80)
     texts = [len(json.dumps(call["stdout"])) for call in calls]
-    assert sum(texts) <= ROOM + 2 * len(texts)
+    assert sum(texts) <= CAPACITY + 2 * len(texts)
     assert min(texts) > 1_000
 
 
@@ -148,10 +148,10 @@ def test_large_drawings_in_every_move_are_all_kept():
 
 def test_a_log_survives_storing_and_opening():
     log = played(CHATTY).logs["red"]
-    assert opened_log(stored_log(log, by_call=True)) == log
+    assert log_for_display(stored_log(log, by_call=True)) == log
     former = stored_log(log, by_call=False)
     assert "calls" not in former
-    assert opened_log(former) == {**log, "calls": []}
+    assert log_for_display(former) == {**log, "calls": []}
 
 
 def test_output_joined_from_all_calls_is_also_limited():
@@ -160,7 +160,7 @@ def test_output_joined_from_all_calls_is_also_limited():
         output.begin("act", 0, number)
         output.outputs.keep(1, b"x" * 10**5)
     calls = list(output.so_far().calls)
-    whole = opened_log({"calls": calls})
+    whole = log_for_display({"calls": calls})
     assert whole["truncated"]
     assert len(whole["stdout"]) < 2 * OUTPUT_BYTES + 100
 

@@ -9,15 +9,20 @@ import pytest
 from pacman_engine.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 from pymw_bridge.interpreter.native.stopwatch import Stopwatch
-from tests.pacman_engine.teams.conftest import WORK, attacker, check_waiting_is_free, observation
-from tests.timeouts import PLENTY
+from tests.pacman_engine.teams.conftest import (
+    WORK,
+    assert_cpu_wait_is_not_charged,
+    attacker,
+    observation,
+)
+from tests.timeouts import LONG_TIMEOUT
 
 
 @pytest.mark.system
 def test_waiting_for_a_processor_is_not_the_agents_time(play, crowd):
     team = play.ready(attacker(WORK))
     crowd(team.cell.process.number)
-    check_waiting_is_free(team)
+    assert_cpu_wait_is_not_charged(team)
 
 
 @pytest.mark.system
@@ -32,7 +37,7 @@ def test_in_impatient_mode_waiting_counts_too(play, crowd):
 @pytest.mark.system
 def test_sleeping_is_the_agents_time(play):
     team = play.ready(attacker("time.sleep(0.3); return 'Stop'"))
-    assert team.act(0, observation(), PLENTY)[1] > 0.29
+    assert team.act(0, observation(), LONG_TIMEOUT)[1] > 0.29
 
 
 def test_wall_time_is_used_without_scheduler_statistics(monkeypatch):
@@ -61,16 +66,16 @@ def watched(monkeypatch):
 
 def test_the_reading_is_inexact_while_a_wait_is_in_progress(watched):
     watch, readings = watched
-    assert [watch.exact(), watch.exact()] == [False, False]
+    assert [watch.is_exact(), watch.is_exact()] == [False, False]
     readings["counts"] = (1.5, 2.0)  # the process has run, so its wait is over
-    assert watch.exact()
-    assert not watch.exact()  # the process may be waiting again
+    assert watch.is_exact()
+    assert not watch.is_exact()  # the process may be waiting again
 
 
 def test_the_reading_is_exact_for_a_sleeping_process(watched):
     watch, readings = watched
     readings["ready"] = False
-    assert watch.exact()
+    assert watch.is_exact()
 
 
 @pytest.mark.system

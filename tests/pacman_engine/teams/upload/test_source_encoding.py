@@ -8,7 +8,7 @@ import time
 import pytest
 
 from pacman_engine.teams.upload.errors import ArchiveError
-from pacman_engine.teams.upload.source_encoding import readable
+from pacman_engine.teams.upload.source_encoding import normalise_source
 
 SOURCE = "# {0}\nWORD = '{0}'\n"
 
@@ -18,7 +18,7 @@ SOURCE = "# {0}\nWORD = '{0}'\n"
 )
 def test_encodings_that_the_sandbox_supports_are_unchanged(encoding):
     source = f"# -*- coding: {encoding} -*-\nx = 1\n".encode()
-    assert readable("x.py", source) == (source, "")
+    assert normalise_source("x.py", source) == (source, "")
 
 
 @pytest.mark.parametrize(
@@ -33,26 +33,26 @@ def test_a_declared_encoding_becomes_utf_8_line_for_line(encoding, word):
     first = f"#!/usr/bin/python\r\n# -*- coding: {encoding} -*-\r\n"
     data = (first + SOURCE.format(word)).encode(encoding.removesuffix("-dos"))
     text = first.replace(encoding, "utf-8") + SOURCE.format(word)
-    assert readable("x.py", data) == (text.encode(), "")
+    assert normalise_source("x.py", data) == (text.encode(), "")
 
 
 @pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "utf-16-be", "utf-32"])
 def test_utf_16_and_utf_32_are_detected_from_the_bytes(encoding):
     text = "# coding: utf-16\n" + SOURCE.format("año")
-    assert readable("x.py", text.encode(encoding)) == (text.replace("16", "8").encode(), "")
+    assert normalise_source("x.py", text.encode(encoding)) == (text.replace("16", "8").encode(), "")
 
 
 @pytest.mark.parametrize("declared", ["gbk", "cp65001", "mbcs", "ascii"])
 def test_utf_8_that_declares_something_else_is_utf_8(declared):
     text = f"# coding: {declared}\nx = 'año €'"
     expected = text.replace(declared, "utf-8").encode()
-    assert readable("x.py", b"\xef\xbb\xbf" + text.encode()) == (expected, "")
+    assert normalise_source("x.py", b"\xef\xbb\xbf" + text.encode()) == (expected, "")
     if declared != "gbk":  # these bytes are valid GBK, so Python would read them as GBK
-        assert readable("x.py", text.encode()) == (expected, "")
+        assert normalise_source("x.py", text.encode()) == (expected, "")
 
 
 def test_undecodable_bytes_in_comments_are_replaced_with_a_note():
-    data, note = readable("x.py", b"x = '#'  # \xe9t\xe9 'a'\n# \xe9\ny = 'a\xc3\xb1o'\n")
+    data, note = normalise_source("x.py", b"x = '#'  # \xe9t\xe9 'a'\n# \xe9\ny = 'a\xc3\xb1o'\n")
     assert data.decode() == "x = '#'  # �t� 'a'\n# �\ny = 'año'\n"
     assert note.startswith("'x.py' is not saved as UTF-8")
 
@@ -69,7 +69,7 @@ def test_undecodable_bytes_in_comments_are_replaced_with_a_note():
 )
 def test_an_undecodable_source_is_rejected_with_the_reason(data, expected):
     with pytest.raises(ArchiveError, match=expected):
-        readable("x.py", data)
+        normalise_source("x.py", data)
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_an_undecodable_source_is_rejected_with_the_reason(data, expected):
 )
 def test_other_file_types_are_recognised_by_their_content(data, expected):
     with pytest.raises(ArchiveError, match=expected):
-        readable("x.py", data)
+        normalise_source("x.py", data)
 
 
 @pytest.mark.parametrize(
@@ -93,5 +93,5 @@ def test_pathological_input_is_decoded_quickly(piece):
     data = piece * (2_000_000 // len(piece)) + b"\xff"
     began = time.process_time()
     with contextlib.suppress(ArchiveError):
-        readable("x.py", data)
+        normalise_source("x.py", data)
     assert time.process_time() - began < 5

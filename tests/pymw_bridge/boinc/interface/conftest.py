@@ -10,7 +10,7 @@ import pytest
 
 from pymw_bridge import Master
 from pymw_bridge.interfaces.boinc import BoincInterface
-from tests.pymw_bridge.boinc.scripted import Crowd, ScriptedProject
+from tests.pymw_bridge.boinc.scripted import HostLoop, ScriptedProject
 
 
 @pytest.fixture
@@ -56,7 +56,7 @@ def crowd():
     with contextlib.ExitStack() as stack:
 
         def gather(master, *hosts, **options):
-            return stack.enter_context(Crowd(hosts, master._port.interface.look, **options))
+            return stack.enter_context(HostLoop(hosts, master._adapter.interface.look, **options))
 
         yield gather
 

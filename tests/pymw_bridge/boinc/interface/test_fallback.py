@@ -10,9 +10,9 @@ from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.interfaces.boinc import BoincInterface
 from pymw_bridge.interfaces.fallback import FallbackInterface
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
-from tests.pymw_bridge.boinc.scripted import Crowd
+from tests.pymw_bridge.boinc.scripted import HostLoop
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 IDENTITY = "tests.pymw_bridge.master.jobs:identity"
 STALL_TIMEOUT = 600.0
@@ -69,7 +69,7 @@ def test_without_hosts_a_task_falls_back_after_the_timeout(make_project, clock, 
     boinc.look()
     assert not eventually(lambda: task.moved)
     clock.tick(2)
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
     assert "no eligible host" in task.moved
     wait_until(lambda: workunit_of(project, "k").error_mask == ErrorMask.CANCELLED)
 
@@ -87,7 +87,7 @@ def test_a_task_falls_back_after_two_missed_deadlines(make_project, clock, start
         wait_until(lambda: host.step() or host.jobs)  # noqa: B023
         clock.tick(400)
         boinc.look()
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
     assert "deadline 2 times" in task.moved
 
 
@@ -101,8 +101,8 @@ def test_a_task_falls_back_when_no_active_host_is_eligible(make_project, clock, 
         clock.tick(30)
         boinc.look()
 
-    with Crowd([project.host("ann"), project.host("ann")], boinc.look, tick=tick):
-        assert task.result(timeout=PLENTY) == 5
+    with HostLoop([project.host("ann"), project.host("ann")], boinc.look, tick=tick):
+        assert task.result(timeout=LONG_TIMEOUT) == 5
     assert "busy or ineligible" in task.moved
 
 
@@ -110,7 +110,7 @@ def test_a_task_that_no_host_may_compute_falls_back_at_once(make_project, clock,
     project = make_project(clock=clock)
     master, _ = start(project, clock, terms=lambda tasks: [None] * len(tasks))
     task = master.submit_task(jobs.identity, (5,), key="k")
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
     assert "no host is allowed" in task.moved
     assert project.store.workunits_by_key(["k"]) == {}
 
@@ -131,8 +131,8 @@ def test_a_task_running_on_a_host_does_not_fall_back(make_project, clock, start,
         assert not eventually(lambda: task.moved)
     assert task.state is TaskState.RUNNING
     host.slow = 0
-    with Crowd([host], boinc.look):
-        assert task.result(timeout=PLENTY) == 5
+    with HostLoop([host], boinc.look):
+        assert task.result(timeout=LONG_TIMEOUT) == 5
     assert task.moved == ""
 
 
@@ -149,9 +149,9 @@ def test_a_result_that_arrives_after_the_fallback_is_ignored(make_project, clock
         wait_until(lambda: host.step() or host.jobs)  # noqa: B023
         clock.tick(400)
         boinc.look()
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
     for host in hosts:
         host.slow = 0
-    with Crowd(hosts, boinc.look):
+    with HostLoop(hosts, boinc.look):
         wait_until(lambda: not any(host.jobs or host.reports for host in hosts))
     assert task.result() == 5

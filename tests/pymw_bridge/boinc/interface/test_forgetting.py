@@ -9,7 +9,7 @@ from pymw_bridge.boinc.states import FileDeleteState
 from pymw_bridge.interfaces.boinc import BoincInterface
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 DAY = 86_400.0
 
@@ -28,7 +28,9 @@ def test_a_task_whose_workunit_was_purged_is_computed_again(make_project, crowd)
 
     def compute():
         with a_master() as master, crowd(master, host):
-            assert master.submit_task(jobs.identity, (5,), key="k").result(timeout=PLENTY) == 5
+            assert (
+                master.submit_task(jobs.identity, (5,), key="k").result(timeout=LONG_TIMEOUT) == 5
+            )
 
     compute()
     first = workunit().name

@@ -11,9 +11,9 @@ from pymw_bridge import Master
 from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.functions.image import function_image
 from pymw_bridge.boinc.functions.run import run_function
-from pymw_bridge.boinc.tasks.payload import shipped
+from pymw_bridge.boinc.tasks.payload import function_and_source
 from pymw_bridge.boinc.tasks.server_task import compute
-from pymw_bridge.call import CallMaker
+from pymw_bridge.call import CallFactory
 from pymw_bridge.interpreter.constants import WASMTIME
 from tests.pymw_bridge.boinc.interface import test_shipping as shipping
 from tests.pymw_bridge.boinc.interface.test_programs import EXAMPLES
@@ -29,8 +29,8 @@ def image():
 @pytest.fixture
 def document_of(image, tmp_path):
     def make(function, *args, files=(), **options):
-        call = CallMaker(tmp_path).make(function, args, {}, **options)
-        name, source = shipped(call, [])
+        call = CallFactory(tmp_path).make(function, args, {}, **options)
+        name, source = function_and_source(call, [])
         names = {f"in_{number}": file for number, file in enumerate(files, start=1)}
         return WorkunitDocument(
             name, source, list(args), files=names, image=image.sha256, wasmtime=WASMTIME
@@ -72,12 +72,12 @@ class SandboxInterface:
         self._image = image
 
     def check_task(self, task):
-        shipped(task.call, [])
+        function_and_source(task.call, [])
 
     def execute_task(self, task, worker):
         call = task.call
         document = WorkunitDocument(
-            *shipped(call, []),
+            *function_and_source(call, []),
             args=list(call.args),
             kwargs=call.kwargs,
             image=self._image.sha256,

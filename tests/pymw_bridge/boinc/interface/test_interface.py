@@ -14,7 +14,7 @@ from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.interfaces.boinc import BoincInterface
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 def workunit_of(project, key):
@@ -30,7 +30,7 @@ def test_a_task_is_computed_by_a_host(project, make_master, crowd):
     master = make_master()
     crowd(master, project.host("ann"))
     task = master.submit(jobs.identity, 7)
-    assert task.result(timeout=PLENTY) == 7
+    assert task.result(timeout=LONG_TIMEOUT) == 7
     status = master.status()["interface"]
     assert (status["hosts"], status["over"], status["tasks_in_flight"]) == (1, 1, 0)
 
@@ -50,7 +50,7 @@ def test_terms_are_requested_for_many_tasks_at_a_time(project, make_master, crow
 
     def terms(tasks):
         asked.append(len(tasks))
-        assert all_there.wait(PLENTY)
+        assert all_there.wait(LONG_TIMEOUT)
         return [Terms(label=f"no. {task.call.args[0]}") for task in tasks]
 
     master = make_master(terms=terms)
@@ -59,7 +59,7 @@ def test_terms_are_requested_for_many_tasks_at_a_time(project, make_master, crow
     all_there.set()
     crowd(master, project.host("ann"))
     for task in tasks:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert sum(asked) == 2 * 50  # requested again once the files are staged
     assert len(asked) <= 4
     assert workunit_of(project, "k7").label == "no. 7"
@@ -70,11 +70,11 @@ def test_an_exception_fails_only_its_own_task(project, make_master, crowd):
     crowd(master, project.host("ann"))
     good, bad = master.submit(jobs.identity, 1), master.submit(jobs.print_then_fail)
     with pytest.raises(TaskError, match="it broke here") as caught:
-        bad.result(timeout=PLENTY)
+        bad.result(timeout=LONG_TIMEOUT)
     assert caught.value.exc_type == "ValueError"
     assert "last words" in caught.value.stdout
     assert "print_then_fail" in caught.value.traceback
-    assert good.result(timeout=PLENTY) == 1
+    assert good.result(timeout=LONG_TIMEOUT) == 1
 
 
 def test_a_task_that_fails_on_every_host_reports_the_last_error(project, make_master, crowd):
@@ -82,7 +82,7 @@ def test_a_task_that_fails_on_every_host_reports_the_last_error(project, make_ma
     crowd(master, *(project.host(f"owner {n}", fails=1.0) for n in range(6)))
     task = master.submit(jobs.null)
     with pytest.raises(WorkunitFailed, match=r"too many hosts failed.*status 11") as caught:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert caught.value.stderr == "it crashed here"
     assert caught.value.task is task
 
@@ -92,7 +92,7 @@ def test_a_task_that_takes_too_long_everywhere_is_a_timeout(project, make_master
     crowd(master, *(project.host(f"owner {n}", fails=1.0, status=197) for n in range(6)))
     task = master.submit_task(jobs.null, timeout=5, key="k")
     with pytest.raises(TaskTimeout):
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert workunit_of(project, "k").seconds_bound == 5
 
 
@@ -101,7 +101,7 @@ def test_occasional_host_failures_only_delay_tasks(project, make_master, crowd):
     crowd(master, project.host("ann", fails=0.3), project.host("bob", aborts=0.3, seed=1))
     crowd(master, project.host("eve"), project.host("joe"))
     tasks = [master.submit(jobs.identity, number) for number in range(40)]
-    assert [task.result(timeout=PLENTY) for task in tasks] == list(range(40))
+    assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(40))
 
 
 def test_a_retry_is_a_new_workunit(project, make_master, crowd, tmp_path):
@@ -109,7 +109,7 @@ def test_a_retry_is_a_new_workunit(project, make_master, crowd, tmp_path):
     (tmp_path / "attempts").mkdir()
     task = master.submit_task(jobs.fail_until, (str(tmp_path / "attempts"), 2), retries=2, key="k")
     crowd(master, project.host("ann"))
-    assert task.result(timeout=PLENTY) == 2
+    assert task.result(timeout=LONG_TIMEOUT) == 2
     assert task.attempts == 3
     assert workunit_of(project, "k").id == 3
 
@@ -126,14 +126,14 @@ def test_progress_of_a_host_is_shown(make_project, make_master, crowd):
         while next(iter(host.jobs.values())).steps <= steps:  # progress lags by one step
             clock.tick(3)
             host.step()
-        master._port.interface.look()
+        master._adapter.interface.look()
         wait_until(lambda: seen.append(task.progress) or task.progress >= steps / 20)  # noqa: B023
     assert task.state is TaskState.RUNNING
     assert seen == sorted(seen)
     assert seen[-1] < 1
     host.slow = 0
     crowd(master, host)
-    task.result(timeout=PLENTY)
+    task.result(timeout=LONG_TIMEOUT)
     assert task.times.started == sent
 
 
@@ -154,7 +154,7 @@ def test_a_task_that_was_cancelled_may_be_submitted_again(project, make_master, 
         assert master.submit_task(jobs.null, key="k").cancel()
     again = master.submit_task(jobs.identity, (5,), key="k")
     crowd(master, project.host("ann"))
-    assert again.result(timeout=PLENTY) == 5
+    assert again.result(timeout=LONG_TIMEOUT) == 5
 
 
 @pytest.mark.slow
@@ -170,7 +170,7 @@ def test_aborting_a_workunit_externally_fails_its_task(project, make_master):
 
     project.store.atomically(abort)
     with pytest.raises(WorkunitFailed, match="was cancelled"):
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
 
 
 def test_private_files_reach_the_host(project, make_master, crowd, tmp_path):
@@ -179,7 +179,7 @@ def test_private_files_reach_the_host(project, make_master, crowd, tmp_path):
     master = make_master(terms=lambda tasks: [Terms(private=True)] * len(tasks))
     crowd(master, project.host("ann"))
     task = master.submit_task(jobs.read_files, ("secret.txt",), data_files=[path])
-    assert task.result(timeout=PLENTY) == ["a secret"]
+    assert task.result(timeout=LONG_TIMEOUT) == ["a secret"]
     assert {file.name[:2] for file in project.project.files.iterdir()} == {"p_", "im"}
 
 
@@ -189,7 +189,7 @@ def test_a_missing_data_file_fails_only_its_own_task(project, make_master, crowd
     gate = threading.Event()
 
     def terms(tasks):
-        gate.wait(PLENTY)
+        gate.wait(LONG_TIMEOUT)
         return [Terms()] * len(tasks)
 
     master = make_master(terms=terms)
@@ -198,15 +198,15 @@ def test_a_missing_data_file_fails_only_its_own_task(project, make_master, crowd
     good = master.submit(jobs.identity, 1)
     path.unlink()
     gate.set()
-    assert good.result(timeout=PLENTY) == 1
+    assert good.result(timeout=LONG_TIMEOUT) == 1
     with pytest.raises(TaskError, match="No such file"):
-        bad.result(timeout=PLENTY)
+        bad.result(timeout=LONG_TIMEOUT)
 
 
 def test_a_temporary_store_outage_loses_no_tasks(project, make_master, crowd, monkeypatch):
-    monkeypatch.setattr("pymw_bridge.interfaces.boinc._REST", 0.01)
+    monkeypatch.setattr("pymw_bridge.interfaces.boinc._RETRY_DELAY", 0.01)
     master = make_master()
-    store = master._port.interface._resources.store
+    store = master._adapter.interface._resources.store
     add, away = store.add_workunits, iter(range(3))
 
     def sometimes(workunits):
@@ -217,7 +217,7 @@ def test_a_temporary_store_outage_loses_no_tasks(project, make_master, crowd, mo
     monkeypatch.setattr(store, "add_workunits", sometimes)
     crowd(master, project.host("ann"))
     tasks = [master.submit(jobs.identity, number) for number in range(5)]
-    assert [task.result(timeout=PLENTY) for task in tasks] == list(range(5))
+    assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(5))
     assert next(away, None) is None
 
 
@@ -237,7 +237,7 @@ def test_a_failing_submission_does_not_block_other_tasks_from_finishing(
     bad = master.submit_task(jobs.null, key="bad")
     wait_until(lambda: "on which terms?" in caplog.text)
     crowd(master, project.host("ann"))
-    assert good.result(timeout=PLENTY) == 1
+    assert good.result(timeout=LONG_TIMEOUT) == 1
     assert not bad.done()
 
 
@@ -255,12 +255,12 @@ def test_a_task_can_be_resubmitted_while_it_is_being_cancelled(project, crowd):
         wait_until(lambda: project.store.workunits_by_key(["k"]))
         task.cancel()
         crowd(master, project.host("ann"))
-        assert again[0].result(timeout=PLENTY) == 5
+        assert again[0].result(timeout=LONG_TIMEOUT) == 5
 
 
 def test_close_does_not_wait_for_the_next_poll(project, monkeypatch):
     """`close()` is called just as the background thread is about to poll again."""
-    monkeypatch.setattr("pymw_bridge.interfaces.remote_base._LOOK", 3600.0)
+    monkeypatch.setattr("pymw_bridge.interfaces.remote_base._POLL_INTERVAL", 3600.0)
     interface = BoincInterface(project=project.resources())
     closing = threading.Thread(target=interface.close)
 
@@ -268,14 +268,14 @@ def test_close_does_not_wait_for_the_next_poll(project, monkeypatch):
         def clear(self):
             if closing.ident is None:
                 closing.start()
-                assert self.wait(PLENTY)
+                assert self.wait(LONG_TIMEOUT)
             super().clear()
 
     interface._tasks.news = Late()
     interface.attach(lambda: None)
     interface.look()
     wait_until(lambda: closing.ident is not None)
-    closing.join(PLENTY)
+    closing.join(LONG_TIMEOUT)
     assert not closing.is_alive()
 
 
@@ -303,7 +303,7 @@ def test_a_result_in_progress_is_not_sent_to_a_second_host(project, make_master,
     master = make_master()
     tasks = [master.submit_task(jobs.identity, (n,), key=f"k{n}") for n in range(30)]
     crowd(master, project.host("ann", deaf=0.5), project.host("bob", forgets=0.3, away=0.3))
-    assert [task.result(timeout=PLENTY) for task in tasks] == list(range(30))
+    assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(30))
     for number in range(30):
         (result,) = results_of(project, f"k{number}")
         assert result.server_state is ServerState.OVER
@@ -317,12 +317,12 @@ def test_two_masters_with_the_same_task_key_both_get_the_result(project, make_ma
     second = other.submit_task(jobs.identity, (5,), key="k")
     wait_until(lambda: other.status()["interface"]["tasks_in_flight"])
     crowd(one, host)
-    assert [task.result(timeout=PLENTY) for task in (first, second)] == [5, 5]
+    assert [task.result(timeout=LONG_TIMEOUT) for task in (first, second)] == [5, 5]
     assert len(host.computed) == 1
 
 
 def test_tasks_are_retried_when_the_servers_disk_is_full(project, make_master, crowd, monkeypatch):
-    monkeypatch.setattr("pymw_bridge.interfaces.boinc._REST", 0.01)
+    monkeypatch.setattr("pymw_bridge.interfaces.boinc._RETRY_DELAY", 0.01)
     stage, failures = project.resources().stage, [OSError(errno.ENOSPC, "No space left on device")]
 
     def on_a_full_disk(file, content):
@@ -333,11 +333,11 @@ def test_tasks_are_retried_when_the_servers_disk_is_full(project, make_master, c
     master = make_master(resources={"stage": on_a_full_disk})
     tasks = [master.submit(jobs.identity, number) for number in range(3)]
     crowd(master, project.host("ann"))
-    assert [task.result(timeout=PLENTY) for task in tasks] == [0, 1, 2]
+    assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == [0, 1, 2]
 
 
 def test_an_owner_excluded_during_a_store_outage_stays_excluded(project, make_master, monkeypatch):
-    monkeypatch.setattr("pymw_bridge.interfaces.boinc._REST", 0.01)
+    monkeypatch.setattr("pymw_bridge.interfaces.boinc._RETRY_DELAY", 0.01)
     asked = []
 
     def terms(tasks):

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.rows import Result, Workunit
-from pymw_bridge.boinc.tasks.monitor import Watch
+from pymw_bridge.boinc.tasks.monitor import Monitor
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.call import CallMaker
+from pymw_bridge.call import CallFactory
 from pymw_bridge.task import Task
 from tests.pymw_bridge.master import jobs
 
@@ -27,7 +27,7 @@ class HookedStore:
 
 @pytest.fixture
 def task(tmp_path):
-    call = CallMaker(tmp_path).make(jobs.null, (), {})
+    call = CallFactory(tmp_path).make(jobs.null, (), {})
     return Task(None, call, name="a task", key="k", priority=0, timeout=None, retries=0, order=1)
 
 
@@ -43,28 +43,28 @@ def tasks(project, task):
 
 
 def test_after_an_outage_hosts_get_the_full_timeout_to_reconnect(project, tasks, task):
-    watch = Watch(project.store, tasks)
-    watch.look(7200.0)
+    watch = Monitor(project.store, tasks)
+    watch.check(7200.0)
     assert watch.stalled(task, STALL_TIMEOUT) == ""
-    watch.look(7200.0 + STALL_TIMEOUT)
+    watch.check(7200.0 + STALL_TIMEOUT)
     assert "no eligible host" in watch.stalled(task, STALL_TIMEOUT)
 
 
 def test_a_task_is_not_reported_as_stalled_in_the_middle_of_a_poll(project, tasks, task):
     """The master was suspended for an hour, while a host kept contacting the scheduler."""
     reasons = []
-    watch = Watch(
+    watch = Monitor(
         HookedStore(project.store, lambda: reasons.append(watch.stalled(task, STALL_TIMEOUT))),
         tasks,
     )
     host = project.host("ann", wants=False)
     project.clock = lambda: 0.0
     host.step()
-    watch.look(1.0)
+    watch.check(1.0)
     project.clock = lambda: 3600.0
     host.step()
-    watch.look(3601.0)
+    watch.check(3601.0)
     assert reasons
     assert not any("no eligible host" in why for why in reasons)
-    watch.look(3600.0 + STALL_TIMEOUT)
+    watch.check(3600.0 + STALL_TIMEOUT)
     assert "no eligible host" in watch.stalled(task, STALL_TIMEOUT)

@@ -7,7 +7,7 @@ import pytest
 from pymw_bridge.boinc.rows import Workunit
 from pymw_bridge.boinc.tasks.assimilation import Assimilator
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.call import CallMaker
+from pymw_bridge.call import CallFactory
 from pymw_bridge.task import Task, TaskState
 from tests.pymw_bridge.master import jobs
 
@@ -29,7 +29,7 @@ def owner():
 
 @pytest.fixture
 def make_task(tmp_path, owner):
-    call = CallMaker(tmp_path).make(jobs.null, (), {})
+    call = CallFactory(tmp_path).make(jobs.null, (), {})
 
     def make():
         return Task(
@@ -109,7 +109,7 @@ def test_workunits_of_dropped_tasks_are_cancelled_in_batches(
     assimilator = Assimilator(project.store, tasks, lambda name: project.folder / name, 60.0)
     assert assimilator.end_dropped(5.0)
     assert len(locked) < 450
-    assimilator.write_down(6.0)
+    assimilator.flush(6.0)
     assert sorted(locked) == [workunit.id for workunit in workunits]
     assert all(project.store.workunit(number).error_mask for number in locked)
     assert not assimilator.end_dropped(7.0)

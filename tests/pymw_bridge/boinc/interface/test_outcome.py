@@ -8,7 +8,7 @@ from pymw_bridge import TaskError, TaskTimeout, WorkerDied, WorkunitFailed
 from pymw_bridge.boinc.documents import write_output
 from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.states import ErrorMask, Outcome
-from pymw_bridge.boinc.tasks.outcome import ending
+from pymw_bridge.boinc.tasks.outcome import outcome_of_workunit
 from pymw_bridge.codec import ResultDocument
 
 
@@ -21,7 +21,7 @@ def end_of(tmp_path):
         if document is not None:
             write_output(tmp_path / "w_1", document)
         known = [Result(2, "w_1", 1, 0.0, sent=5.0)] if results is None else results
-        return ending(workunit, known, lambda name: tmp_path / name)
+        return outcome_of_workunit(workunit, known, lambda name: tmp_path / name)
 
     return find
 

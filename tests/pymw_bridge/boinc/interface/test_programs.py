@@ -10,7 +10,7 @@ import pytest
 
 from pymw_bridge import InterfaceException, get_interface
 from pymw_bridge.interpreter.images import Image
-from tests.pymw_bridge.boinc.scripted import Crowd
+from tests.pymw_bridge.boinc.scripted import HostLoop
 
 EXAMPLES = Path(__file__).resolve().parents[4] / "examples" / "pymw"
 
@@ -28,7 +28,7 @@ def at_home(project, monkeypatch):
 @pytest.mark.parametrize("interface", ["boinc", "fallback"])
 def test_pi_is_estimated_by_volunteers(at_home, capsys, interface):
     main = runpy.run_path(str(EXAMPLES / "monte_pi.py"))["main"]
-    with Crowd([at_home.host("ann"), at_home.host("bob")], lambda: None):
+    with HostLoop([at_home.host("ann"), at_home.host("bob")], lambda: None):
         main(["-i", interface, "-t", "4", "-d", "2000"])
     assert capsys.readouterr().out.startswith("pi is about 3.")
 

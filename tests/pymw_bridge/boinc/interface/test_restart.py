@@ -9,7 +9,7 @@ from pymw_bridge.boinc.states import AssimilateState, ErrorMask
 from pymw_bridge.interfaces.boinc import BoincInterface
 from tests.pymw_bridge.boinc.interface.conftest import wait_until
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 def workunit_of(project, key):
@@ -32,7 +32,7 @@ def work_without_a_master(project, host):
 def run_once(master, crowd, host):
     """Submit one task, wait for its result and stop the master."""
     with crowd(master, host):
-        assert master.submit_task(jobs.identity, (5,), key="k").result(timeout=PLENTY) == 5
+        assert master.submit_task(jobs.identity, (5,), key="k").result(timeout=LONG_TIMEOUT) == 5
     master.leave()
 
 
@@ -53,7 +53,7 @@ def test_a_new_master_reattaches_to_a_workunit_in_progress(project, left, make_m
     master = make_master()
     task = master.submit_task(jobs.identity, (5,), key="k")
     crowd(master, project.host("ann"))
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
     assert workunit_of(project, "k").id == before.id
 
 
@@ -61,7 +61,7 @@ def test_a_new_master_reattaches_to_a_workunit_in_progress(project, left, make_m
 def test_a_task_that_finished_between_masters_returns_at_once(project, left, make_master):
     work_without_a_master(project, project.host("ann"))
     task = make_master().submit_task(jobs.identity, (5,), key="k")
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
 
 
 def test_a_delivered_result_is_not_computed_again(project, make_master, crowd):
@@ -82,10 +82,10 @@ def test_a_task_that_failed_is_computed_again_when_resubmitted(
         crowd(master, project.host("ann"))
         task = master.submit_task(jobs.fail_until, (str(tmp_path / "attempts"), 1), key="k")
         if expected:
-            assert task.result(timeout=PLENTY) == 1
+            assert task.result(timeout=LONG_TIMEOUT) == 1
         else:
             with pytest.raises(TaskError, match="attempt 0"):
-                task.result(timeout=PLENTY)
+                task.result(timeout=LONG_TIMEOUT)
         master.leave()
 
 
@@ -116,7 +116,7 @@ def test_journalled_tasks_are_not_computed_again_after_a_restart(project, crowd,
         interface = BoincInterface(project=project.resources())
         with Master(interface, journal=tmp_path / "journal") as master, crowd(master, host):
             tasks = [master.submit(jobs.identity, number) for number in range(5)]
-            assert [task.result(timeout=PLENTY) for task in tasks] == list(range(5))
+            assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(5))
     assert len(host.computed) == 5
 
 

@@ -17,14 +17,14 @@ from pymw_bridge.boinc.tasks import server_host
 from pymw_bridge.boinc.tasks.server_host import ServerHost
 from pymw_bridge.boinc.tasks.server_task import compute
 from pymw_bridge.boinc.tasks.submission import Terms
-from pymw_bridge.call import CallMaker
+from pymw_bridge.call import CallFactory
 from pymw_bridge.interfaces import boinc
 from pymw_bridge.interfaces.inline import InlineInterface
 from pymw_bridge.task import Task
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
-from tests.pymw_bridge.boinc.validation.running_project import Failing
+from tests.pymw_bridge.boinc.validation.running_project import FailingStore
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 IDENTITY = "tests.pymw_bridge.master.jobs:identity"
 ENTRIES = (
@@ -54,7 +54,7 @@ def test_the_server_confirms_a_result_that_volunteers_agree_on(open_project, mak
     master = make_master(open_project)
     crowd(master, open_project.host("ann"), open_project.host("bob"))
     task = master.submit_task(IDENTITY, (7,), key="k")
-    assert task.result(timeout=PLENTY) == 7
+    assert task.result(timeout=LONG_TIMEOUT) == 7
     results = results_of(open_project, "k")
     assert len({result.owner for result in results}) == 3
     assert [result.owner for result in results if result.for_trusted] == [0]
@@ -76,7 +76,7 @@ def test_a_wrong_result_is_detected_and_its_host_is_distrusted(open_project, mak
     liar = open_project.host("eve", lies=1.0)
     crowd(master, liar, open_project.host("ann"))
     task = master.submit_task(IDENTITY, (7,), key="k")
-    assert task.result(timeout=PLENTY) == 7
+    assert task.result(timeout=LONG_TIMEOUT) == 7
     wait_until(lambda: caught)
     assert caught[0][0] == liar.hostid
     assert open_project.store.host(liar.hostid).distrusted
@@ -100,25 +100,28 @@ def test_a_task_on_the_server_can_read_data_files_and_print(
     crowd(master, project.host("ann"))
     reading = master.submit_task(ENTRIES[3], ("data.txt",), data_files=[path])
     printing = master.submit_task(ENTRIES[1])
-    assert reading.result(timeout=PLENTY) == ["content"]
-    printing.result(timeout=PLENTY)
+    assert reading.result(timeout=LONG_TIMEOUT) == ["content"]
+    printing.result(timeout=LONG_TIMEOUT)
     assert (printing.stdout, printing.stderr) == ("stdout test", "stderr test")
 
 
 @pytest.mark.slow
 def test_the_server_loses_no_result_to_a_full_disk(open_project, make_master, crowd, monkeypatch):
-    write, left = server_host.write_whole, iter([OSError(errno.ENOSPC, "No space left on device")])
+    write, left = (
+        server_host.write_atomically,
+        iter([OSError(errno.ENOSPC, "No space left on device")]),
+    )
 
     def write_later(path, data):
         for error in left:
             raise error
         write(path, data)
 
-    monkeypatch.setattr(server_host, "write_whole", write_later)
-    monkeypatch.setattr(boinc, "_REST", 0.01)
+    monkeypatch.setattr(server_host, "write_atomically", write_later)
+    monkeypatch.setattr(boinc, "_RETRY_DELAY", 0.01)
     master = make_master(open_project)
     crowd(master, open_project.host("ann"), open_project.host("bob"))
-    assert master.submit_task(IDENTITY, (7,), key="k").result(timeout=PLENTY) == 7
+    assert master.submit_task(IDENTITY, (7,), key="k").result(timeout=LONG_TIMEOUT) == 7
     assert master.status()["interface"]["server"]["computing"] == 0
 
 
@@ -136,7 +139,7 @@ def test_a_task_fails_if_the_server_cannot_compute_it(
     crowd(master, open_project.host("ann"), open_project.host("bob"))
     task = master.submit_task(ENTRIES[2], key="k")
     with pytest.raises(kind) as caught:
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
     assert re.search(words, caught.value.message)
     failed = [result for result in results_of(open_project, "k") if result.owner == 0]
     assert {result.outcome for result in failed} == {Outcome.CLIENT_ERROR}
@@ -156,7 +159,7 @@ def test_a_result_left_in_progress_by_a_previous_server_is_restarted(
     if left.server_state is ServerState.UNSENT:
         assign_to_server(open_project, left)
     again = make_master(open_project)
-    assert again.submit_task(IDENTITY, (7,), key="k").result(timeout=PLENTY) == 7
+    assert again.submit_task(IDENTITY, (7,), key="k").result(timeout=LONG_TIMEOUT) == 7
 
 
 def results_of_or_empty(project, key):
@@ -182,7 +185,7 @@ def alone(make_project, tmp_path):
         project = make_project(entries=ENTRIES, believe_all=False)
         resources = project.resources()
         submitter = resources.submitter()
-        call = CallMaker(tmp_path).make(IDENTITY, (7,), {})
+        call = CallFactory(tmp_path).make(IDENTITY, (7,), {})
         options = {"priority": 0, "timeout": None, "retries": 0, "order": 1}
         for number in range(3):
             task = Task(None, call, name="a task", key=f"k{number}", **options)
@@ -199,7 +202,7 @@ def compute_all(project, resources, fatal):
 
     Store call number `fatal` raises `StoreUnavailable`.
     """
-    store, news = Failing(project.store, fatal, StoreUnavailable("away")), threading.Event()
+    store, news = FailingStore(project.store, fatal, StoreUnavailable("away")), threading.Event()
     host = ServerHost(
         store,
         interface=InlineInterface,
@@ -214,7 +217,7 @@ def compute_all(project, resources, fatal):
             busy = host.step(NOW)
         except StoreUnavailable:
             busy = True
-        assert busy or news.wait(PLENTY), f"it stands still after call {fatal}"
+        assert busy or news.wait(LONG_TIMEOUT), f"it stands still after call {fatal}"
     host.close()
     resources.close()
     return store.calls
@@ -242,7 +245,7 @@ def test_the_server_computes_a_workunit_that_no_host_takes_in_time(
     wait_until(lambda: task.progress == 0.5)
     assert project.store.counts()["unsent"] == 2  # still available to volunteers
     (tmp_path / "flag").touch()
-    assert task.result(timeout=PLENTY) == "done"
+    assert task.result(timeout=LONG_TIMEOUT) == "done"
     (valid,) = [r for r in results_of(project, "k") if r.validate_state is ValidateState.VALID]
     assert (valid.owner, valid.for_trusted) == (0, True)
 
@@ -252,7 +255,7 @@ def test_a_task_that_no_host_may_compute_runs_without_a_workunit(project, make_m
     hanging = master.submit_task(jobs.hang, key="hanging")
     wait_until(lambda: hanging.progress == 0.5)
     assert hanging.cancel()
-    assert master.submit_task(jobs.identity, (7,), key="k").result(timeout=PLENTY) == 7
+    assert master.submit_task(jobs.identity, (7,), key="k").result(timeout=LONG_TIMEOUT) == 7
     assert project.store.workunits_by_key(["hanging", "k"]) == {}
 
 

@@ -12,11 +12,11 @@ from pathlib import Path
 
 import pytest
 
-from pymw_bridge.boinc.tasks.payload import shipped
-from pymw_bridge.call import CallMaker
+from pymw_bridge.boinc.tasks.payload import function_and_source
+from pymw_bridge.call import CallFactory
 from pymw_bridge.errors import BadExecutable
 from pymw_bridge.shipping.bundle import Bundle
-from pymw_bridge.shipping.shipment import Goods, there_for_volunteers
+from pymw_bridge.shipping.shipment import Payload, is_stdlib_module
 
 FACTOR = 3
 SETTINGS = {"deep": [1, (2, None)]}
@@ -81,8 +81,8 @@ def uses_an_alias(value):
 
 def self_contained(function, dep_funcs=(), modules=()):
     """Return the source code that would be sent to a host for the function."""
-    payload = Goods("", function.__name__, (*dep_funcs, function), tuple(modules))
-    return payload.packed(Bundle(there_for_volunteers)).text()
+    payload = Payload("", function.__name__, (*dep_funcs, function), tuple(modules))
+    return payload.pack(Bundle(is_stdlib_module)).text()
 
 
 def run(function, *args, **options):
@@ -127,16 +127,16 @@ def test_an_unsendable_object_raises_name_error_on_the_host():
 
 
 def call_of(tmp_path, executable):
-    return CallMaker(tmp_path).make(executable, (), {})
+    return CallFactory(tmp_path).make(executable, (), {})
 
 
 def test_a_built_in_entry_point_is_sent_by_name_only(tmp_path):
     call = call_of(tmp_path, "the_worker.has:this")
-    assert shipped(call, ["the_worker.has:this"]) == ("the_worker.has:this", "")
+    assert function_and_source(call, ["the_worker.has:this"]) == ("the_worker.has:this", "")
 
 
 def test_a_function_given_by_name_is_sent_as_source(tmp_path):
-    function, source = shipped(call_of(tmp_path, f"{__name__}:triple"), [])
+    function, source = function_and_source(call_of(tmp_path, f"{__name__}:triple"), [])
     assert function == "triple"
     assert "def triple(value):" in source
 
@@ -154,7 +154,7 @@ def test_a_function_given_by_name_is_sent_as_source(tmp_path):
 )
 def test_anything_but_a_python_function_is_rejected(tmp_path, executable, why):
     with pytest.raises(BadExecutable, match=why):
-        shipped(call_of(tmp_path, executable), [])
+        function_and_source(call_of(tmp_path, executable), [])
 
 
 def test_a_closure_is_rejected(tmp_path):
@@ -164,7 +164,7 @@ def test_a_closure_is_rejected(tmp_path):
         return secret
 
     with pytest.raises(BadExecutable, match=r"enclosing function \(secret\)"):
-        shipped(call_of(tmp_path, inner), [])
+        function_and_source(call_of(tmp_path, inner), [])
 
 
 HELPERS = """

@@ -9,12 +9,12 @@ import pytest
 
 from pymw_bridge import TaskException
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.boinc.functions.run import MOST_REPLY
+from pymw_bridge.boinc.functions.run import MAX_REPLY_LENGTH
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.tasks.submission import Submitter, Terms
 from pymw_bridge.boinc.transfer.tokens import private_name
-from pymw_bridge.call import CallMaker
+from pymw_bridge.call import CallFactory
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.images import Image
@@ -28,7 +28,7 @@ SETTINGS = ProjectSettings("A", "http://127.0.0.1/", b"secret", quorum=3, replay
 @pytest.fixture
 def make_task(tmp_path):
     def make(executable=jobs.identity, *args, files=(), kwargs=None, **options):
-        call = CallMaker(tmp_path).make(executable, args, kwargs or {}, data_files=files)
+        call = CallFactory(tmp_path).make(executable, args, kwargs or {}, data_files=files)
         fields = {"key": None, "priority": 0, "timeout": None, "retries": 0, "order": 1}
         return Task(None, call, name="a task", **(fields | options))
 
@@ -208,4 +208,4 @@ def test_replay_share_decides_whether_the_server_also_computes_a_task(
 
 def test_the_output_limit_exceeds_the_largest_possible_reply(submitter, make_task):
     workunit = submitter.workunit(make_task(jobs.null), Terms(), 5.0)
-    assert workunit.max_output > MOST_REPLY
+    assert workunit.max_output > MAX_REPLY_LENGTH

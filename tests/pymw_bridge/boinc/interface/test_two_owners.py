@@ -10,7 +10,7 @@ from pymw_bridge import Master
 from pymw_bridge.boinc.states import ServerState
 from pymw_bridge.interfaces.boinc import BoincInterface
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 IDENTITY = "tests.pymw_bridge.master.jobs:identity"
 
@@ -45,7 +45,7 @@ def test_a_task_finishes_after_one_of_two_owners_fails_it(project, master, crowd
     ann, bob = project.host("ann", entry=IDENTITY), project.host("bob", entry=IDENTITY, **trouble)
     for host in (ann, bob):
         host.step()
-        project.store.judge_host(host.hostid, valid=1)  # so that neither host is new
+        project.store.record_outcomes(host.hostid, valid=1)  # so that neither host is new
     task = master.submit_task(IDENTITY, (5,), key="k")
 
     def tick():
@@ -55,7 +55,7 @@ def test_a_task_finishes_after_one_of_two_owners_fails_it(project, master, crowd
 
     wait_until(lambda: project.store.counts()["unsent"] == 2)
     crowd(master, bob, ann, tick=tick)
-    assert task.result(timeout=PLENTY) == 5
+    assert task.result(timeout=LONG_TIMEOUT) == 5
     first, *others = results_of(project, "k")
     assert all(result.server_state is ServerState.OVER for result in (first, *others))
     owners = {result.owner for result in (first, *others)}

@@ -6,7 +6,7 @@ import pytest
 
 from pymw_bridge import Master
 from tests.pymw_bridge.boinc.official.fake_server import Project, served
-from tests.pymw_bridge.boinc.official.hosts import Crowd, an_interface
+from tests.pymw_bridge.boinc.official.hosts import VolunteerLoop, an_interface
 
 
 @pytest.fixture
@@ -39,4 +39,4 @@ def make_master(url, tmp_path):
 @pytest.fixture
 def crowd(project):
     """Provide `crowd(master)`, a context manager that runs fake volunteers during its block."""
-    return lambda master: Crowd(project, master._port.interface.look)
+    return lambda master: VolunteerLoop(project, master._adapter.interface.look)

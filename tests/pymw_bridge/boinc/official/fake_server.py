@@ -97,9 +97,9 @@ class Project:
     deletes_soon: bool = False  # delete each output after its first download
     validates: bool = True
     people: int = 100
-    most_request: int = 8_000_000
-    most_file: int = 2_000_000
-    most_files: int = 20
+    max_request_bytes: int = 8_000_000
+    max_file_bytes: int = 2_000_000
+    max_files: int = 20
     lose: list[str] = field(default_factory=list)
     drop: list[str] = field(default_factory=list)
     crash: list[str] = field(default_factory=list)
@@ -188,7 +188,7 @@ class Project:
         batch = self._batch(root)
         if batch.state != 0:
             raise Refusal("batch not in init state")
-        made = [self._made(batch, each) for each in root.iterfind(".//job")]
+        made = [self._build_job(batch, each) for each in root.iterfind(".//job")]
         for job, _ in made:
             if job.name in self.jobs:
                 raise Refusal(
@@ -206,7 +206,7 @@ class Project:
         batch.state = 1
         return f"<batch_id>{batch.id}</batch_id>\n"
 
-    def _made(self, batch: Batch, element: ET.Element) -> tuple[Job, dict[str, bytes]]:
+    def _build_job(self, batch: Batch, element: ET.Element) -> tuple[Job, dict[str, bytes]]:
         name = element.findtext("name") or ""
         template = element.find("input_template")
         if self.own_templates or template is None:
@@ -250,10 +250,12 @@ class Project:
 
     def _on_query_batches(self, root: ET.Element) -> str:
         mine = [one for one in self.batches.values() if one.owner == root.findtext("authenticator")]
-        listed = [f"    <batch>\n{self._told(one)}   </batch>\n" for one in mine if one.state != 4]
+        listed = [
+            f"    <batch>\n{self._batch_xml(one)}   </batch>\n" for one in mine if one.state != 4
+        ]
         return "".join(listed)
 
-    def _told(self, batch: Batch) -> str:
+    def _batch_xml(self, batch: Batch) -> str:
         jobs = self.jobs_of(batch)
         over = [job for job in jobs if job.status in ("DONE", "ERROR")]
         fields = {
@@ -278,7 +280,7 @@ class Project:
     def _on_query_batch(self, root: ET.Element) -> str:
         batch = self._batch(root)
         details = root.findtext("get_job_details") == "1"
-        return self._told(batch) + "".join(
+        return self._batch_xml(batch) + "".join(
             self._detail(job, details) for job in self.jobs_of(batch)
         )
 
@@ -386,13 +388,13 @@ class Project:
 
     def _on_upload_files(self, root: ET.Element, text: str, files: list) -> str:
         names = [name.text or "" for name in root.iterfind("phys_name")]
-        files = files[: self.most_files]
+        files = files[: self.max_files]
         if len(files) != len(names):
             raise Refusal(
                 f"# of uploaded files ({len(files)}) doesn't agree with request ({len(names)})"
             )
         for name, (_, content) in zip(names, files, strict=True):
-            if len(content) > self.most_file:
+            if len(content) > self.max_file_bytes:
                 raise Refusal(
                     f"{name} upload failed because: The uploaded file exceeds upload_max_filesize"
                     " of php.ini."
@@ -498,7 +500,7 @@ class _Handler(BaseHTTPRequestHandler):
             self._send(404, b"<html><h1>Not Found</h1></html>")
             return
         parts = list(_parts(body, self.headers["Content-Type"]))
-        request = parts[0][1].decode() if len(body) <= self.project.most_request else ""
+        request = parts[0][1].decode() if len(body) <= self.project.max_request_bytes else ""
         operation = (re.match(r"\s*<(\w+)>", request) or ["", ""])[1]
         if self._is_lost(self.project.drop, operation):
             return

@@ -13,7 +13,7 @@ from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.interfaces.official import OfficialInterface
 from pymw_bridge.interpreter.images import Image
 from tests.pymw_bridge.boinc.official.fake_server import KEY, Job, Project, served
-from tests.pymw_bridge.boinc.scripted import Repeating, compute
+from tests.pymw_bridge.boinc.scripted import StepLoop, compute
 
 
 def play(project: Project, job: Job) -> None:
@@ -36,7 +36,7 @@ def play_all(project: Project) -> int:
     return count
 
 
-class Crowd(Repeating):
+class VolunteerLoop(StepLoop):
     """A thread that computes queued jobs until the block ends, calling `heard` after each round."""
 
     def __init__(self, project: Project, heard: Callable[[], None]) -> None:
@@ -49,7 +49,7 @@ def on_official_project(folder: Path) -> Iterator[OfficialInterface]:
     project = Project()
     with served(project) as url:
         interface = an_interface(url, folder)
-        with Crowd(project, interface.look):
+        with VolunteerLoop(project, interface.look):
             yield interface
 
 

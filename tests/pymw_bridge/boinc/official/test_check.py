@@ -6,12 +6,12 @@ import pytest
 
 from pymw_bridge.boinc.__main__ import main
 from pymw_bridge.boinc.official import check as checkup
-from pymw_bridge.boinc.official.check import held_up
+from pymw_bridge.boinc.official.check import explain_delay
 from tests.pymw_bridge.boinc.interface.conftest import wait_until
 from tests.pymw_bridge.boinc.official.fake_server import KEY
-from tests.pymw_bridge.boinc.official.hosts import Crowd, an_interface, play_all
+from tests.pymw_bridge.boinc.official.hosts import VolunteerLoop, an_interface, play_all
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 @pytest.fixture
@@ -70,12 +70,12 @@ def without_image(monkeypatch, tmp_path):
         return an_interface(project, tmp_path, app=app)
 
     monkeypatch.setattr(checkup, "OfficialInterface", make)
-    monkeypatch.setattr(checkup, "_KEPT", 0)
+    monkeypatch.setattr(checkup, "_RETENTION_WAIT", 0)
 
 
 def test_the_check_passes_when_a_host_computes_the_test_task(project, check, without_image):
-    with Crowd(project, lambda: None):
-        code, output = check("--job", str(round(PLENTY)))
+    with VolunteerLoop(project, lambda: None):
+        code, output = check("--job", str(round(LONG_TIMEOUT)))
     assert code == 0
     assert "A host computed" in output
 
@@ -84,8 +84,8 @@ def test_the_check_passes_when_a_host_computes_the_test_task(project, check, wit
 @pytest.mark.parametrize("trap", ["deletes_early", "deletes_soon"])
 def test_early_deletion_of_outputs_is_reported(project, check, without_image, trap):
     setattr(project, trap, True)
-    with Crowd(project, lambda: None):
-        code, output = check("--job", str(round(PLENTY)))
+    with VolunteerLoop(project, lambda: None):
+        code, output = check("--job", str(round(LONG_TIMEOUT)))
     assert code == 1
     assert "delete_delay_hours in config.xml" in output
 
@@ -103,6 +103,6 @@ def test_a_project_without_a_validator_is_reported(project, make_master):
     task = master.submit(jobs.null)
     wait_until(lambda: project.jobs)
     play_all(project)
-    interface = master._port.interface
+    interface = master._adapter.interface
     wait_until(lambda: interface.copies(task))
-    assert "`sample_trivial_validator --app pymw" in held_up(interface.copies(task), "pymw")
+    assert "`sample_trivial_validator --app pymw" in explain_delay(interface.copies(task), "pymw")

@@ -8,7 +8,7 @@ import pymw_bridge.compat as pymw
 from pymw_bridge import InterfaceException
 from pymw_bridge.interpreter.images import ImageStore
 from tests.pymw_bridge.boinc.official.fake_server import KEY
-from tests.pymw_bridge.boinc.official.hosts import Crowd
+from tests.pymw_bridge.boinc.official.hosts import VolunteerLoop
 from tests.pymw_bridge.master import jobs
 
 
@@ -23,7 +23,7 @@ def interface(url, tmp_path, monkeypatch):
 
 def test_set_boinc_args_sets_the_replication_and_quorum(interface, project):
     interface.set_boinc_args(target_nresults=3, min_quorum=2)
-    with pymw.PyMW_Master(interface=interface) as master, Crowd(project, interface.look):
+    with pymw.PyMW_Master(interface=interface) as master, VolunteerLoop(project, interface.look):
         task = master.submit_task(jobs.add, (3, 4))
         assert master.get_result(task) == (task, 7)
     (job,) = project.jobs.values()

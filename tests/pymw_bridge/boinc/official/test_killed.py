@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.pymw_bridge.boinc.official.fake_server import KEY, Project, served
-from tests.pymw_bridge.boinc.official.hosts import Crowd
+from tests.pymw_bridge.boinc.official.hosts import VolunteerLoop
 from tests.subprocesses import Program
 
 PROGRAM = """
@@ -52,7 +52,7 @@ class KillingProject(Project):
 def test_a_repeatedly_killed_master_loses_and_duplicates_no_tasks(tmp_path):
     project = KillingProject()
     environment = {"PYTHONPATH": str(Path(__file__).parents[4]), "PYMW_OFFICIAL_KEY": KEY}
-    with served(project) as url, Crowd(project, lambda: None):
+    with served(project) as url, VolunteerLoop(project, lambda: None):
         argv = [sys.executable, "-c", PROGRAM, str(tmp_path), url]
         for project.left, project.carries_out in KILL_POINTS:
             with Program(argv, environment) as master:

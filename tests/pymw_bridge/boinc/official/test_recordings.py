@@ -13,15 +13,15 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from pymw_bridge.boinc.documents import read_output
-from pymw_bridge.boinc.official.client import Client, Fate
+from pymw_bridge.boinc.official.client import Client, JobStatus
 from pymw_bridge.boinc.official.replies import (
+    AccessDenied,
     BatchState,
     BrokenReply,
     Failure,
-    NoAccess,
-    Refused,
+    RequestRejected,
     ServerAway,
-    has_messages_of_php,
+    has_php_messages,
 )
 from tests.pymw_bridge.boinc.official.fake_server import KEY, Batch, Project
 from tests.pymw_bridge.boinc.protocol.recordings import FOLDER
@@ -75,8 +75,8 @@ def test_failures_include_their_reason():
 
 
 def test_missing_files_are_named():
-    assert client("query_files_absent").absent(["a", "b"]) == ["a", "b"]
-    assert client("query_files_present").absent(["a", "b"]) == []
+    assert client("query_files_absent").missing_files(["a", "b"]) == ["a", "b"]
+    assert client("query_files_present").missing_files(["a", "b"]) == []
 
 
 def test_a_recorded_output_is_a_result():
@@ -86,14 +86,14 @@ def test_a_recorded_output_is_a_result():
 
 
 def test_the_status_of_a_completed_job_is_parsed():
-    assert client("query_completed_job").fate("t1") is Fate.DONE
-    assert client("query_completed_job_failed").fate("m_fail") is Fate.NO_RESULT
-    assert client("error_query_completed_job_none").fate("nix") is Fate.UNKNOWN
+    assert client("query_completed_job").job_status("t1") is JobStatus.DONE
+    assert client("query_completed_job_failed").job_status("m_fail") is JobStatus.NO_RESULT
+    assert client("error_query_completed_job_none").job_status("nix") is JobStatus.UNKNOWN
 
 
 def test_the_unclosed_tags_in_an_abort_reply_are_tolerated():
     client("abort_jobs").abort_jobs(["m_cancel"])
-    with pytest.raises(Refused, match="no job nix"):
+    with pytest.raises(RequestRejected, match="no job nix"):
         client("error_abort_jobs_one_unknown").abort_jobs(["a", "nix", "b"])
 
 
@@ -104,7 +104,7 @@ def test_the_projects_own_templates_are_detected():
 
 @pytest.mark.parametrize("noisy", [False, True])
 def test_php_warnings_are_detected(noisy):
-    assert has_messages_of_php(client("ping_noisy_php" if noisy else "ping").ping()) is noisy
+    assert has_php_messages(client("ping_noisy_php" if noisy else "ping").ping()) is noisy
 
 
 CALLS = {
@@ -112,23 +112,23 @@ CALLS = {
     "create_batch": lambda client: client.create_batch("pymw", "name"),
     "query_batches": lambda client: client.batches(),
     "query_batch": lambda client: client.names(1),
-    "query_files": lambda client: client.absent(["jf_1"]),
+    "query_files": lambda client: client.missing_files(["jf_1"]),
 }
 
 
 @pytest.mark.parametrize(
     ("name", "kind", "text"),
     [
-        ("error_submit_batch_again", Refused, "^batch not in init state$"),
-        ("error_submit_job_name_exists", Refused, "Duplicate entry 't1' for key 'name'"),
-        ("error_submit_file_missing", Refused, "can't open /srv/project/download/244/jf_0"),
-        ("error_no_submit_access", NoAccess, "^no submit access$"),
-        ("error_no_file_access", NoAccess, "^no file access$"),
-        ("error_bad_authenticator", NoAccess, "^bad authenticator$"),
-        ("error_no_app", NoAccess, "^app not found: nix$"),
-        ("error_bad_command", Refused, "^bad command$"),
-        ("error_upload_request_over_8M", Refused, "^can't parse request message:$"),
-        ("error_not_xml_noisy_php", Refused, "can't parse request message"),
+        ("error_submit_batch_again", RequestRejected, "^batch not in init state$"),
+        ("error_submit_job_name_exists", RequestRejected, "Duplicate entry 't1' for key 'name'"),
+        ("error_submit_file_missing", RequestRejected, "can't open /srv/project/download/244/jf_0"),
+        ("error_no_submit_access", AccessDenied, "^no submit access$"),
+        ("error_no_file_access", AccessDenied, "^no file access$"),
+        ("error_bad_authenticator", AccessDenied, "^bad authenticator$"),
+        ("error_no_app", AccessDenied, "^app not found: nix$"),
+        ("error_bad_command", RequestRejected, "^bad command$"),
+        ("error_upload_request_over_8M", RequestRejected, "^can't parse request message:$"),
+        ("error_not_xml_noisy_php", RequestRejected, "can't parse request message"),
         ("error_web_stopped", ServerAway, "^project down for maintenance$"),
         ("error_query_files_with_batch_no_table", BrokenReply, "incomplete"),
         ("error_500_no_table", BrokenReply, "status 500"),
@@ -145,7 +145,7 @@ def test_errors_have_distinct_types_and_short_messages(name, kind, text):
 
 @pytest.mark.parametrize("name", ["error_get_output_deleted", "error_get_output_no_canonical"])
 def test_an_error_in_place_of_an_output_raises(name):
-    with pytest.raises(Refused, match=r"no such file|no canonical result"):
+    with pytest.raises(RequestRejected, match=r"no such file|no canonical result"):
         client(name).output("t1")
 
 

@@ -25,7 +25,7 @@ from tests.pymw_bridge.boinc.interface.conftest import wait_until
 from tests.pymw_bridge.boinc.official.fake_server import KEY
 from tests.pymw_bridge.boinc.official.hosts import an_interface, play, play_all
 from tests.pymw_bridge.master import jobs
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 OPERATIONS = ["create_batch", "submit_batch", "query_batch2", "retire_batch", "query_batches"]
 
@@ -36,11 +36,11 @@ def submit(master, count, **options):
 
 
 def results(tasks):
-    return [task.result(timeout=PLENTY) for task in tasks]
+    return [task.result(timeout=LONG_TIMEOUT) for task in tasks]
 
 
 def poll_now(master):
-    master._port.interface.look()
+    master._adapter.interface.look()
 
 
 @pytest.mark.slow
@@ -64,7 +64,7 @@ def test_a_job_that_ends_in_the_same_second_as_the_last_poll_is_detected(project
     for number, task in enumerate(tasks):
         play(project, project.next_job())
         poll_now(master)
-        assert task.result(timeout=PLENTY) == number
+        assert task.result(timeout=LONG_TIMEOUT) == number
 
 
 def test_php_warnings_in_replies_are_ignored(project, make_master, crowd):
@@ -101,18 +101,18 @@ def test_results_arrive_although_new_tasks_are_refused(project, make_master):
     wait_until(lambda: len(project.jobs) == 2)
     play_all(project)
     poll_now(master)
-    assert refused.result(timeout=PLENTY) == 1
+    assert refused.result(timeout=LONG_TIMEOUT) == 1
 
 
 def test_a_file_that_is_too_large_waits_for_the_operator(project, make_master, crowd):
-    project.most_file = 4
+    project.max_file_bytes = 4
     master = make_master()
     task = submit(master, 1)[0]
     wait_until(lambda: "raise upload_max_filesize" in master.status()["interface"]["trouble"])
-    project.most_file = 1000
+    project.max_file_bytes = 1000
     with crowd(master):
         poll_now(master)
-        assert task.result(timeout=PLENTY) == 0
+        assert task.result(timeout=LONG_TIMEOUT) == 0
 
 
 @pytest.mark.slow
@@ -120,7 +120,7 @@ def test_an_output_deleted_too_early_fails_the_task_with_a_hint(project, make_ma
     project.deletes_early = True
     master = make_master()
     with crowd(master), pytest.raises(WorkunitFailed, match="delete_delay_hours"):
-        submit(master, 1)[0].result(timeout=PLENTY)
+        submit(master, 1)[0].result(timeout=LONG_TIMEOUT)
 
 
 def test_a_new_master_reattaches_to_jobs_in_progress(project, make_master, crowd):
@@ -164,7 +164,7 @@ def test_a_new_master_waits_for_a_submission_in_progress(project, half_made, mak
 
 
 def test_an_interrupted_submission_is_repeated(project, half_made, make_master, crowd, monkeypatch):
-    monkeypatch.setattr(reconcile, "_LONGEST_SUBMISSION", 0.0)
+    monkeypatch.setattr(reconcile, "_SUBMISSION_TIMEOUT", 0.0)
     master = make_master()
     with crowd(master):
         assert results(submit(master, 2)) == [0, 1]
@@ -192,11 +192,11 @@ def test_a_task_that_failed_is_computed_again_when_resubmitted(
     master = make_master()
     with crowd(master):
         with pytest.raises(TaskError, match="attempt 0"):
-            master.submit_task(jobs.fail_until, arguments, key="k").result(timeout=PLENTY)
+            master.submit_task(jobs.fail_until, arguments, key="k").result(timeout=LONG_TIMEOUT)
         master.shutdown()
         master = make_master()
         task = master.submit_task(jobs.fail_until, arguments, key="k", retries=1)
-        assert task.result(timeout=PLENTY) == 2
+        assert task.result(timeout=LONG_TIMEOUT) == 2
 
 
 def test_journalled_tasks_are_not_computed_again_after_a_restart(
@@ -256,8 +256,8 @@ def test_a_task_that_failed_on_hosts_reports_their_exit_statuses(
     play_all(project)
     poll_now(master)
     with pytest.raises(kind, match=text):
-        bad.result(timeout=PLENTY)
-    assert good.result(timeout=PLENTY) == 1
+        bad.result(timeout=LONG_TIMEOUT)
+    assert good.result(timeout=LONG_TIMEOUT) == 1
 
 
 @pytest.mark.slow
@@ -272,10 +272,10 @@ def test_a_task_fails_after_every_volunteer_has_failed_it_twice(project, make_ma
                 project.fail(job, 11)
     if failures == 2:
         wait_until(lambda: play_all(project))
-        assert task.result(timeout=PLENTY) == 0
+        assert task.result(timeout=LONG_TIMEOUT) == 0
     else:
         with pytest.raises(WorkunitFailed, match=r"too many hosts failed.* on the hosts: 11"):
-            task.result(timeout=PLENTY)
+            task.result(timeout=LONG_TIMEOUT)
 
 
 def one_failed_job(project, master, count):
@@ -331,9 +331,9 @@ def test_a_later_batch_does_not_corrupt_jobs_of_an_earlier_one(project, make_mas
 def test_the_poll_interval_is_at_least_the_duration_of_the_last_poll(monkeypatch):
     moments = iter([100.0, 109.0, 109.0])
     monkeypatch.setattr(polling, "time", SimpleNamespace(monotonic=moments.__next__))
-    slow = polling.Pace(2.0)
+    slow = polling.PollInterval(2.0)
     slow.look(lambda: True)
-    assert slow.rest == 9.0
+    assert slow.remaining == 9.0
 
 
 def test_the_image_is_built_once_per_user_and_the_build_is_logged(
@@ -366,7 +366,7 @@ def test_a_task_fails_after_three_unreadable_outputs(project, make_master, outpu
         project.end(project.next_job(), output)
         poll_now(master)
     with pytest.raises(WorkunitFailed, match="result cannot be read"):
-        task.result(timeout=PLENTY)
+        task.result(timeout=LONG_TIMEOUT)
 
 
 def output_of(value):
@@ -382,20 +382,20 @@ def test_outputs_that_disagree_are_not_accepted(project, make_master):
         for value in values:
             project.end(project.next_job(), output_of(value))
         poll_now(master)
-    assert task.result(timeout=PLENTY) == 0
+    assert task.result(timeout=LONG_TIMEOUT) == 0
 
 
 def test_an_output_that_reports_a_fault_is_never_accepted(project, make_master, crowd):
     master = make_master(quorum=2, examine=lambda task, output: Finding("digest", faults=True))
     with crowd(master), pytest.raises(WorkunitFailed, match="not trusted to report faults"):
-        submit(master, 1)[0].result(timeout=PLENTY)
+        submit(master, 1)[0].result(timeout=LONG_TIMEOUT)
     assert len(project.jobs) == 1
 
 
 def test_a_task_that_no_host_may_compute_is_not_submitted(project, make_master):
     master = make_master(terms=lambda tasks: [None] * len(tasks))
     with pytest.raises(WorkunitFailed, match="no host is allowed"):
-        submit(master, 1)[0].result(timeout=PLENTY)
+        submit(master, 1)[0].result(timeout=LONG_TIMEOUT)
     assert not project.jobs
 
 
@@ -439,12 +439,12 @@ def test_a_shared_file_is_uploaded_once(project, make_master, crowd, tmp_path):
 
 @pytest.mark.slow
 def test_an_oversized_task_fails_without_affecting_others(project, make_master, crowd):
-    project.most_request = 100_000
+    project.max_request_bytes = 100_000
     master = make_master()
     with crowd(master):
         tasks = [master.submit(jobs.identity, "x" * size) for size in (10, 20, 200_000, 30)]
         with pytest.raises(WorkunitFailed, match="can't parse request message"):
-            tasks.pop(2).result(timeout=PLENTY)
+            tasks.pop(2).result(timeout=LONG_TIMEOUT)
         assert [len(each) for each in results(tasks)] == [10, 20, 30]
 
 
@@ -473,6 +473,6 @@ def test_a_task_that_no_host_takes_is_stalled(project, make_master):
     master = make_master()
     task = submit(master, 1)[0]
     wait_until(lambda: project.jobs)
-    interface = master._port.interface
+    interface = master._adapter.interface
     wait_until(lambda: "no host has picked up" in interface.stalled(task, 0.01))
     assert not interface.stalled(task, 1000)

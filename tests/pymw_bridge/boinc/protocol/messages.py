@@ -27,8 +27,8 @@ flags = st.booleans()
 md5s = st.text("0123456789abcdef", min_size=32, max_size=32)
 
 
-def tuples(of: st.SearchStrategy, most: int = 3) -> st.SearchStrategy:
-    return st.lists(of, max_size=most).map(tuple)
+def tuples(of: st.SearchStrategy, max_size: int = 3) -> st.SearchStrategy:
+    return st.lists(of, max_size=max_size).map(tuple)
 
 
 host_infos = st.builds(
@@ -65,7 +65,7 @@ scheduler_requests = st.builds(
     cpu_req_instances=reals,
     estimated_delay=reals,
     gpus=st.lists(
-        st.builds(requests.GpuWish, kind=names, req_secs=reals),
+        st.builds(requests.GpuRequest, kind=names, req_secs=reals),
         max_size=3,
         unique_by=lambda g: g.kind,
     ).map(tuple),

@@ -80,7 +80,7 @@ def test_an_error_has_the_boinc_number_and_a_custom_message() -> None:
     error = read(
         account_rpc.write_error(account_rpc.BoincError.BAD_PASSWD, "Wrong <password>"), "error"
     )
-    assert error.integer_of("error_num", least=-1000) == -206
+    assert error.integer_of("error_num", minimum=-1000) == -206
     assert error.text_of("error_msg") == "Wrong <password>"
 
 

@@ -116,7 +116,7 @@ SHAPES = {
 
 def read_shape(shape: bytes, nbytes: int) -> None:
     body = b"<top><" + shape * (nbytes // len(shape))
-    limits = Limits(nbytes=10**8, marks=10**8)
+    limits = Limits(nbytes=10**8, tags=10**8)
     parse(body, "top", limits=limits, raw=frozenset({"r"}), closed=False)
 
 

@@ -14,7 +14,7 @@ from pymw_bridge.boinc.protocol import (
     write_request,
 )
 from pymw_bridge.boinc.protocol.request import (
-    GpuWish,
+    GpuRequest,
     HostInfo,
     InProgress,
     ReportedFile,
@@ -237,4 +237,8 @@ def test_gpu_types_are_mapped_to_the_names_used_in_replies() -> None:
         b"<coproc><type>asic</type><req_secs>7</req_secs></coproc>"
         b"</coprocs></scheduler_request>"
     )
-    assert request.gpus == (GpuWish("NVIDIA", 180.5), GpuWish("intel_gpu"), GpuWish("asic", 7.0))
+    assert request.gpus == (
+        GpuRequest("NVIDIA", 180.5),
+        GpuRequest("intel_gpu"),
+        GpuRequest("asic", 7.0),
+    )

@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pymw_bridge.boinc.protocol.upload import (
-    MOST_HEADER,
+    MAX_HEADER_BYTES,
     HeaderReader,
     SizeQuery,
     Upload,
@@ -162,8 +162,8 @@ def test_invalid_sizes_and_checksums_are_rejected(changed: dict[str, object]) ->
         b"<file_upload><data>\n",
         b"<data_server_request><file_upload><data>\n",
         b"GET / HTTP/1.1<data>\n",
-        b"x" * (MOST_HEADER + 1),
-        b" " * MOST_HEADER + b"<data>\n",
+        b"x" * (MAX_HEADER_BYTES + 1),
+        b" " * MAX_HEADER_BYTES + b"<data>\n",
     ],
 )
 def test_a_malformed_upload_request_is_rejected(body: bytes) -> None:
@@ -174,7 +174,7 @@ def test_a_malformed_upload_request_is_rejected(body: bytes) -> None:
 def test_an_endless_header_is_rejected_at_the_size_limit() -> None:
     reader = HeaderReader()
     piece = b"<nbytes>1"
-    for _ in range(MOST_HEADER // len(piece)):
+    for _ in range(MAX_HEADER_BYTES // len(piece)):
         assert not reader.feed(piece)
     with pytest.raises(ProtocolError, match="longer than"):
         reader.feed(piece)

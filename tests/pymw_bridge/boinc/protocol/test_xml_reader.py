@@ -6,7 +6,7 @@ import pytest
 
 from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, ProtocolError, parse
 
-LIMITS = Limits(nbytes=10_000, depth=5, marks=100)
+LIMITS = Limits(nbytes=10_000, depth=5, tags=100)
 
 
 def read(inner: str | bytes, **options: object) -> Element:
@@ -98,7 +98,7 @@ def test_numbers_are_plain_decimal_numbers_in_range(text: str, number: float) ->
 def test_integers_may_have_decimals_and_signs() -> None:
     top = read("<a>20076.000000</a><b>-186</b><c>3000000000</c>")
     assert top.integer_of("a") == 20_076
-    assert top.integer_of("b", least=-1000) == -186
+    assert top.integer_of("b", minimum=-1000) == -186
     assert top.integer_of("c", 5) == 5
 
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from tests.pymw_bridge.boinc.sqlite_project import Client, World
+from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject
 
 
 @pytest.fixture
-def ada(world: World) -> Client:
+def ada(world: SqliteProject) -> Client:
     return world.volunteer("ada")
 
 
 @pytest.fixture
-def bob(world: World) -> Client:
+def bob(world: SqliteProject) -> Client:
     return world.volunteer("bob", host_cpid="b" * 32, domain_name="laptop")

@@ -7,11 +7,11 @@ from collections.abc import Callable
 
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.pymw_bridge.boinc.fake_client import done
-from tests.pymw_bridge.boinc.sqlite_project import Client, World
+from tests.pymw_bridge.boinc.fake_client import success_report
+from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject
 
 
-def test_concurrent_identical_requests_get_the_same_work(world: World, ada: Client) -> None:
+def test_concurrent_identical_requests_get_the_same_work(world: SqliteProject, ada: Client) -> None:
     world.submit(40, seconds_estimate=10.0)
     ada.call()
     request = ada.request(cpu_req_secs=30)
@@ -21,10 +21,10 @@ def test_concurrent_identical_requests_get_the_same_work(world: World, ada: Clie
     assert len(world.all_in(ServerState.IN_PROGRESS)) == len(names[0]) == 3
 
 
-def test_concurrent_identical_reports_count_once(world: World, ada: Client) -> None:
+def test_concurrent_identical_reports_count_once(world: SqliteProject, ada: Client) -> None:
     world.submit()
     (name,) = ada.fetch()
-    request = ada.request(results=(done(name, exit_status=1),), other_results=())
+    request = ada.request(results=(success_report(name, exit_status=1),), other_results=())
     replies = _run_concurrently([lambda: ada.send(request)] * 4)
     assert [reply.acks for reply in replies] == [(name,)] * 4
     host = world.store.host(ada.hostid)
@@ -32,7 +32,7 @@ def test_concurrent_identical_reports_count_once(world: World, ada: Client) -> N
     assert host.errors == 1
 
 
-def test_concurrent_first_requests_create_one_host(world: World, ada: Client) -> None:
+def test_concurrent_first_requests_create_one_host(world: SqliteProject, ada: Client) -> None:
     world.submit(5)
     request = ada.request(cpu_req_secs=1)
     replies = _run_concurrently([lambda: ada.send(request)] * 4)
@@ -40,7 +40,7 @@ def test_concurrent_first_requests_create_one_host(world: World, ada: Client) ->
     assert world.store.counts()["hosts"] == 1
 
 
-def test_concurrent_hosts_never_get_the_same_result(world: World) -> None:
+def test_concurrent_hosts_never_get_the_same_result(world: SqliteProject) -> None:
     world.submit(40, seconds_estimate=10.0)
     clients = [world.volunteer(f"v{number}") for number in range(6)]
     replies = _run_concurrently([lambda c=c: c.send(c.request(cpu_req_secs=60)) for c in clients])
@@ -48,7 +48,7 @@ def test_concurrent_hosts_never_get_the_same_result(world: World) -> None:
     assert len(names) == len(set(names)) == 36
 
 
-def test_a_delayed_old_request_does_not_reopen_a_result(world: World, ada: Client) -> None:
+def test_a_delayed_old_request_does_not_reopen_a_result(world: SqliteProject, ada: Client) -> None:
     world.submit()
     ada.call()
     old = ada.request()

@@ -11,11 +11,11 @@ from dataclasses import replace
 import pytest
 
 from tests.pymw_bridge.boinc.fake_client import PC
-from tests.pymw_bridge.boinc.sqlite_project import Client, World
+from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject
 
 
 @pytest.fixture
-def single(world: World, ada: Client) -> Client:
+def single(world: SqliteProject, ada: Client) -> Client:
     """A single-core host that attached an hour ago."""
     ada.host = replace(PC, p_ncpus=1)
     ada.call()
@@ -23,7 +23,9 @@ def single(world: World, ada: Client) -> Client:
     return ada
 
 
-def test_the_next_rpc_is_due_when_half_of_the_work_is_done(world: World, single: Client) -> None:
+def test_the_next_rpc_is_due_when_half_of_the_work_is_done(
+    world: SqliteProject, single: Client
+) -> None:
     world.submit(20, seconds_estimate=5.0)
     reply = single.call(cpu_req_secs=1e5)
     assert len(reply.results) == 8
@@ -31,7 +33,7 @@ def test_the_next_rpc_is_due_when_half_of_the_work_is_done(world: World, single:
 
 
 def test_after_a_report_the_delay_is_half_of_the_remaining_work(
-    world: World, single: Client
+    world: SqliteProject, single: Client
 ) -> None:
     world.submit(4, seconds_estimate=10.0)
     first, *_ = single.fetch()
@@ -40,8 +42,8 @@ def test_after_a_report_the_delay_is_half_of_the_remaining_work(
     assert single.report(first, elapsed=10.0).next_rpc_delay == 15.0
 
 
-def test_an_idle_host_gets_the_configured_delay(world: World, single: Client) -> None:
-    world.behaving(next_rpc_delay=600.0)
+def test_an_idle_host_gets_the_configured_delay(world: SqliteProject, single: Client) -> None:
+    world.configure(next_rpc_delay=600.0)
     assert single.call(cpu_req_secs=1e5).next_rpc_delay == 600.0
     world.submit()
     (only,) = single.fetch()
@@ -49,19 +51,21 @@ def test_an_idle_host_gets_the_configured_delay(world: World, single: Client) ->
     assert single.report(only).next_rpc_delay == 600.0
 
 
-def test_a_host_that_makes_no_progress_gets_the_default_delay(world: World, single: Client) -> None:
+def test_a_host_that_makes_no_progress_gets_the_default_delay(
+    world: SqliteProject, single: Client
+) -> None:
     world.submit(8, seconds_estimate=1.0)
     assert single.call(cpu_req_secs=1e5).next_rpc_delay == 5.0
     assert single.call(cpu_req_secs=1e5).next_rpc_delay == 30.0
 
 
-def test_long_jobs_do_not_increase_the_delay(world: World, single: Client) -> None:
+def test_long_jobs_do_not_increase_the_delay(world: SqliteProject, single: Client) -> None:
     world.submit(seconds_estimate=5000.0)
     assert single.call(cpu_req_secs=1e5).next_rpc_delay == 30.0
 
 
 def test_a_new_host_that_is_still_compiling_gets_the_default_delay(
-    world: World, ada: Client
+    world: SqliteProject, ada: Client
 ) -> None:
     world.submit()
     ada.fetch()

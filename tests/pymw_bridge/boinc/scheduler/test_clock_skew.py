@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
-from tests.pymw_bridge.boinc.sqlite_project import Client, World
+from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject
 
 MINUTE, HOUR, DAY = 60.0, 3600.0, 86_400.0
 
@@ -23,11 +23,11 @@ def work_for(ada: Client, fast: float) -> SchedulerReply:
         (2 * HOUR, "2 hours fast"),
         (-11 * HOUR, "11 hours slow"),
         (400 * DAY, "400 days fast"),
-        (-World.now + 5.0, "days slow"),  # a clock that resets to 1970 at every boot
+        (-SqliteProject.now + 5.0, "days slow"),  # a clock that resets to 1970 at every boot
     ],
 )
 def test_a_wrong_clock_leaves_as_much_time_as_a_right_one(
-    world: World, ada: Client, fast: float, words: str
+    world: SqliteProject, ada: Client, fast: float, words: str
 ) -> None:
     (unit,) = world.submit(delay_bound=600.0)
     reply = work_for(ada, fast)
@@ -36,9 +36,9 @@ def test_a_wrong_clock_leaves_as_much_time_as_a_right_one(
     assert words in reply.messages[-1].text
 
 
-@pytest.mark.parametrize("fast", [-World.now, -20.0, 0.0, 20.0])
+@pytest.mark.parametrize("fast", [-SqliteProject.now, -20.0, 0.0, 20.0])
 def test_a_correct_or_unreported_clock_changes_nothing(
-    world: World, ada: Client, fast: float
+    world: SqliteProject, ada: Client, fast: float
 ) -> None:
     world.submit(delay_bound=600.0)
     reply = work_for(ada, fast)
@@ -46,7 +46,7 @@ def test_a_correct_or_unreported_clock_changes_nothing(
     assert reply.messages == ()
 
 
-def test_a_resent_result_has_a_shifted_deadline_too(world: World, ada: Client) -> None:
+def test_a_resent_result_has_a_shifted_deadline_too(world: SqliteProject, ada: Client) -> None:
     world.submit(delay_bound=600.0)
     due = work_for(ada, HOUR).results[0].report_deadline
     ada.jobs.clear()

@@ -8,10 +8,12 @@ import pytest
 
 from pymw_bridge.boinc.states import ErrorMask, Reach, ServerState
 from tests.pymw_bridge.boinc.fake_client import LINUX, PC
-from tests.pymw_bridge.boinc.sqlite_project import Client, World, an_app
+from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject, an_app
 
 
-def test_a_sent_result_records_its_deadline_host_and_owner(world: World, ada: Client) -> None:
+def test_a_sent_result_records_its_deadline_host_and_owner(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(delay_bound=5000.0)
     (name,) = ada.fetch()
     result = world.result(name)
@@ -25,21 +27,21 @@ def test_a_sent_result_records_its_deadline_host_and_owner(world: World, ada: Cl
     assert result.app_version == 1
 
 
-def test_no_work_is_sent_unless_requested(world: World, ada: Client) -> None:
+def test_no_work_is_sent_unless_requested(world: SqliteProject, ada: Client) -> None:
     world.submit()
     assert ada.call().results == ()
     assert ada.call(cpu_req_secs=100, dont_send_work=True).results == ()
 
 
-def test_a_client_gets_as_much_as_it_asks_for(world: World, ada: Client) -> None:
+def test_a_client_gets_as_much_as_it_asks_for(world: SqliteProject, ada: Client) -> None:
     world.submit(30)
     assert len(ada.fetch(seconds=1)) == 1  # every client requests 1 s when it attaches
     assert len(ada.fetch(seconds=100)) == 2
     assert len(ada.fetch(seconds=1, instances=1)) == 1
 
 
-def test_the_number_of_results_per_reply_is_limited(world: World, ada: Client) -> None:
-    world.behaving(most_per_request=3)
+def test_the_number_of_results_per_reply_is_limited(world: SqliteProject, ada: Client) -> None:
+    world.configure(most_per_request=3)
     world.submit(30)
     assert len(ada.fetch()) == 3
 
@@ -49,7 +51,7 @@ def test_the_number_of_results_per_reply_is_limited(world: World, ada: Client) -
     [(1.0, 32), (30.0, 12), (60.0, 6), (89.0, 5), (90.0, 5), (600.0, 4)],
 )
 def test_a_host_gets_only_enough_work_to_stay_busy(
-    world: World, ada: Client, seconds: float, most: int
+    world: SqliteProject, ada: Client, seconds: float, most: int
 ) -> None:
     world.submit(60, seconds_estimate=seconds)
     credit_valid_results(world, ada)
@@ -57,15 +59,17 @@ def test_a_host_gets_only_enough_work_to_stay_busy(
     assert sum(map(len, taken)) == most
 
 
-def test_a_host_that_is_known_to_be_slow_gets_less_in_advance(world: World, ada: Client) -> None:
+def test_a_host_that_is_known_to_be_slow_gets_less_in_advance(
+    world: SqliteProject, ada: Client
+) -> None:
     ada.call()
-    world.store.judge_host(ada.hostid, valid=1, elapsed=1000.0)
+    world.store.record_outcomes(ada.hostid, valid=1, elapsed=1000.0)
     world.submit(60, seconds_estimate=1.0)
     assert len(ada.fetch()) == 4
 
 
 def test_a_host_whose_first_job_compiled_the_image_gets_work_in_advance(
-    world: World, ada: Client
+    world: SqliteProject, ada: Client
 ) -> None:
     ada.host = replace(PC, p_ncpus=1)
     world.submit(60, seconds_estimate=5.0)
@@ -76,21 +80,23 @@ def test_a_host_whose_first_job_compiled_the_image_gets_work_in_advance(
     assert len(ada.fetch()) == 7
 
 
-def test_short_past_jobs_do_not_inflate_a_hosts_estimated_speed(world: World, ada: Client) -> None:
+def test_short_past_jobs_do_not_inflate_a_hosts_estimated_speed(
+    world: SqliteProject, ada: Client
+) -> None:
     ada.call()
-    world.store.judge_host(ada.hostid, valid=1, elapsed=1.0)
+    world.store.record_outcomes(ada.hostid, valid=1, elapsed=1.0)
     world.submit(60, seconds_estimate=1800.0)
     assert len(ada.fetch()) == 4
 
 
-def test_cores_that_boinc_may_not_use_get_nothing(world: World, ada: Client) -> None:
+def test_cores_that_boinc_may_not_use_get_nothing(world: SqliteProject, ada: Client) -> None:
     world.submit(20, seconds_estimate=1000.0)
     ada.host = replace(PC, max_ncpus_pct=50.0)
     assert len(ada.fetch()) == 2
 
 
-def test_the_claimed_number_of_cores_is_capped(world: World, ada: Client) -> None:
-    world.behaving(most_per_request=10_000)
+def test_the_claimed_number_of_cores_is_capped(world: SqliteProject, ada: Client) -> None:
+    world.configure(most_per_request=10_000)
     world.submit(300, seconds_estimate=1000.0)
     ada.host = replace(PC, p_ncpus=60_000)
     credit_valid_results(world, ada)
@@ -99,32 +105,32 @@ def test_the_claimed_number_of_cores_is_capped(world: World, ada: Client) -> Non
 
 @pytest.mark.parametrize(("valid", "most"), [(0, 16), (3, 16), (5, 20), (25, 100)])
 def test_the_work_limit_grows_with_a_hosts_valid_results(
-    world: World, ada: Client, valid: int, most: int
+    world: SqliteProject, ada: Client, valid: int, most: int
 ) -> None:
     """Otherwise a new host could claim hundreds of cores and take a whole tournament's jobs."""
-    world.behaving(most_per_request=10_000)
+    world.configure(most_per_request=10_000)
     world.submit(300, seconds_estimate=1.0)
     ada.host = replace(PC, p_ncpus=256)
     credit_valid_results(world, ada, valid)
     assert len(ada.fetch()) == most
 
 
-def test_a_trusted_host_gets_work_for_all_cores_at_once(world: World, ada: Client) -> None:
-    world.behaving(most_per_request=10_000)
+def test_a_trusted_host_gets_work_for_all_cores_at_once(world: SqliteProject, ada: Client) -> None:
+    world.configure(most_per_request=10_000)
     world.submit(100, seconds_estimate=1000.0)
     ada.host = replace(PC, p_ncpus=64)
     _trust(world, ada)
     assert len(ada.fetch()) == 64
 
 
-def credit_valid_results(world: World, client: Client, valid: int = 1000) -> None:
+def credit_valid_results(world: SqliteProject, client: Client, valid: int = 1000) -> None:
     """Register the client's host and credit it with `valid` valid results."""
     client.call()
-    world.store.judge_host(client.hostid, valid=valid)
+    world.store.record_outcomes(client.hostid, valid=valid)
 
 
-def test_the_daily_quota_ends_with_the_day(world: World, ada: Client) -> None:
-    world.behaving(daily_quota=1)
+def test_the_daily_quota_ends_with_the_day(world: SqliteProject, ada: Client) -> None:
+    world.configure(daily_quota=1)
     world.submit(30, seconds_estimate=1.0)
     assert len(ada.fetch()) == 4  # one per core
     reply = ada.call(cpu_req_secs=100)
@@ -134,21 +140,25 @@ def test_the_daily_quota_ends_with_the_day(world: World, ada: Client) -> None:
     assert len(ada.fetch()) == 4
 
 
-def test_a_host_that_keeps_failing_gets_one_job_at_a_time(world: World, ada: Client) -> None:
+def test_a_host_that_keeps_failing_gets_one_job_at_a_time(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(30, seconds_estimate=1.0)
     ada.call()
-    world.store.judge_host(ada.hostid, errors=3)
+    world.store.record_outcomes(ada.hostid, errors=3)
     assert len(ada.fetch()) == 1
     assert ada.fetch() == []
-    world.store.judge_host(ada.hostid, valid=1)
+    world.store.record_outcomes(ada.hostid, valid=1)
     assert len(ada.fetch()) > 1
 
 
-def test_a_good_host_that_failed_keeps_all_its_cores_busy(world: World, ada: Client) -> None:
+def test_a_good_host_that_failed_keeps_all_its_cores_busy(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(30, seconds_estimate=1.0)
     ada.call()
-    world.store.judge_host(ada.hostid, valid=20)
-    world.store.judge_host(ada.hostid, errors=3)
+    world.store.record_outcomes(ada.hostid, valid=20)
+    world.store.record_outcomes(ada.hostid, errors=3)
     assert len(ada.fetch()) == 4
 
 
@@ -161,7 +171,7 @@ def test_a_good_host_that_failed_keeps_all_its_cores_busy(world: World, ada: Cli
     ],
 )
 def test_a_host_gets_no_work_beyond_its_resources_and_a_reason(
-    world: World, ada: Client, bound: dict[str, object], word: str
+    world: SqliteProject, ada: Client, bound: dict[str, object], word: str
 ) -> None:
     world.submit(**bound)
     reply = ada.call(cpu_req_secs=100)
@@ -169,7 +179,7 @@ def test_a_host_gets_no_work_beyond_its_resources_and_a_reason(
     assert word in reply.messages[0].text
 
 
-def test_unsuitable_workunits_do_not_block_the_queue(world: World, ada: Client) -> None:
+def test_unsuitable_workunits_do_not_block_the_queue(world: SqliteProject, ada: Client) -> None:
     world.submit(5, memory_bound=15e9)
     units = world.submit(1)
     assert ada.fetch() == [f"{units[0].name}_0"]
@@ -179,7 +189,7 @@ def test_unsuitable_workunits_do_not_block_the_queue(world: World, ada: Client) 
 
 
 def test_no_owner_computes_a_workunit_twice_not_even_on_two_hosts(
-    world: World, ada: Client, bob: Client
+    world: SqliteProject, ada: Client, bob: Client
 ) -> None:
     world.submit(3, results=2)
     second = Client(ada.key, replace(PC, domain_name="second", host_cpid="d" * 32), world=world)
@@ -189,7 +199,9 @@ def test_no_owner_computes_a_workunit_twice_not_even_on_two_hosts(
     assert len(bob.fetch()) == 3
 
 
-def test_an_owner_who_failed_does_not_get_the_workunit_again(world: World, ada: Client) -> None:
+def test_an_owner_who_failed_does_not_get_the_workunit_again(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(1, results=2)
     (name,) = ada.fetch()
     ada.report(name, exit_status=1)
@@ -199,7 +211,7 @@ def test_an_owner_who_failed_does_not_get_the_workunit_again(world: World, ada: 
 
 
 def test_an_owner_who_lost_a_workunit_may_have_it_again_after_a_while(
-    world: World, ada: Client
+    world: SqliteProject, ada: Client
 ) -> None:
     world.submit(1, results=4)
     (name,) = ada.fetch()
@@ -212,7 +224,7 @@ def test_an_owner_who_lost_a_workunit_may_have_it_again_after_a_while(
     assert again != name
 
 
-def test_the_retake_delay_doubles_after_each_failure(world: World, ada: Client) -> None:
+def test_the_retake_delay_doubles_after_each_failure(world: SqliteProject, ada: Client) -> None:
     """An owner who aborts every job must not exhaust a workunit's attempts within an hour."""
     world.submit(1, results=4)
     for wait in (300, 600, 1200):
@@ -225,7 +237,7 @@ def test_the_retake_delay_doubles_after_each_failure(world: World, ada: Client) 
 
 
 def test_an_owner_who_returned_an_output_never_gets_the_workunit_again(
-    world: World, ada: Client
+    world: SqliteProject, ada: Client
 ) -> None:
     world.submit(1, results=3)
     (name,) = ada.fetch()
@@ -237,7 +249,9 @@ def test_an_owner_who_returned_an_output_never_gets_the_workunit_again(
     assert ada.fetch() == []
 
 
-def test_an_owner_who_is_retrying_a_workunit_gets_no_second_copy(world: World, ada: Client) -> None:
+def test_an_owner_who_is_retrying_a_workunit_gets_no_second_copy(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(1, results=3)
     (name,) = ada.fetch()
     ada.report(name, exit_status=1)
@@ -249,7 +263,7 @@ def test_an_owner_who_is_retrying_a_workunit_gets_no_second_copy(world: World, a
 
 
 def test_an_excluded_owner_does_not_get_the_workunit(
-    world: World, ada: Client, bob: Client
+    world: SqliteProject, ada: Client, bob: Client
 ) -> None:
     ada.call()
     world.submit(2, excluded=(_owner(world, ada),))
@@ -257,7 +271,9 @@ def test_an_excluded_owner_does_not_get_the_workunit(
     assert len(bob.fetch()) == 2
 
 
-def test_private_work_goes_to_trusted_hosts_only(world: World, ada: Client, bob: Client) -> None:
+def test_private_work_goes_to_trusted_hosts_only(
+    world: SqliteProject, ada: Client, bob: Client
+) -> None:
     world.submit(2, reach=Reach.TRUSTED)
     _trust(world, bob)
     assert ada.fetch() == []
@@ -265,7 +281,7 @@ def test_private_work_goes_to_trusted_hosts_only(world: World, ada: Client, bob:
 
 
 def test_trusted_only_results_are_offered_to_the_server_first(
-    world: World, ada: Client, bob: Client
+    world: SqliteProject, ada: Client, bob: Client
 ) -> None:
     world.submit(1, needs_trusted=True)
     _trust(world, bob)
@@ -275,13 +291,13 @@ def test_trusted_only_results_are_offered_to_the_server_first(
     assert len(bob.fetch()) == 1
 
 
-def test_believe_all_sends_trusted_only_work_to_any_host(world: World, ada: Client) -> None:
-    world.behaving(believe_all=True)
+def test_believe_all_sends_trusted_only_work_to_any_host(world: SqliteProject, ada: Client) -> None:
+    world.configure(believe_all=True)
     world.submit(1, reach=Reach.TRUSTED)
     assert len(ada.fetch()) == 1
 
 
-def test_a_distrusted_host_gets_a_notice_and_no_work(world: World, ada: Client) -> None:
+def test_a_distrusted_host_gets_a_notice_and_no_work(world: SqliteProject, ada: Client) -> None:
     world.submit()
     ada.call()
     world.store.distrust_host(ada.hostid, reason="its results were forged")
@@ -291,7 +307,7 @@ def test_a_distrusted_host_gets_a_notice_and_no_work(world: World, ada: Client) 
     assert "forged" in reply.messages[0].text
 
 
-def test_a_finished_or_cancelled_workunit_is_not_sent(world: World, ada: Client) -> None:
+def test_a_finished_or_cancelled_workunit_is_not_sent(world: SqliteProject, ada: Client) -> None:
     done, failed, open_one = world.submit(3)
     done.canonical, failed.error_mask = 77, ErrorMask.CANCELLED
     world.store.save_workunits([done, failed])
@@ -301,7 +317,9 @@ def test_a_finished_or_cancelled_workunit_is_not_sent(world: World, ada: Client)
 # Platforms.
 
 
-def test_a_host_on_an_unsupported_platform_gets_a_message(world: World, ada: Client) -> None:
+def test_a_host_on_an_unsupported_platform_gets_a_message(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit()
     ada.platforms = ("windows_x86_64",)
     reply = ada.call(cpu_req_secs=100)
@@ -309,7 +327,9 @@ def test_a_host_on_an_unsupported_platform_gets_a_message(world: World, ada: Cli
     assert "operating system" in reply.messages[0].text
 
 
-def test_the_newest_version_for_the_best_platform_is_sent(world: World, ada: Client) -> None:
+def test_the_newest_version_for_the_best_platform_is_sent(
+    world: SqliteProject, ada: Client
+) -> None:
     world.publish(an_app(number=102))
     world.publish(an_app(number=103, platform="i686-pc-linux-gnu"))
     world.submit()
@@ -320,7 +340,9 @@ def test_the_newest_version_for_the_best_platform_is_sent(world: World, ada: Cli
     assert (reply.results[0].version_num, reply.results[0].platform) == (102, LINUX)
 
 
-def test_a_lost_result_is_resent_with_the_current_app_version(world: World, ada: Client) -> None:
+def test_a_lost_result_is_resent_with_the_current_app_version(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit()
     ada.call()
     ada.send(ada.request(cpu_req_secs=1))
@@ -333,20 +355,20 @@ def test_a_lost_result_is_resent_with_the_current_app_version(world: World, ada:
 # Dispatch order.
 
 
-def test_the_highest_priority_goes_first(world: World, ada: Client) -> None:
+def test_the_highest_priority_goes_first(world: SqliteProject, ada: Client) -> None:
     world.submit(20)
     (urgent,) = world.submit(1, priority=5)
     assert ada.fetch(seconds=1) == [f"{urgent.name}_0"]
 
 
-def test_the_longest_waiting_are_sent_first(world: World, ada: Client) -> None:
+def test_the_longest_waiting_are_sent_first(world: SqliteProject, ada: Client) -> None:
     world.submit(64)
     world.now += 1
     later = {f"{unit.name}_0" for unit in world.submit(64)}
     assert later.isdisjoint(ada.fetch())
 
 
-def test_the_choice_among_queued_results_is_random(world: World) -> None:
+def test_the_choice_among_queued_results_is_random(world: SqliteProject) -> None:
     world.submit(64)
     first = [world.volunteer(f"v{n}", domain_name=f"v{n}").fetch(1)[0] for n in range(20)]
     numbers = [int(name.split("_")[1], 16) for name in first]
@@ -354,14 +376,16 @@ def test_the_choice_among_queued_results_is_random(world: World) -> None:
     assert max(numbers) > 20
 
 
-def test_consecutive_requests_by_two_owners_rarely_share_a_workunit(world: World) -> None:
+def test_consecutive_requests_by_two_owners_rarely_share_a_workunit(world: SqliteProject) -> None:
     world.submit(64, results=2, seconds_estimate=1.0)
     friends = [world.volunteer(name) for name in ("carl", "dora")]
     pairs = [tuple(each.fetch(1)[0].rsplit("_", 1)[0] for each in friends) for _ in range(10)]
     assert sum(one == other for one, other in pairs) <= 2
 
 
-def test_a_host_finds_eligible_work_behind_ineligible_work(world: World, ada: Client) -> None:
+def test_a_host_finds_eligible_work_behind_ineligible_work(
+    world: SqliteProject, ada: Client
+) -> None:
     ada.call()
     world.submit(200, excluded=(_owner(world, ada),))
     world.submit(1)
@@ -369,7 +393,7 @@ def test_a_host_finds_eligible_work_behind_ineligible_work(world: World, ada: Cl
 
 
 def test_eligible_work_deep_in_the_queue_is_found_within_a_few_requests(
-    world: World, ada: Client
+    world: SqliteProject, ada: Client
 ) -> None:
     ada.call()
     world.submit(600, excluded=(_owner(world, ada),))
@@ -381,13 +405,13 @@ def test_eligible_work_deep_in_the_queue_is_found_within_a_few_requests(
     assert found
 
 
-def _owner(world: World, client: Client) -> int:
+def _owner(world: SqliteProject, client: Client) -> int:
     device = world.store.device(client.key)
     assert device is not None
     return device.owner
 
 
-def _trust(world: World, client: Client) -> None:
+def _trust(world: SqliteProject, client: Client) -> None:
     """Switch the client to a trusted copy of its host record."""
     client.call()
     host = world.store.host(client.hostid)
@@ -395,8 +419,8 @@ def _trust(world: World, client: Client) -> None:
     client.hostid = world.store.add_host(replace(host, trusted=True)).id
 
 
-def test_a_host_that_was_too_slow_once_may_try_again(world: World, ada: Client) -> None:
+def test_a_host_that_was_too_slow_once_may_try_again(world: SqliteProject, ada: Client) -> None:
     ada.call()
-    world.store.judge_host(ada.hostid, elapsed=1990.0)  # e.g. the owner was using the computer
+    world.store.record_outcomes(ada.hostid, elapsed=1990.0)  # e.g. the owner was using the computer
     world.submit(3, delay_bound=1800.0, seconds_estimate=60.0)
     assert len(ada.fetch()) == 1

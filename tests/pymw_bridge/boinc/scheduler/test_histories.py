@@ -15,8 +15,8 @@ from pymw_bridge.boinc.protocol.request import SchedulerRequest
 from pymw_bridge.boinc.rows import Result
 from pymw_bridge.boinc.sqlite.store import SqliteStore
 from pymw_bridge.boinc.states import LOST_OUTCOMES, Outcome, ServerState
-from tests.pymw_bridge.boinc.fake_client import done
-from tests.pymw_bridge.boinc.sqlite_project import Client, World
+from tests.pymw_bridge.boinc.fake_client import success_report
+from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject
 
 CLIENTS = st.integers(0, 2)
 
@@ -26,10 +26,10 @@ class Histories(RuleBasedStateMachine):
 
     def __init__(self) -> None:
         super().__init__()
-        self.place = tempfile.TemporaryDirectory()
-        folder = Path(self.place.name)
-        self.world = World(SqliteStore(folder / "boinc.sqlite"), folder)
-        self.takers: dict[str, int] = {}  # result name -> first host it was sent to
+        self.directory = tempfile.TemporaryDirectory()
+        folder = Path(self.directory.name)
+        self.world = SqliteProject(SqliteStore(folder / "boinc.sqlite"), folder)
+        self.recipients: dict[str, int] = {}  # result name -> first host it was sent to
         self.reported: dict[str, bool] = {}  # acknowledged result name -> succeeded
         self.old: list[tuple[Client, SchedulerRequest]] = []
 
@@ -43,7 +43,7 @@ class Histories(RuleBasedStateMachine):
 
     def teardown(self) -> None:
         self.world.store.close()
-        self.place.cleanup()
+        self.directory.cleanup()
 
     @rule(count=st.integers(1, 4), results=st.integers(1, 2))
     def submit(self, count: int, results: int) -> None:
@@ -64,7 +64,7 @@ class Histories(RuleBasedStateMachine):
             self.world.upload(name)
         proven = well and self.world.uploads.path(name).exists()
         before = self.world.result(name)
-        report = done(name, exit_status=0 if well else 1)
+        report = success_report(name, exit_status=0 if well else 1)
         request = client.request(results=(report,), other_results=client.rest(name))
         reply = self._talk(client, request, heard)
         assert name in reply.acks
@@ -115,7 +115,7 @@ class Histories(RuleBasedStateMachine):
             assert len(in_progress) <= 1
 
     @invariant()
-    def who_has_a_workunit_again_lost_it_a_while_ago(self) -> None:
+    def retries_respect_the_retake_delay(self) -> None:
         for results in self._by_owner():
             for before, after in pairwise(sorted(results, key=lambda result: result.sent)):
                 late = before.outcome is Outcome.SUCCESS and before.received >= after.sent
@@ -142,7 +142,7 @@ class Histories(RuleBasedStateMachine):
         for job in reply.results:
             host = self.world.result(job.name).host
             assert host == (reply.hostid or request.hostid)
-            assert self.takers.setdefault(job.name, host) == host
+            assert self.recipients.setdefault(job.name, host) == host
         for report in request.results:
             result = self.world.result(report.name)
             if report.name in reply.acks and result.outcome is not Outcome.INIT:

@@ -11,9 +11,9 @@ from pymw_bridge.boinc.protocol.request import InProgress, SchedulerRequest
 from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import ServerState
-from tests.pymw_bridge.boinc.fake_client import LINUX, PC, done
-from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, World
-from tests.pymw_bridge.boinc.stores import NoOutputs, NoStore
+from tests.pymw_bridge.boinc.fake_client import LINUX, PC, success_report
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, SqliteProject
+from tests.pymw_bridge.boinc.stores import NoOutputs, UnavailableStore
 
 
 @pytest.mark.parametrize(
@@ -30,7 +30,7 @@ from tests.pymw_bridge.boinc.stores import NoOutputs, NoStore
     ids=["nothing", "zeros", "cut off", "wrong end", "entities", "deep", "huge"],
 )
 def test_a_malformed_request_gets_an_error_and_changes_nothing(
-    world: World, ada: Client, body: bytes
+    world: SqliteProject, ada: Client, body: bytes
 ) -> None:
     reply = read_reply(ada.post(body))
     assert reply.request_delay == 60.0
@@ -38,11 +38,11 @@ def test_a_malformed_request_gets_an_error_and_changes_nothing(
     assert world.store.counts()["hosts"] == 0
 
 
-def test_a_truncated_request_is_never_partly_applied(world: World, ada: Client) -> None:
+def test_a_truncated_request_is_never_partly_applied(world: SqliteProject, ada: Client) -> None:
     world.submit()
     (name,) = ada.fetch()
     world.upload(name)
-    request = ada.request(results=(done(name),), other_results=())
+    request = ada.request(results=(success_report(name),), other_results=())
     body = write_request(request)
     for end in range(0, len(body) - 25, 97):
         read_reply(ada.post(body[:end]))
@@ -57,19 +57,21 @@ def test_any_mutated_request_gets_a_reply(data: st.DataObject) -> None:
         at = data.draw(st.integers(0, len(body) - 1))
         piece = data.draw(st.sampled_from([b"", b"<", b">", b"&#0;", b"\xff", b"</host_info>"]))
         body[at : at + data.draw(st.integers(0, 40))] = piece
-    reply = handle(NoStore(), SETTINGS, bytes(body), now=1e9, ip="127.0.0.1", outputs=NoOutputs())
+    reply = handle(
+        UnavailableStore(), SETTINGS, bytes(body), now=1e9, ip="127.0.0.1", outputs=NoOutputs()
+    )
     assert read_reply(reply).project_name == "A project"
 
 
 @pytest.mark.parametrize("name", ["../../etc/passwd", "a" * 255, "x<y>&z", "\u00fc"])
 def test_invalid_result_names_are_still_acknowledged(ada: Client, name: str) -> None:
     ada.call()
-    assert ada.call(results=(done(name, files=()),)).acks == (name,)
+    assert ada.call(results=(success_report(name, files=()),)).acks == (name,)
 
 
 def test_a_name_too_long_for_a_reply_is_not_acknowledged(ada: Client) -> None:
     ada.call()
-    request = ada.request(results=(done("too_long"), done("fine")))
+    request = ada.request(results=(success_report("too_long"), success_report("fine")))
     body = write_request(request).replace(
         b"<name>too_long</name>", b"<name>%s</name>" % (b"'" * 200)
     )
@@ -79,7 +81,7 @@ def test_a_name_too_long_for_a_reply_is_not_acknowledged(ada: Client) -> None:
 def test_the_number_of_reports_processed_per_request_is_limited(ada: Client) -> None:
     ada.call()
     names = tuple(f"flood_{number}" for number in range(2500))
-    reply = ada.call(results=tuple(done(name, files=()) for name in names))
+    reply = ada.call(results=tuple(success_report(name, files=()) for name in names))
     assert reply.acks == names[:2000]
 
 
@@ -90,7 +92,7 @@ def an_ordinary_request() -> SchedulerRequest:
         rpc_seqno=4,
         platforms=(LINUX,),
         host=PC,
-        results=(done("a_0"), done("b_0")),
+        results=(success_report("a_0"), success_report("b_0")),
         other_results=("c_0",),
         in_progress=(InProgress("c_0", 3.0),),
         cpu_req_secs=100,

@@ -8,10 +8,10 @@ import pytest
 
 from pymw_bridge.boinc.protocol.request import HostInfo, SchedulerRequest
 from pymw_bridge.boinc.rows import Device, Host
-from pymw_bridge.boinc.scheduler.hosts import Claim, judge_claim
+from pymw_bridge.boinc.scheduler.hosts import Claim, check_claim
 from pymw_bridge.boinc.states import Outcome, ServerState
 from tests.pymw_bridge.boinc.fake_client import PC
-from tests.pymw_bridge.boinc.sqlite_project import Client, World
+from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject
 
 
 def test_a_new_host_gets_an_id_and_keeps_it(ada: Client) -> None:
@@ -21,7 +21,7 @@ def test_a_new_host_gets_an_id_and_keeps_it(ada: Client) -> None:
     assert second.hostid == 0  # a client resets its state when it is sent a host ID
 
 
-def test_the_host_record_stores_the_clients_details(world: World, ada: Client) -> None:
+def test_the_host_record_stores_the_clients_details(world: SqliteProject, ada: Client) -> None:
     ada.call()
     world.now += 100
     ada.call(host=PC, rpc_seqno=1)
@@ -33,7 +33,7 @@ def test_the_host_record_stores_the_clients_details(world: World, ada: Client) -
     assert (host.last_rpc, host.rpc_seqno) == (world.now, 1)
 
 
-def test_the_cpid_is_not_stored_verbatim(world: World, ada: Client) -> None:
+def test_the_cpid_is_not_stored_verbatim(world: SqliteProject, ada: Client) -> None:
     ada.call()
     host = world.store.host(ada.hostid)
     assert host is not None
@@ -70,7 +70,7 @@ def test_an_unknown_host_id_is_replaced(ada: Client) -> None:
     ids=["by its cpid", "by the machine it is"],
 )
 def test_a_host_that_attaches_again_is_found_again(
-    world: World, ada: Client, changes: dict[str, object]
+    world: SqliteProject, ada: Client, changes: dict[str, object]
 ) -> None:
     number = _register(ada)
     again = Client(ada.key, _changed(changes), world=world)
@@ -86,20 +86,22 @@ def test_a_host_that_attaches_again_is_found_again(
     ],
 )
 def test_another_machine_of_the_same_owner_is_another_host(
-    world: World, ada: Client, changes: dict[str, object]
+    world: SqliteProject, ada: Client, changes: dict[str, object]
 ) -> None:
     number = _register(ada)
     other = Client(ada.key, _changed(changes), world=world)
     assert other.call().hostid not in (0, number)
 
 
-def test_several_clients_of_one_machine_are_several_hosts(world: World, ada: Client) -> None:
+def test_several_clients_of_one_machine_are_several_hosts(
+    world: SqliteProject, ada: Client
+) -> None:
     number = _register(ada)
     other = Client(ada.key, ada.host, world=world)
     assert other.call(allow_multiple_clients=True).hostid not in (0, number)
 
 
-def test_a_merged_host_gets_the_id_of_its_merge_target(world: World, ada: Client) -> None:
+def test_a_merged_host_gets_the_id_of_its_merge_target(world: SqliteProject, ada: Client) -> None:
     ada.call()
     other = Client(ada.key, _changed({"domain_name": "old", "host_cpid": "d" * 32}), world=world)
     old = other.call().hostid
@@ -110,7 +112,7 @@ def test_a_merged_host_gets_the_id_of_its_merge_target(world: World, ada: Client
     assert other.call().hostid == ada.hostid
 
 
-def test_hosts_merged_in_a_circle_do_not_hang_the_server(world: World, ada: Client) -> None:
+def test_hosts_merged_in_a_circle_do_not_hang_the_server(world: SqliteProject, ada: Client) -> None:
     ada.call()
     host = world.store.host(ada.hostid)
     assert host is not None
@@ -119,7 +121,7 @@ def test_hosts_merged_in_a_circle_do_not_hang_the_server(world: World, ada: Clie
     assert ada.call().hostid > 0
 
 
-def test_reattaching_marks_the_hosts_results_as_detached(world: World, ada: Client) -> None:
+def test_reattaching_marks_the_hosts_results_as_detached(world: SqliteProject, ada: Client) -> None:
     world.submit(2)
     _register(ada)
     jobs = ada.fetch()
@@ -128,7 +130,9 @@ def test_reattaching_marks_the_hosts_results_as_detached(world: World, ada: Clie
     assert {world.result(name).outcome for name in jobs} == {Outcome.CLIENT_DETACHED}
 
 
-def test_a_host_without_an_id_but_with_jobs_is_not_detached(world: World, ada: Client) -> None:
+def test_a_host_without_an_id_but_with_jobs_is_not_detached(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(2)
     _register(ada)
     jobs = ada.fetch()
@@ -138,7 +142,7 @@ def test_a_host_without_an_id_but_with_jobs_is_not_detached(world: World, ada: C
 
 
 def test_when_the_first_reply_is_lost_host_and_jobs_are_found_again(
-    world: World, ada: Client
+    world: SqliteProject, ada: Client
 ) -> None:
     world.submit(3)
     request = ada.request(cpu_req_secs=100)
@@ -155,7 +159,7 @@ def test_owner_and_sequence_number_decide_whether_a_host_id_is_genuine() -> None
     def claim(owner: int = 7, seqno: int = 10, linked: bool = False) -> Claim:
         host.owner = owner
         request = SchedulerRequest("key", hostid=3, rpc_seqno=seqno)
-        return judge_claim(host, device, request, linked=linked)
+        return check_claim(host, device, request, linked=linked)
 
     assert claim() is Claim.GENUINE
     assert claim(seqno=11) is Claim.GENUINE
@@ -177,7 +181,9 @@ def _changed(changes: dict[str, object]) -> HostInfo:
 
 
 @pytest.mark.parametrize(("admitted", "most"), [(False, 50), (True, 2000)])
-def test_new_hosts_per_owner_and_day_are_limited(world: World, admitted: bool, most: int) -> None:
+def test_new_hosts_per_owner_and_day_are_limited(
+    world: SqliteProject, admitted: bool, most: int
+) -> None:
     eve = world.volunteer("eve", admitted=admitted)
     first = eve.call(allow_multiple_clients=True).hostid
     (host,) = world.store.hosts([first]).values()

@@ -7,10 +7,12 @@ from collections import Counter
 from pymw_bridge.boinc.scheduler.quota import Refusal
 from pymw_bridge.boinc.scheduler.reply_builder import output_name
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
-from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, Client, World, task_file
+from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, Client, SqliteProject, task_file
 
 
-def test_a_reply_describes_everything_that_a_result_needs(world: World, ada: Client) -> None:
+def test_a_reply_describes_everything_that_a_result_needs(
+    world: SqliteProject, ada: Client
+) -> None:
     (unit,) = world.submit(seconds_estimate=50.0, seconds_bound=5000.0, max_output=777)
     reply = ada.call(cpu_req_secs=1)
     (result,), (workunit,), (version,) = reply.results, reply.workunits, reply.app_versions
@@ -26,7 +28,7 @@ def test_a_reply_describes_everything_that_a_result_needs(world: World, ada: Cli
     assert [ref.file_name for ref in result.file_refs] == [output.name]
 
 
-def test_only_private_and_upload_urls_carry_tokens(world: World, ada: Client) -> None:
+def test_only_private_and_upload_urls_carry_tokens(world: SqliteProject, ada: Client) -> None:
     world.submit()
     reply = ada.call(cpu_req_secs=1)
     (name,) = (result.name for result in reply.results)
@@ -40,7 +42,7 @@ def test_only_private_and_upload_urls_carry_tokens(world: World, ada: Client) ->
     assert reply.outputs[0].upload_urls == (f"{base}file_upload_handler/{name}/{token}",)
 
 
-def test_executables_are_signed_and_images_are_sticky(world: World, ada: Client) -> None:
+def test_executables_are_signed_and_images_are_sticky(world: SqliteProject, ada: Client) -> None:
     world.submit()
     reply = ada.call(cpu_req_secs=1)
     files = {file.name: file for file in reply.files}
@@ -50,7 +52,9 @@ def test_executables_are_signed_and_images_are_sticky(world: World, ada: Client)
     assert not files[task_file(1).name].sticky
 
 
-def test_a_file_that_several_workunits_need_is_described_once(world: World, ada: Client) -> None:
+def test_a_file_that_several_workunits_need_is_described_once(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(3, files=(task_file(9), IMAGE))
     reply = ada.call(cpu_req_secs=1e6)
     names = Counter(file.name for file in reply.files)

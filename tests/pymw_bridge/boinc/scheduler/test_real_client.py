@@ -14,11 +14,11 @@ import pytest
 from pymw_bridge.boinc.rows import AppFile, AppVersion, InputFile, Result, Workunit
 from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project
-from pymw_bridge.boinc.standalone.routes import Addresses
+from pymw_bridge.boinc.standalone.routes import Router
 from pymw_bridge.boinc.states import ClientState, ErrorMask, Outcome, ServerState
 from pymw_bridge.boinc.transfer.tokens import private_name
 from tests.live_site import free_port
-from tests.pymw_bridge.boinc.fake_client import LINUX, md5, submitted
+from tests.pymw_bridge.boinc.fake_client import LINUX, md5, store_workunits
 from tests.pymw_bridge.boinc.real_client import RealClient
 
 pytestmark = pytest.mark.stack
@@ -79,7 +79,7 @@ class Site:
         """
         now = time.time()
         files = [self._keep(task.encode()) for task in tasks]
-        units = submitted(
+        units = store_workunits(
             self.project.store,
             [
                 Workunit(
@@ -112,7 +112,7 @@ class Site:
     def are_over(self, names: list[str]) -> bool:
         return all(self.result(name).server_state is ServerState.OVER for name in names)
 
-    def under_way(self, names: Collection[str]) -> str | None:
+    def first_in_progress(self, names: Collection[str]) -> str | None:
         """Return the first of these results that has reported progress, or None."""
         return next((name for name in names if self.result(name).progress > 0), None)
 
@@ -137,7 +137,7 @@ def site(tmp_path: Path) -> Iterator[Site]:
         next_rpc_delay=5.0,
         retake_delay=1.0,
     )
-    server = ProjectServer(("127.0.0.1", port), Addresses(project))
+    server = ProjectServer(("127.0.0.1", port), Router(project))
     thread = threading.Thread(target=server.serve_forever, args=(0.05,))
     thread.start()
     _, key = project.store.add_device("ada", created=time.time(), email="ada@example.com")
@@ -187,10 +187,12 @@ def test_a_client_can_retry_a_workunit_that_it_aborted(tmp_path: Path, site: Sit
     both = {name, f"{name.removesuffix('_0')}_1"}  # either may be sent first
     with RealClient(tmp_path / "client") as client:
         client.attach(site.url, site.key)
-        first = client.wait_for(lambda: site.under_way(both), "its progress is known")
+        first = client.wait_for(lambda: site.first_in_progress(both), "its progress is known")
         client.task(site.url, first, "abort")
         client.wait_for(lambda: site.are_over([first]), "it has been aborted")
-        again = client.wait_for(lambda: site.under_way(both - {first}), "it computes it again")
+        again = client.wait_for(
+            lambda: site.first_in_progress(both - {first}), "it computes it again"
+        )
     assert site.result(first).host == site.result(again).host
 
 

@@ -10,17 +10,17 @@ from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.pymw_bridge.boinc.fake_client import done, is_put_off
-from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, World
-from tests.pymw_bridge.boinc.stores import NoOutputs, NoStore
+from tests.pymw_bridge.boinc.fake_client import is_deferred, success_report
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, SqliteProject
+from tests.pymw_bridge.boinc.stores import NoOutputs, UnavailableStore
 
 
 def test_an_unavailable_store_defers_the_client(ada: Client) -> None:
     body = write_request(ada.request())
     reply = read_reply(
-        handle(NoStore(), SETTINGS, body, now=1e9, ip="127.0.0.1", outputs=NoOutputs())
+        handle(UnavailableStore(), SETTINGS, body, now=1e9, ip="127.0.0.1", outputs=NoOutputs())
     )
-    assert is_put_off(reply)
+    assert is_deferred(reply)
 
 
 METHODS = (
@@ -36,16 +36,16 @@ METHODS = (
 
 @pytest.mark.parametrize("method", METHODS)
 def test_a_database_outage_during_an_rpc_loses_nothing(
-    world: World, ada: Client, method: str, monkeypatch: pytest.MonkeyPatch
+    world: SqliteProject, ada: Client, method: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.submit(2)
     (name,) = ada.fetch(1)
     world.upload(name)
-    request = ada.request(results=(done(name),), other_results=(), cpu_req_secs=100)
+    request = ada.request(results=(success_report(name),), other_results=(), cpu_req_secs=100)
     with monkeypatch.context() as patch:
-        patch.setattr(world.store, method, NoStore().anything)
+        patch.setattr(world.store, method, UnavailableStore().anything)
         reply = ada.send(request)
-    assert is_put_off(reply)
+    assert is_deferred(reply)
     assert world.result(name).server_state is ServerState.IN_PROGRESS
     assert len(world.all_in(ServerState.UNSENT)) == 1
     again = ada.send(request)
@@ -54,7 +54,7 @@ def test_a_database_outage_during_an_rpc_loses_nothing(
 
 
 def test_a_report_that_was_not_stored_is_not_acknowledged(
-    world: World, ada: Client, monkeypatch: pytest.MonkeyPatch
+    world: SqliteProject, ada: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.submit()
     (name,) = ada.fetch()
@@ -66,7 +66,7 @@ def test_a_report_that_was_not_stored_is_not_acknowledged(
 
 
 def test_a_result_that_another_host_took_first_is_not_sent(
-    world: World, ada: Client, monkeypatch: pytest.MonkeyPatch
+    world: SqliteProject, ada: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.submit(2)
     save = world.store.save_results

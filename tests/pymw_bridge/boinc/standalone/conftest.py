@@ -10,7 +10,7 @@ import pytest
 
 from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project
-from pymw_bridge.boinc.standalone.routes import Addresses
+from pymw_bridge.boinc.standalone.routes import Router
 from tests.live_site import free_port
 from tests.pymw_bridge.boinc.standalone.volunteer import (
     Volunteer,
@@ -19,7 +19,7 @@ from tests.pymw_bridge.boinc.standalone.volunteer import (
     serving,
     submit,
 )
-from tests.subprocesses import LIMIT
+from tests.subprocesses import WAIT_TIMEOUT
 
 
 @pytest.fixture
@@ -34,7 +34,7 @@ def project(tmp_path):
 def server(project):
     """A running HTTP server for the project."""
     port = urlsplit(project.settings.master_url).port
-    server = ProjectServer(("127.0.0.1", port), Addresses(project))
+    server = ProjectServer(("127.0.0.1", port), Router(project))
     with serving(server):
         yield server
 
@@ -55,7 +55,7 @@ def ask(server):
 
     def request(method, address, body=None, **headers):
         host, port = server.server_address[:2]
-        with closing(http.client.HTTPConnection(host, port, timeout=LIMIT)) as connection:
+        with closing(http.client.HTTPConnection(host, port, timeout=WAIT_TIMEOUT)) as connection:
             named = {name.replace("_", "-"): value for name, value in headers.items()}
             connection.request(method, f"/boinc/{address}", body, named)
             response = connection.getresponse()

@@ -16,7 +16,7 @@ from pymw_bridge.boinc.standalone.project import Project
 from tests.live_site import free_port
 from tests.pymw_bridge.boinc.standalone.volunteer import LINUX
 from tests.pymw_bridge.boinc.workers import write_worker
-from tests.subprocesses import LIMIT, Program
+from tests.subprocesses import WAIT_TIMEOUT, Program
 
 WINDOWS = "windows_x86_64"
 
@@ -187,7 +187,7 @@ def test_serve_creates_a_project_and_runs_until_a_signal(tmp_path, number):
     with Program([*words, "--port", str(port), "--name", "Fresh"]) as program:
         program.await_line("Ctrl-C")
         opener = build_opener(ProxyHandler({}))
-        with opener.open(f"http://127.0.0.1:{port}/", timeout=LIMIT) as page:
+        with opener.open(f"http://127.0.0.1:{port}/", timeout=WAIT_TIMEOUT) as page:
             assert b"Fresh" in page.read()
         program.await_line(r"GET / 200")
         program.process.send_signal(number)

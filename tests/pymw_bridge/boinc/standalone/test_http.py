@@ -9,8 +9,8 @@ from contextlib import closing, suppress
 
 import pytest
 
-from tests.pymw_bridge.boinc.standalone.volunteer import everything
-from tests.subprocesses import LIMIT
+from tests.pymw_bridge.boinc.standalone.volunteer import read_until_closed
+from tests.subprocesses import WAIT_TIMEOUT
 
 
 @pytest.mark.parametrize(
@@ -30,13 +30,13 @@ from tests.subprocesses import LIMIT
 def test_a_request_without_a_usable_length_is_refused(raw, headers, status):
     connection = raw(b"POST /boinc/scheduler HTTP/1.1\r\n" + headers + b"\r\n")
     connection.shutdown(socket.SHUT_WR)
-    assert everything(connection).startswith(b"HTTP/1.1 " + status)
+    assert read_until_closed(connection).startswith(b"HTTP/1.1 " + status)
 
 
 def test_a_truncated_request_changes_nothing(project, raw):
     connection = raw(b"POST /boinc/scheduler HTTP/1.1\r\nContent-Length: 500\r\n\r\n<scheduler_")
     connection.shutdown(socket.SHUT_WR)
-    assert b"is busy" in everything(connection)
+    assert b"is busy" in read_until_closed(connection)
     assert project.store.counts()["hosts"] == 0
 
 
@@ -56,12 +56,12 @@ def test_a_malformed_request_line_or_header_is_rejected(raw, head, status):
     with suppress(OSError):  # the server may close the connection before reading everything
         connection.sendall(head)
         connection.shutdown(socket.SHUT_WR)
-    assert status in everything(connection)
+    assert status in read_until_closed(connection)
 
 
 def test_several_requests_may_share_a_connection(server):
     host, port = server.server_address[:2]
-    with closing(http.client.HTTPConnection(host, port, timeout=LIMIT)) as connection:
+    with closing(http.client.HTTPConnection(host, port, timeout=WAIT_TIMEOUT)) as connection:
         for method, address, body in [
             ("GET", "", None),
             ("POST", "scheduler", b"<scheduler_request>\n</scheduler_request>\n"),
@@ -78,7 +78,7 @@ def test_an_unread_body_is_not_parsed_as_a_second_request(raw):
     smuggled = b"GET /boinc/ HTTP/1.1\r\n\r\n"
     length = str(len(smuggled)).encode()
     connection = raw(b"GET /boinc/x HTTP/1.1\r\nContent-Length: " + length + b"\r\n\r\n" + smuggled)
-    reply = everything(connection)
+    reply = read_until_closed(connection)
     assert reply.startswith(b"HTTP/1.1 404 ")
     assert reply.count(b"HTTP/1.1") == 1
 
@@ -89,7 +89,7 @@ def test_expect_100_continue_is_honoured(raw):
     connection = raw(head + b"Content-Length: " + str(len(body)).encode() + b"\r\n\r\n")
     assert connection.recv(25).startswith(b"HTTP/1.1 100 ")
     connection.sendall(body)
-    assert b"<scheduler_reply>" in everything(connection)
+    assert b"<scheduler_reply>" in read_until_closed(connection)
 
 
 def test_nothing_secret_gets_into_the_log(project, volunteer, sent, raw, caplog):
@@ -99,7 +99,7 @@ def test_nothing_secret_gets_into_the_log(project, volunteer, sent, raw, caplog)
     volunteer.upload(sent.outputs[0])
     volunteer.report(sent.results[0].name)
     volunteer.ask("GET", "strange-address")
-    everything(raw(b"nonsense-in-the-first-line\r\n\r\n"))
+    read_until_closed(raw(b"nonsense-in-the-first-line\r\n\r\n"))
     lines = [record.getMessage() for record in caplog.records if "boinc" in record.name]
     assert "127.0.0.1 GET /lookup_account.php 200" in lines
     assert "127.0.0.1 POST /scheduler 200" in lines

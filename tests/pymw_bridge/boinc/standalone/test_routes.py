@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.protocol.account_rpc import find_schedulers
-from tests.pymw_bridge.boinc.standalone.volunteer import LINUX, everything, publish
+from tests.pymw_bridge.boinc.standalone.volunteer import LINUX, publish, read_until_closed
 
 
 def test_the_master_page_leads_to_the_scheduler(project, ask):
@@ -54,7 +54,7 @@ def test_unknown_paths_return_404(ask, address):
 
 def test_paths_outside_the_project_url_return_404(raw):
     for path in (b"/", b"/scheduler", b"http://127.0.0.1/boinc/"):
-        reply = everything(raw(b"GET " + path + b" HTTP/1.1\r\nConnection: close\r\n\r\n"))
+        reply = read_until_closed(raw(b"GET " + path + b" HTTP/1.1\r\nConnection: close\r\n\r\n"))
         assert reply.startswith(b"HTTP/1.1 404 "), path
 
 

@@ -10,7 +10,7 @@ import pytest
 
 from pymw_bridge.boinc.protocol.upload import UploadStatus, write_size_query
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.pymw_bridge.boinc.fake_client import is_put_off
+from tests.pymw_bridge.boinc.fake_client import is_deferred
 from tests.pymw_bridge.boinc.standalone.volunteer import (
     IMAGE,
     OUTPUT,
@@ -19,10 +19,10 @@ from tests.pymw_bridge.boinc.standalone.volunteer import (
     Volunteer,
     publish,
     submit,
-    upload_address,
     upload_bytes,
+    upload_path,
 )
-from tests.subprocesses import LIMIT
+from tests.subprocesses import WAIT_TIMEOUT
 
 
 def result(project, name="pymw_0000000000000001_0"):
@@ -93,9 +93,9 @@ def test_a_head_request_has_no_body(volunteer, sent):
 def test_an_interrupted_upload_can_be_resumed(server, volunteer, sent):
     (expected,) = sent.outputs
     half = len(OUTPUT) // 2
-    address, whole = upload_address(expected), upload_bytes(expected)
+    address, whole = upload_path(expected), upload_bytes(expected)
     host, port = server.server_address[:2]
-    with closing(http.client.HTTPConnection(host, port, timeout=LIMIT)) as connection:
+    with closing(http.client.HTTPConnection(host, port, timeout=WAIT_TIMEOUT)) as connection:
         connection.putrequest("POST", f"/boinc/{address}")
         connection.putheader("Content-Length", str(len(whole)))
         connection.endheaders(whole[: len(whole) - len(OUTPUT) + half])
@@ -109,7 +109,7 @@ def test_an_interrupted_upload_can_be_resumed(server, volunteer, sent):
 @pytest.mark.parametrize("other", ["name", "token"])
 def test_an_upload_with_a_wrong_name_or_token_fails_permanently(project, volunteer, sent, other):
     (expected,) = sent.outputs
-    kind, name, token = upload_address(expected).split("/")
+    kind, name, token = upload_path(expected).split("/")
     foreign = f"{kind}/{name}x/{token}" if other == "name" else f"{kind}/{name}/{token[:-1]}x"
     _, reply = volunteer.ask("POST", foreign, upload_bytes(expected))
     assert b"<status>-1</status>" in reply
@@ -124,5 +124,5 @@ def test_a_database_outage_is_a_transient_error(project, volunteer, sent):
     (project.folder / "project.sqlite3").mkdir()
     response, _ = volunteer.ask("GET", f"download/{sent.files[0].name}")
     assert (response.status, response.headers["Retry-After"]) == (503, "60")
-    assert is_put_off(volunteer.contact())
+    assert is_deferred(volunteer.contact())
     assert volunteer.upload(expected).status is UploadStatus.TRANSIENT

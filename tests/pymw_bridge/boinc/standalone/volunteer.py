@@ -17,7 +17,7 @@ from pymw_bridge.boinc.standalone.releases import release
 from pymw_bridge.boinc.states import ClientState
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name
 from pymw_bridge.boinc.worker_folder import WorkerFolder
-from tests.subprocesses import LIMIT
+from tests.subprocesses import WAIT_TIMEOUT
 
 LINUX = "x86_64-pc-linux-gnu"
 PROGRAM = b"#!/bin/sh\necho done > result\n"
@@ -63,21 +63,21 @@ def serving(server):
         yield
     finally:
         server.shutdown()
-        thread.join(LIMIT)
+        thread.join(WAIT_TIMEOUT)
         stopping = threading.Thread(target=server.server_close, daemon=True)
         stopping.start()
-        stopping.join(LIMIT)
+        stopping.join(WAIT_TIMEOUT)
         assert not stopping.is_alive(), "the server does not stop"
 
 
 def connected(server, data=b""):
     """Open a socket to the server, send `data` and return the socket."""
-    connection = socket.create_connection(server.server_address[:2], timeout=LIMIT)
+    connection = socket.create_connection(server.server_address[:2], timeout=WAIT_TIMEOUT)
     connection.sendall(data)
     return connection
 
 
-def everything(connection):
+def read_until_closed(connection):
     """Read from the socket until the peer closes or resets it, and return the bytes."""
     pieces = []
     with suppress(ConnectionError):
@@ -86,7 +86,7 @@ def everything(connection):
     return b"".join(pieces)
 
 
-def upload_address(expected):
+def upload_path(expected):
     """Return the upload path of an `ExpectedFile`, relative to `/boinc/`."""
     return urlsplit(expected.upload_urls[0]).path.removeprefix("/boinc/")
 
@@ -130,7 +130,7 @@ class Volunteer:
     def upload(self, expected, content=OUTPUT, *, offset=0):
         """Upload `content` as the `ExpectedFile`, starting at `offset`, and return the reply."""
         body = upload_bytes(expected, content, offset)
-        _, reply = self.ask("POST", upload_address(expected), body)
+        _, reply = self.ask("POST", upload_path(expected), body)
         return read_upload_reply(reply)
 
     def report(self, name, content=OUTPUT):

@@ -16,7 +16,7 @@ from pymw_bridge.boinc.sqlite.schema import VERSION
 from pymw_bridge.boinc.states import Reach, ServerState
 from pymw_bridge.boinc.store import StoreUnavailable
 from tests.pymw_bridge.boinc.store.conformance import StoreConformance, StoreUnderThreads
-from tests.timeouts import PLENTY
+from tests.timeouts import LONG_TIMEOUT
 
 
 @pytest.fixture
@@ -120,7 +120,7 @@ QUERIES = {
     "assigned": lambda store: store.assigned_to(1),
     "named": lambda store: store.results_named(["w2_7_0", "w1_8_0"]),
     "by key": lambda store: store.workunits_by_key(["k2_7", "k1_8"]),
-    "takers": lambda store: store.takers([5, 6, 7]),
+    "takers": lambda store: store.recipients([5, 6, 7]),
     "public file": lambda store: store.public_file("nothing"),
 }
 LENGTHS = (1_000, 20_000)
@@ -236,7 +236,7 @@ def test_several_threads_can_create_the_file_concurrently(path):
     start = threading.Barrier(4)
 
     def make():
-        start.wait(PLENTY)
+        start.wait(LONG_TIMEOUT)
         try:
             SqliteStore(path).close()
         except Exception as error:
@@ -246,7 +246,7 @@ def test_several_threads_can_create_the_file_concurrently(path):
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(PLENTY)
+        thread.join(LONG_TIMEOUT)
     assert failed == []
 
 
@@ -267,7 +267,7 @@ def test_a_database_that_stays_busy_is_unavailable_and_nothing_was_changed(open_
     with pytest.raises(StoreUnavailable, match="lock"):
         store.atomically(lambda: ran.append(1))
     with pytest.raises(StoreUnavailable):
-        store.judge_host(host.id, valid=1)
+        store.record_outcomes(host.id, valid=1)
     assert ran == []
     assert store.host(host.id) == host
 
@@ -279,16 +279,16 @@ def test_writers_wait_for_each_other(open_store, path):
     def occupy():
         def work():
             entered.set()
-            assert leave.wait(PLENTY)
+            assert leave.wait(LONG_TIMEOUT)
 
         store.atomically(work)
 
     thread = threading.Thread(target=occupy)
     thread.start()
-    assert entered.wait(PLENTY)
+    assert entered.wait(LONG_TIMEOUT)
     threading.Timer(0.05, leave.set).start()
     assert store.add_host(Host(0, 5, 0)).id == 1
-    thread.join(PLENTY)
+    thread.join(LONG_TIMEOUT)
 
 
 def test_a_transaction_is_retried_after_a_lock_error(open_store, busy, tmp_path):
@@ -299,7 +299,7 @@ def test_a_transaction_is_retried_after_a_lock_error(open_store, busy, tmp_path)
         attempts = []
 
         def work():
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
             attempts.append(1)
             if len(attempts) < 3:
                 locked.add_host(Host(0, 6, 0))  # fails because the database is locked
@@ -336,7 +336,7 @@ def test_threads_reuse_pooled_connections(open_store, connections):
     for _ in range(20):
         thread = threading.Thread(target=store.counts)
         thread.start()
-        thread.join(PLENTY)
+        thread.join(LONG_TIMEOUT)
     assert len(connections) == 1
 
 

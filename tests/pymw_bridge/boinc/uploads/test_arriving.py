@@ -15,13 +15,13 @@ from pymw_bridge.boinc.protocol.upload import (
 )
 from pymw_bridge.boinc.states import Outcome
 from tests.pymw_bridge.boinc.fake_client import OUTPUT, md5
-from tests.pymw_bridge.boinc.sqlite_project import World
+from tests.pymw_bridge.boinc.sqlite_project import SqliteProject
 from tests.pymw_bridge.boinc.uploads.sending import (
     OK,
     TRANSIENT,
+    end_result,
     header,
-    leftovers,
-    over,
+    partial_files,
     receive,
     send,
     size_of,
@@ -29,32 +29,34 @@ from tests.pymw_bridge.boinc.uploads.sending import (
 )
 
 
-def test_an_uploaded_output_is_stored(world: World, job: str) -> None:
+def test_an_uploaded_output_is_stored(world: SqliteProject, job: str) -> None:
     assert world.upload(job).status is OK
     assert stored(world, job) == OUTPUT
     assert world.uploads.holds(job, len(OUTPUT), md5(OUTPUT))
 
 
 @pytest.mark.parametrize("size", [0, 1, 8191, 8192, 8193, 1_000_000])
-def test_outputs_of_any_size_arrive_as_they_are(world: World, job: str, size: int) -> None:
+def test_outputs_of_any_size_arrive_as_they_are(world: SqliteProject, job: str, size: int) -> None:
     content = os.urandom(size)
     assert send(world, job, header(job, content) + content).status is OK
     assert stored(world, job) == content
 
 
-def test_an_upload_may_arrive_one_byte_at_a_time(world: World, job: str) -> None:
+def test_an_upload_may_arrive_one_byte_at_a_time(world: SqliteProject, job: str) -> None:
     body = header(job, OUTPUT) + OUTPUT
     stream = io.BytesIO(body)
     assert receive(world, job, lambda n: stream.read(1), len(body)).status is OK
     assert stored(world, job) == OUTPUT
 
 
-def test_without_content_length_the_size_in_the_header_is_used(world: World, job: str) -> None:
+def test_without_content_length_the_size_in_the_header_is_used(
+    world: SqliteProject, job: str
+) -> None:
     assert send(world, job, header(job, OUTPUT) + OUTPUT, length=None).status is OK
     assert stored(world, job) == OUTPUT
 
 
-def test_the_body_is_never_in_memory_as_a_whole(world: World, job: str) -> None:
+def test_the_body_is_never_in_memory_as_a_whole(world: SqliteProject, job: str) -> None:
     content = bytes(3_000_000)
     stream = io.BytesIO(header(job, content) + content)
     asked = []
@@ -70,7 +72,7 @@ def test_the_body_is_never_in_memory_as_a_whole(world: World, job: str) -> None:
 # Resuming.
 
 
-def test_an_interrupted_upload_can_be_resumed(world: World, job: str) -> None:
+def test_an_interrupted_upload_can_be_resumed(world: SqliteProject, job: str) -> None:
     content = os.urandom(50_000)
     assert (
         send(world, job, header(job, content) + content[:20_000], length=None).status is TRANSIENT
@@ -82,7 +84,7 @@ def test_an_interrupted_upload_can_be_resumed(world: World, job: str) -> None:
     assert stored(world, job) == content
 
 
-def test_a_reset_connection_keeps_the_bytes_received(world: World, job: str) -> None:
+def test_a_reset_connection_keeps_the_bytes_received(world: SqliteProject, job: str) -> None:
     content = os.urandom(30_000)
     body = header(job, content) + content
     pieces = iter([body[:10_000], body[10_000:20_000]])
@@ -98,17 +100,17 @@ def test_a_reset_connection_keeps_the_bytes_received(world: World, job: str) -> 
     assert send(world, job, body).status is OK
 
 
-def test_the_size_of_a_file_never_uploaded_is_zero(world: World, job: str) -> None:
+def test_the_size_of_a_file_never_uploaded_is_zero(world: SqliteProject, job: str) -> None:
     assert size_of(world, job) == 0
 
 
-def test_an_offset_beyond_what_has_arrived_leaves_no_hole(world: World, job: str) -> None:
+def test_an_offset_beyond_what_has_arrived_leaves_no_hole(world: SqliteProject, job: str) -> None:
     content = os.urandom(1000)
     reply = send(world, job, header(job, content, offset=500) + content[500:])
     assert (reply.status, stored(world, job)) == (TRANSIENT, None)
 
 
-def test_an_offset_before_the_end_writes_over_it(world: World, job: str) -> None:
+def test_an_offset_before_the_end_writes_over_it(world: SqliteProject, job: str) -> None:
     content = os.urandom(1000)
     send(world, job, header(job, content) + b"x" * 900, length=None)
     send(world, job, header(job, content) + content[:400], length=None)
@@ -120,20 +122,24 @@ def test_an_offset_before_the_end_writes_over_it(world: World, job: str) -> None
 # Completed and concurrent uploads.
 
 
-def test_a_repeated_upload_does_not_change_a_complete_output(world: World, job: str) -> None:
+def test_a_repeated_upload_does_not_change_a_complete_output(
+    world: SqliteProject, job: str
+) -> None:
     world.upload(job)
     assert world.upload(job, b"something else").status is OK
     assert stored(world, job) == OUTPUT
     assert size_of(world, job) == len(OUTPUT)
 
 
-def test_a_repeated_upload_succeeds_after_the_result_is_over(world: World, job: str) -> None:
+def test_a_repeated_upload_succeeds_after_the_result_is_over(
+    world: SqliteProject, job: str
+) -> None:
     world.upload(job)
-    over(world, job, Outcome.SUCCESS)
+    end_result(world, job, Outcome.SUCCESS)
     assert world.upload(job).status is OK
 
 
-def test_concurrent_uploads_of_one_output_store_it_once(world: World, job: str) -> None:
+def test_concurrent_uploads_of_one_output_store_it_once(world: SqliteProject, job: str) -> None:
     content = os.urandom(200_000)
     replies: list[UploadReply] = []
     start = threading.Barrier(4)
@@ -151,12 +157,14 @@ def test_concurrent_uploads_of_one_output_store_it_once(world: World, job: str) 
     assert OK in statuses
     assert statuses <= {OK, TRANSIENT}
     assert stored(world, job) == content
-    assert leftovers(world) == []
+    assert partial_files(world) == []
 
 
-def test_an_upload_is_deferred_while_another_holds_the_file_lock(world: World, job: str) -> None:
+def test_an_upload_is_deferred_while_another_holds_the_file_lock(
+    world: SqliteProject, job: str
+) -> None:
     send(world, job, header(job, OUTPUT) + OUTPUT[:5], length=None)
-    (temporary,) = leftovers(world)
+    (temporary,) = partial_files(world)
     with temporary.open("rb") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         assert world.upload(job).status is TRANSIENT

@@ -11,14 +11,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pymw_bridge.boinc.rows import InputFile
-from pymw_bridge.boinc.transfer.compressed import compress, compressed
-from pymw_bridge.boinc.transfer.downloads import Downloads, Part, part_of
+from pymw_bridge.boinc.transfer.compressed import compress, compressed_copy
+from pymw_bridge.boinc.transfer.downloads import ByteRange, Downloads, parse_range
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
-from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, World, an_app, task_file
+from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, SqliteProject, an_app, task_file
 
 
 @pytest.fixture
-def downloads(world: World) -> Downloads:
+def downloads(world: SqliteProject) -> Downloads:
     files = world.folder / "files"
     files.mkdir()
     for name in (IMAGE.name, task_file(1).name, an_app().files[0].name):
@@ -56,13 +56,13 @@ def test_compressing_twice_changes_nothing_and_small_files_stay_as_they_are(tmp_
     small.write_bytes(b"x")
     compress(small)
     compress(large)
-    made = compressed(large)
+    made = compressed_copy(large)
     assert made is not None
     before = made.stat()
     compress.cache_clear()
     compress(large)
     assert made.stat() == before
-    assert compressed(small) is None
+    assert compressed_copy(small) is None
 
 
 def test_a_file_is_served_uncompressed_if_the_copy_cannot_be_stored(
@@ -73,7 +73,7 @@ def test_a_file_is_served_uncompressed_if_the_copy_cannot_be_stored(
         patch.setattr("tempfile.mkstemp", _raise_disk_full)
         compress(tmp_path / "image")
     assert "uncompressed: No space left" in caplog.text
-    assert compressed(tmp_path / "image") is None
+    assert compressed_copy(tmp_path / "image") is None
 
 
 def _raise_disk_full(**_: object) -> None:
@@ -91,7 +91,9 @@ def test_a_token_opens_the_private_files_of_its_result(downloads: Downloads, job
     assert (found.nbytes, found.private) == (10, True)
 
 
-def test_a_token_expires_when_its_result_is_over(world: World, downloads: Downloads) -> None:
+def test_a_token_expires_when_its_result_is_over(
+    world: SqliteProject, downloads: Downloads
+) -> None:
     world.submit()
     ada = world.volunteer("ada")
     (job,) = ada.fetch()
@@ -102,7 +104,7 @@ def test_a_token_expires_when_its_result_is_over(world: World, downloads: Downlo
 
 
 def test_a_token_opens_nothing_before_its_result_is_sent(
-    world: World, downloads: Downloads
+    world: SqliteProject, downloads: Downloads
 ) -> None:
     (unit,) = world.submit()
     name = f"{unit.name}_0"
@@ -115,7 +117,9 @@ def test_a_wrong_token_opens_nothing(downloads: Downloads, job: str, token: str)
     assert downloads.private(job, token, task_file(1).name) is None
 
 
-def test_the_token_of_another_result_opens_nothing(world: World, downloads: Downloads) -> None:
+def test_the_token_of_another_result_opens_nothing(
+    world: SqliteProject, downloads: Downloads
+) -> None:
     world.submit(2)
     first, second = world.volunteer("ada").fetch()
     token = download_token(SETTINGS.secret, first)
@@ -131,7 +135,9 @@ def test_path_traversal_finds_no_file(downloads: Downloads, job: str, name: str)
     assert downloads.private(job, token, name) is None
 
 
-def test_a_file_that_has_gone_is_not_found(world: World, downloads: Downloads, job: str) -> None:
+def test_a_file_that_has_gone_is_not_found(
+    world: SqliteProject, downloads: Downloads, job: str
+) -> None:
     (world.folder / "files" / IMAGE.name).unlink()
     assert downloads.public(IMAGE.name) is None
 
@@ -139,40 +145,40 @@ def test_a_file_that_has_gone_is_not_found(world: World, downloads: Downloads, j
 @pytest.mark.parametrize(
     ("wanted", "part"),
     [
-        ("", Part(200, 0, 10)),
-        ("bytes=0-", Part(206, 0, 10)),
-        ("bytes=4-", Part(206, 4, 10)),
-        ("bytes=4-6", Part(206, 4, 7)),
-        ("bytes=4-99", Part(206, 4, 10)),
-        ("bytes=-3", Part(206, 7, 10)),
-        ("bytes=-99", Part(206, 0, 10)),
-        ("bytes=10-", Part(416, 0, 0)),
-        ("bytes=-0", Part(416, 0, 0)),
-        ("bytes=6-4", Part(200, 0, 10)),
-        ("bytes=0-1,3-4", Part(200, 0, 10)),
-        ("lines=0-1", Part(200, 0, 10)),
-        ("bytes=-", Part(200, 0, 10)),
-        ("bytes=" + "9" * 30 + "-", Part(200, 0, 10)),
-        ("bytes=٣-", Part(200, 0, 10)),
+        ("", ByteRange(200, 0, 10)),
+        ("bytes=0-", ByteRange(206, 0, 10)),
+        ("bytes=4-", ByteRange(206, 4, 10)),
+        ("bytes=4-6", ByteRange(206, 4, 7)),
+        ("bytes=4-99", ByteRange(206, 4, 10)),
+        ("bytes=-3", ByteRange(206, 7, 10)),
+        ("bytes=-99", ByteRange(206, 0, 10)),
+        ("bytes=10-", ByteRange(416, 0, 0)),
+        ("bytes=-0", ByteRange(416, 0, 0)),
+        ("bytes=6-4", ByteRange(200, 0, 10)),
+        ("bytes=0-1,3-4", ByteRange(200, 0, 10)),
+        ("lines=0-1", ByteRange(200, 0, 10)),
+        ("bytes=-", ByteRange(200, 0, 10)),
+        ("bytes=" + "9" * 30 + "-", ByteRange(200, 0, 10)),
+        ("bytes=٣-", ByteRange(200, 0, 10)),
     ],
 )
-def test_range_headers_are_parsed(wanted: str, part: Part) -> None:
-    assert part_of(10, wanted) == part
+def test_range_headers_are_parsed(wanted: str, part: ByteRange) -> None:
+    assert parse_range(10, wanted) == part
 
 
 def test_a_range_of_an_empty_file_is_unsatisfiable() -> None:
-    assert part_of(0, "") == Part(200, 0, 0)
-    assert part_of(0, "bytes=0-").status == 416
+    assert parse_range(0, "") == ByteRange(200, 0, 0)
+    assert parse_range(0, "bytes=0-").status == 416
 
 
 def test_content_range_is_formatted_correctly() -> None:
-    assert part_of(10, "bytes=4-6").content_range(10) == "bytes 4-6/10"
-    assert part_of(10, "bytes=10-").content_range(10) == "bytes */10"
-    assert part_of(10, "").content_range(10) == ""
+    assert parse_range(10, "bytes=4-6").content_range(10) == "bytes 4-6/10"
+    assert parse_range(10, "bytes=10-").content_range(10) == "bytes */10"
+    assert parse_range(10, "").content_range(10) == ""
 
 
 @given(nbytes=st.integers(0, 10**12), wanted=st.text(max_size=40))
 def test_a_parsed_range_never_exceeds_the_file(nbytes: int, wanted: str) -> None:
     for header in (wanted, f"bytes={wanted}"):
-        part = part_of(nbytes, header)
+        part = parse_range(nbytes, header)
         assert 0 <= part.start <= part.end <= nbytes

@@ -12,14 +12,14 @@ from pathlib import Path
 
 from pymw_bridge.boinc.states import Outcome
 from pymw_bridge.boinc.transfer.uploads import Uploads
-from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, World
-from tests.pymw_bridge.boinc.stores import NoStore
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, SqliteProject
+from tests.pymw_bridge.boinc.stores import UnavailableStore
 from tests.pymw_bridge.boinc.uploads.sending import (
     OK,
     PERMANENT,
     TRANSIENT,
+    end_result,
     header,
-    over,
     receive,
     send,
     size_of,
@@ -27,12 +27,12 @@ from tests.pymw_bridge.boinc.uploads.sending import (
 )
 
 
-def test_a_database_outage_is_a_transient_error(world: World, job: str) -> None:
-    world.uploads = Uploads(world.folder / "uploads", NoStore(), SETTINGS)
+def test_a_database_outage_is_a_transient_error(world: SqliteProject, job: str) -> None:
+    world.uploads = Uploads(world.folder / "uploads", UnavailableStore(), SETTINGS)
     assert world.upload(job).status is TRANSIENT
 
 
-def test_a_full_disk_is_a_transient_error(world: World, job: str) -> None:
+def test_a_full_disk_is_a_transient_error(world: SqliteProject, job: str) -> None:
     content = os.urandom(300_000)
     with _files_no_larger_than(100_000):
         reply = send(world, job, header(job, content) + content)
@@ -40,12 +40,12 @@ def test_a_full_disk_is_a_transient_error(world: World, job: str) -> None:
     assert send(world, job, header(job, content) + content).status is OK
 
 
-def test_an_unwritable_folder_is_a_transient_error(world: World, job: str) -> None:
+def test_an_unwritable_folder_is_a_transient_error(world: SqliteProject, job: str) -> None:
     (world.folder / "uploads").write_text("this is no folder")
     assert world.upload(job).status is TRANSIENT
 
 
-def test_a_symbolic_link_is_not_followed(world: World, job: str, tmp_path: Path) -> None:
+def test_a_symbolic_link_is_not_followed(world: SqliteProject, job: str, tmp_path: Path) -> None:
     path = world.uploads.path(job)
     path.parent.mkdir(parents=True)
     victim = tmp_path / "victim"
@@ -55,7 +55,7 @@ def test_a_symbolic_link_is_not_followed(world: World, job: str, tmp_path: Path)
     assert victim.read_bytes() == b"precious"
 
 
-def test_an_upload_that_is_too_slow_is_ended(world: World, job: str) -> None:
+def test_an_upload_that_is_too_slow_is_ended(world: SqliteProject, job: str) -> None:
     content = os.urandom(100_000)
     body = header(job, content) + content
     stream, now = io.BytesIO(body), [0.0]
@@ -73,7 +73,7 @@ def test_an_upload_that_is_too_slow_is_ended(world: World, job: str) -> None:
     assert 0 < (size_of(world, job) or 0) < 5000
 
 
-def test_a_slow_but_steady_upload_is_let_through(world: World, job: str) -> None:
+def test_a_slow_but_steady_upload_is_let_through(world: SqliteProject, job: str) -> None:
     content = os.urandom(100_000)
     body = header(job, content) + content
     stream, now = io.BytesIO(body), [0.0]
@@ -88,10 +88,10 @@ def test_a_slow_but_steady_upload_is_let_through(world: World, job: str) -> None
 
 
 def test_a_rejected_upload_is_drained_so_the_client_can_read_the_reply(
-    world: World, job: str
+    world: SqliteProject, job: str
 ) -> None:
     """The server drains the rest of the request body, up to a limit."""
-    over(world, job, Outcome.CLIENT_ERROR)
+    end_result(world, job, Outcome.CLIENT_ERROR)
     content = bytes(500_000)
     stream = io.BytesIO(header(job, content) + content)
     assert receive(world, job, stream.read, len(stream.getvalue())).status is PERMANENT
@@ -115,7 +115,9 @@ def _files_no_larger_than(nbytes: int) -> Iterator[None]:
         signal.signal(signal.SIGXFSZ, before)
 
 
-def test_a_superseded_upload_does_not_complete_the_newer_one(world: World, job: str) -> None:
+def test_a_superseded_upload_does_not_complete_the_newer_one(
+    world: SqliteProject, job: str
+) -> None:
     """The client restarted ("Reset project") while its earlier upload was still in progress."""
     old, new = b"played in 11 seconds", b"played in 12 seconds"
     half = header(job, new) + new[:10]

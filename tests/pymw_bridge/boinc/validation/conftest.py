@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.pymw_bridge.boinc.validation.running_project import Running
+from tests.pymw_bridge.boinc.validation.running_project import RunningProject
 
 
 @pytest.fixture
@@ -15,7 +15,7 @@ def project(tmp_path):
     def make(**options):
         folder = tmp_path / str(len(made))
         folder.mkdir()
-        made.append(Running(folder, **options))
+        made.append(RunningProject(folder, **options))
         return made[-1]
 
     yield make

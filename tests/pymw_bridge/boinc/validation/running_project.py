@@ -19,7 +19,7 @@ from tests.pymw_bridge.boinc.validation.factories import NOW, SETTINGS
 SERVER = 0
 
 
-class Running:
+class RunningProject:
     """An SQLite store and a daemon, with methods that act as the master and as hosts.
 
     `now` is the manual clock. Tests may replace `store` and `daemon` to simulate a restart.
@@ -66,14 +66,14 @@ class Running:
 
     def host(self, owner: int, *, valid: int = 0, trusted: bool = False) -> Host:
         host = self.store.add_host(Host(0, owner, 1, trusted=trusted, max_jobs_per_day=100))
-        self.store.judge_host(host.id, valid=valid)
+        self.store.record_outcomes(host.id, valid=valid)
         return host
 
     def take(self, host: Host, *, limit: int = 1000) -> list[Result]:
         """Assign unsent results to the host and return them, at most one per workunit and owner."""
         taken = []
         for each in self.store.unsent(trusted=host.trusted, limit=1000):
-            taken_by = self.store.takers([each.workunit.id]).get(each.workunit.id, [])
+            taken_by = self.store.recipients([each.workunit.id]).get(each.workunit.id, [])
             mine = host.owner in {taker.owner for taker in taken_by}
             if not mine and len(taken) < limit and (host.owner or each.result.for_trusted):
                 taken.append(self.send(each.result, host, each.workunit.delay_bound))
@@ -135,7 +135,7 @@ class Running:
         return sorted(self.store.hosts(range(1, 50)).values(), key=lambda host: host.id)
 
 
-class Failing:
+class FailingStore:
     """A store wrapper whose call number `fatal` raises `error` instead of reaching the store."""
 
     def __init__(self, store, fatal, error) -> None:
@@ -154,4 +154,4 @@ class Failing:
         return call
 
 
-__all__ = ["SERVER", "Failing", "InputFile", "Running", "Workload"]
+__all__ = ["SERVER", "FailingStore", "InputFile", "RunningProject", "Workload"]

@@ -15,10 +15,10 @@ from pymw_bridge.boinc.states import (
     ServerState,
 )
 from pymw_bridge.boinc.store import StoreUnavailable
-from pymw_bridge.boinc.validation.purge import Purger, may_go
+from pymw_bridge.boinc.validation.purge import Purger, can_purge
 from pymw_bridge.boinc.validation.transitioner import cancelled
 from tests.pymw_bridge.boinc.validation.factories import NOW, SETTINGS, a_success, a_workunit
-from tests.pymw_bridge.boinc.validation.running_project import Failing
+from tests.pymw_bridge.boinc.validation.running_project import FailingStore
 
 DAY = 86_400.0
 RETENTION = 3 * DAY
@@ -41,7 +41,7 @@ def test_a_workunit_is_purged_only_when_completely_finished():
         for fields in product(
             (0, 1), MASKS, AssimilateState, FileDeleteState, (False, True), (OLD, RECENT)
         )
-        if may_go(a_workunit_with(*fields), [a_success(1, **PURGEABLE_RESULT)], before=RECENT)
+        if can_purge(a_workunit_with(*fields), [a_success(1, **PURGEABLE_RESULT)], before=RECENT)
     ]
     done = (AssimilateState.DONE, FileDeleteState.DONE, False, OLD)
     ends = [(canonical, mask) for canonical in (0, 1) for mask in MASKS if canonical or mask]
@@ -65,7 +65,7 @@ def test_one_active_or_recent_result_prevents_the_purge():
     may = [
         (state, files, *when)
         for state, files, when in product(ServerState, FileDeleteState, times)
-        if may_go(
+        if can_purge(
             workunit,
             [a_success(1, **PURGEABLE_RESULT), result_with(state, files, *when)],
             before=RECENT,
@@ -80,7 +80,7 @@ def result_with(state, files, created, deadline, received):
 
 
 def test_a_workunit_without_results_is_purged_too():
-    assert may_go(
+    assert can_purge(
         a_workunit(error_mask=ErrorMask.CANCELLED, **PURGEABLE_WORKUNIT), [], before=RECENT
     )
 
@@ -189,10 +189,10 @@ def test_workunits_are_purged_in_small_batches(project):
     running.now += RETENTION + DAY
     purger, left = Purger(running.store, running.settings), []
     while purger.step(running.now):
-        left.append(len(running.store.done_with(created_before=1e12, after=0, limit=1000)))
+        left.append(len(running.store.purge_candidates(created_before=1e12, after=0, limit=1000)))
     assert left == [150, 50]
     assert running.workunit(lived_on[0].id) is not None
-    assert running.store.done_with(created_before=1e12, after=0, limit=1000) == []
+    assert running.store.purge_candidates(created_before=1e12, after=0, limit=1000) == []
 
 
 def test_workunits_that_must_be_kept_are_skipped(project):
@@ -202,7 +202,7 @@ def test_workunits_that_must_be_kept_are_skipped(project):
     running.submit(3, canonical=1, **ENDED)
     running.now += RETENTION + DAY
     purge(running)
-    assert len(running.store.done_with(created_before=1e12, after=0, limit=1000)) == 100
+    assert len(running.store.purge_candidates(created_before=1e12, after=0, limit=1000)) == 100
 
 
 def test_a_late_report_for_a_purged_workunit_changes_nothing(lived):
@@ -234,7 +234,7 @@ def test_an_interrupted_purge_leaves_no_partial_workunits(lived, error):
     before = rows_of(lived)
     calls = 0
     for fatal in range(1, 100):
-        failing = Failing(lived.store, fatal, error)
+        failing = FailingStore(lived.store, fatal, error)
         try:
             Purger(failing, lived.settings).step(lived.now)
         except (Killed, StoreUnavailable):
@@ -251,7 +251,7 @@ def test_an_interrupted_purge_leaves_no_partial_workunits(lived, error):
 
 def test_an_error_during_a_purge_does_not_stop_the_master(lived, caplog):
     lived.now += RETENTION + DAY
-    purger = Purger(Failing(lived.store, 3, RuntimeError("odd")), lived.settings)
+    purger = Purger(FailingStore(lived.store, 3, RuntimeError("odd")), lived.settings)
     assert not purger.step(lived.now)
     assert "could not delete" in caplog.text
     lived.now += 3600

@@ -10,14 +10,14 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pymw_bridge.boinc.states import Reach, ValidateState
-from pymw_bridge.boinc.transfer.tokens import lot
-from pymw_bridge.boinc.validation.quorum import Electorate, Verdict, decide
-from pymw_bridge.boinc.validation.trust import goes_alone, needs_replay
+from pymw_bridge.boinc.transfer.tokens import keyed_random
+from pymw_bridge.boinc.validation.quorum import QuorumContext, Verdict, decide
+from pymw_bridge.boinc.validation.trust import needs_replay, skips_replication
 from tests.pymw_bridge.boinc.validation.factories import SETTINGS, a_host, a_success, a_workunit
 
 SERVER = 0
-LUCKY = next(n for n in range(99) if lot(SETTINGS.secret, f"app_1_{n}") > 0.9) + 1
-UNLUCKY = next(n for n in range(99) if lot(SETTINGS.secret, f"app_1_{n}") < 0.1) + 1
+LUCKY = next(n for n in range(99) if keyed_random(SETTINGS.secret, f"app_1_{n}") > 0.9) + 1
+UNLUCKY = next(n for n in range(99) if keyed_random(SETTINGS.secret, f"app_1_{n}") < 0.1) + 1
 
 
 def the_decision(results, workunit=None, *, trusted=(), established=(), **more):
@@ -34,7 +34,7 @@ def the_decision(results, workunit=None, *, trusted=(), established=(), **more):
         )
         for result in results
     }
-    voters = Electorate(hosts, established, more.pop("admitted", None))
+    voters = QuorumContext(hosts, established, more.pop("admitted", None))
     return decide(workunit or a_workunit(**more), results, voters, rules)
 
 
@@ -154,7 +154,9 @@ def test_spot_checks_become_rarer_but_never_end():
     shares = []
     for streak in (10, 100):
         host = a_host(1, trusted=True, consecutive_valid=streak)
-        shares.append(sum(not goes_alone(host, name, SETTINGS) for name in names) / len(names))
+        shares.append(
+            sum(not skips_replication(host, name, SETTINGS) for name in names) / len(names)
+        )
     assert shares[0] == pytest.approx(1 / 10, abs=0.03)
     assert shares[1] == pytest.approx(1 / 100, abs=0.01)
     assert shares[1] > 0
@@ -243,9 +245,12 @@ def test_invalid_and_unexamined_results_do_not_count():
 
 
 def test_the_keyed_random_number_depends_only_on_secret_and_name():
-    assert lot(b"s", "name") == lot(b"s", "name")
-    assert len({lot(b"s", "name"), lot(b"t", "name"), lot(b"s", "other")}) == 3
-    assert all(0 <= lot(b"s", str(number)) < 1 for number in range(100))
+    assert keyed_random(b"s", "name") == keyed_random(b"s", "name")
+    assert (
+        len({keyed_random(b"s", "name"), keyed_random(b"t", "name"), keyed_random(b"s", "other")})
+        == 3
+    )
+    assert all(0 <= keyed_random(b"s", str(number)) < 1 for number in range(100))
 
 
 votes = st.lists(

@@ -11,7 +11,7 @@ from pymw_bridge.boinc.states import AssimilateState, ErrorMask
 from pymw_bridge.boinc.store import StoreUnavailable
 from pymw_bridge.boinc.validation.transitioner import cancelled
 from tests.pymw_bridge.boinc.validation.factories import SETTINGS
-from tests.pymw_bridge.boinc.validation.running_project import Failing, Running
+from tests.pymw_bridge.boinc.validation.running_project import FailingStore, RunningProject
 
 ROUNDS = 6
 ROUND_SECONDS = 650.0  # seconds; long enough to miss a 600 s deadline
@@ -27,10 +27,10 @@ def run_scenario(folder, fatal=0, error=None):
     The scenario has honest hosts, a lying host, a disappearing host and a cancelled workunit.
     Return `((final rows, assimilated names, distrust notifications), number of store calls)`.
     """
-    running = Running(folder)
+    running = RunningProject(folder)
     notifications = set()
     running.options["on_distrust"] = lambda host, why, work: notifications.add((host, why))
-    store = Failing(running.store, fatal, error)
+    store = FailingStore(running.store, fatal, error)
     running.daemon = running.a_daemon(store)
     taken = play_rounds(running)
     end = [rows(table) for table in all_rows(running)]

@@ -107,7 +107,12 @@ def check(workunit, results):
     check_results(results, step, then)
     check_new(workunit, results, step, then)
     again = transition(step.workunit, then, now=NOW, settings=SETTINGS)
-    assert (again.workunit, again.changed, again.new, again.marks) == (step.workunit, (), (), ())
+    assert (again.workunit, again.changed, again.new, again.host_updates) == (
+        step.workunit,
+        (),
+        (),
+        (),
+    )
 
 
 def check_workunit(before, step, then):
@@ -147,4 +152,4 @@ def check_new(workunit, results, step, then):
     assert not asked or (workunit.needs_trusted and waiting == [then[-1]])
     overdue = [r.host for r in results if r.server_state == IN_PROGRESS and r.deadline <= NOW]
     blamed = [] if has_ended(workunit) else overdue
-    assert [mark.host for mark in step.marks if mark.missed] == blamed
+    assert [mark.host for mark in step.host_updates if mark.missed] == blamed

@@ -14,7 +14,7 @@ from pymw_bridge.boinc.states import (
     ValidateState,
 )
 from pymw_bridge.boinc.validation.transitioner import (
-    LONGEST_DELAY,
+    MAX_DELAY_BOUND,
     NEVER,
     assimilated,
     cancelled,
@@ -67,7 +67,7 @@ def test_a_missed_deadline_ends_a_result_and_counts_against_its_host():
         Outcome.NO_REPLY,
     )
     assert step.was == {2: (ServerState.IN_PROGRESS, Outcome.INIT)}
-    assert [(mark.host, mark.missed) for mark in step.marks] == [(2, 1)]
+    assert [(mark.host, mark.missed) for mark in step.host_updates] == [(2, 1)]
     assert len(step.new) == 1
 
 
@@ -82,18 +82,20 @@ def test_each_missed_deadline_doubles_the_delay_bound_up_to_a_limit():
         last.server_state = ServerState.IN_PROGRESS
         last.deadline = now = now + workunit.delay_bound
     assert bounds[:4] == [600, 1200, 2400, 4800]
-    assert bounds[-1] == LONGEST_DELAY
+    assert bounds[-1] == MAX_DELAY_BOUND
 
 
 def test_a_delay_bound_above_the_limit_is_left_as_it_is():
-    long = a_workunit(delay_bound=3 * LONGEST_DELAY)
-    assert move(long, [in_progress(1, deadline=NOW - 1)]).workunit.delay_bound == 3 * LONGEST_DELAY
+    long = a_workunit(delay_bound=3 * MAX_DELAY_BOUND)
+    assert (
+        move(long, [in_progress(1, deadline=NOW - 1)]).workunit.delay_bound == 3 * MAX_DELAY_BOUND
+    )
 
 
 def test_a_missed_deadline_on_a_cancelled_workunit_is_not_penalised():
     step = move(a_workunit(error_mask=ErrorMask.CANCELLED), [in_progress(1, deadline=NOW - 1)])
     assert step.changed[0].outcome == Outcome.NO_REPLY
-    assert not step.marks
+    assert not step.host_updates
 
 
 def test_the_first_successful_result_triggers_validation():

@@ -12,9 +12,9 @@ from pymw_bridge.boinc.states import (
     ValidateState,
 )
 from pymw_bridge.boinc.validation.output_check import Finding
-from pymw_bridge.boinc.validation.quorum import Electorate
+from pymw_bridge.boinc.validation.quorum import QuorumContext
 from pymw_bridge.boinc.validation.trust import credit
-from pymw_bridge.boinc.validation.updates import conclude
+from pymw_bridge.boinc.validation.updates import apply_findings
 from tests.pymw_bridge.boinc.validation.factories import (
     NOW,
     SETTINGS,
@@ -44,8 +44,8 @@ def run_validator(workunit, results, findings=(), *, trusted=(), established=())
         for result in results
         if result.host
     }
-    voters = Electorate(hosts, established)
-    return conclude(workunit, results, found, voters, now=NOW, settings=SETTINGS)
+    voters = QuorumContext(hosts, established)
+    return apply_findings(workunit, results, found, voters, now=NOW, settings=SETTINGS)
 
 
 def states(move, results):
@@ -65,8 +65,8 @@ def test_agreement_makes_a_result_canonical_and_ready_to_assimilate():
 def test_equal_results_earn_equal_credit():
     slow, fast = a_success(1, "", cpu_time=5000.0), a_success(2, "", cpu_time=1.0)
     move = run_validator(a_workunit(), [slow, fast], {1: "x", 2: "x"}, established={1})
-    assert {mark.credit for mark in move.marks} == {60.0 * 200 / 86_400}
-    assert [(mark.host, mark.valid) for mark in move.marks] == [(1, 1), (2, 1)]
+    assert {mark.credit for mark in move.host_updates} == {60.0 * 200 / 86_400}
+    assert [(mark.host, mark.valid) for mark in move.host_updates] == [(1, 1), (2, 1)]
 
 
 def test_a_day_of_one_gigaflops_is_two_hundred_cobblestones():
@@ -82,13 +82,13 @@ def test_credit_for_cpu_time_is_capped_by_the_time_bound():
 def test_an_unconfirmed_result_earns_credit_but_no_trust():
     workunit, results = a_workunit(canonical=1), [a_success(1, validate_state=ValidateState.VALID)]
     results.append(a_success(2, "", owner=1))
-    (mark,) = run_validator(workunit, results, {2: "truth"}, trusted={1}).marks
+    (mark,) = run_validator(workunit, results, {2: "truth"}, trusted={1}).host_updates
     assert (mark.host, mark.valid) == (2, 0)
     assert mark.credit > 0
 
 
 def test_the_server_earns_no_credit():
-    (mark,) = run_validator(a_workunit(), [a_success(1, "", owner=SERVER)], {1: "x"}).marks
+    (mark,) = run_validator(a_workunit(), [a_success(1, "", owner=SERVER)], {1: "x"}).host_updates
     assert (mark.valid, mark.credit) == (1, 0)
 
 
@@ -96,7 +96,7 @@ def test_nothing_is_credited_twice():
     results = [a_success(1, ""), a_success(2, "")]
     move = run_validator(a_workunit(), results, {1: "x", 2: "x"}, established={1})
     again = run_validator(move.workunit, after(results, move), {1: "x"}, established={1})
-    assert (again.marks, again.changed) == ((), ())
+    assert (again.host_updates, again.changed) == ((), ())
     assert again.workunit == move.workunit
 
 
@@ -104,7 +104,7 @@ def test_a_finding_that_comes_after_the_decision_changes_nothing():
     results = [a_success(n, validate_state=ValidateState.VALID) for n in (1, 2)]
     second_look = {1: Finding(problem="it is gone now")}
     move = run_validator(a_workunit(canonical=1), results, second_look, established={1})
-    assert (move.changed, move.marks) == ((), ())
+    assert (move.changed, move.host_updates) == ((), ())
 
 
 def test_an_output_that_cannot_be_read_is_an_error_of_its_host_and_is_replaced():
@@ -112,7 +112,7 @@ def test_an_output_that_cannot_be_read_is_an_error_of_its_host_and_is_replaced()
     move = run_validator(a_workunit(), results, {1: Finding(problem="no gzip")})
     (refused,) = move.changed
     assert (refused.outcome, refused.problem) == (Outcome.VALIDATE_ERROR, "no gzip")
-    assert [(mark.host, mark.errors) for mark in move.marks] == [(1, 1)]
+    assert [(mark.host, mark.errors) for mark in move.host_updates] == [(1, 1)]
     assert not move.distrusted
     assert len(move.new) == 1
 
@@ -120,7 +120,7 @@ def test_an_output_that_cannot_be_read_is_an_error_of_its_host_and_is_replaced()
 def test_a_forged_result_costs_its_host_all_trust():
     forged = Finding(problem="the moves are illegal", forged=True)
     move = run_validator(a_workunit(), [a_success(1, "")], {1: forged})
-    assert [(mark.host, mark.invalid) for mark in move.marks] == [(1, 1)]
+    assert [(mark.host, mark.invalid) for mark in move.host_updates] == [(1, 1)]
     ((host, reason),) = move.distrusted
     assert host == 1
     assert "app_1_0 was forged: the moves are illegal" in reason
@@ -143,7 +143,7 @@ def test_a_host_that_contradicts_only_volunteers_awaits_the_servers_result():
     results = [a_success(n, validate_state=ValidateState.VALID) for n in (1, 2)]
     results.append(a_success(3, ""))
     move = run_validator(a_workunit(canonical=1), results, {3: "other"}, established={1})
-    assert not move.marks
+    assert not move.host_updates
     assert not move.distrusted
     assert [result.for_trusted for result in move.new] == [True]
     assert states(move, results)[3] == ValidateState.INCONCLUSIVE
@@ -172,7 +172,7 @@ def test_a_disagreement_requests_one_trusted_result():
     assert [result.for_trusted for result in move.new] == [True]
     assert set(states(move, results).values()) >= {ValidateState.INCONCLUSIVE}
     assert not move.workunit.need_validate
-    assert not move.marks
+    assert not move.host_updates
 
 
 def test_a_reported_fault_requests_a_trusted_result_immediately():
@@ -224,8 +224,8 @@ def test_unsent_results_are_not_needed_once_there_is_a_canonical_one():
 
 def test_results_of_a_distrusted_host_are_replaced():
     workunit, results = a_workunit(), [a_success(1), a_success(2)]
-    voters = Electorate({1: a_host(1), 2: a_host(2, distrusted="lied")}, {1, 2})
-    move = conclude(workunit, results, {}, voters, now=NOW, settings=SETTINGS)
+    voters = QuorumContext({1: a_host(1), 2: a_host(2, distrusted="lied")}, {1, 2})
+    move = apply_findings(workunit, results, {}, voters, now=NOW, settings=SETTINGS)
     assert states(move, results)[2] == ValidateState.INVALID
     assert len(move.new) == 1
-    assert not move.marks
+    assert not move.host_updates

@@ -25,7 +25,7 @@ class BusyJudge(DocumentJudge):
 
     def examine(self, jobs):
         for _, result, _ in jobs:
-            self.store.judge_host(result.host, credit=1000)
+            self.store.record_outcomes(result.host, credit=1000)
         return super().examine(jobs)
 
 

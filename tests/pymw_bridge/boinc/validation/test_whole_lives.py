@@ -17,7 +17,7 @@ from pymw_bridge.boinc.states import (
     ServerState,
 )
 from pymw_bridge.boinc.validation.output_check import Finding
-from pymw_bridge.boinc.validation.quorum import Electorate
+from pymw_bridge.boinc.validation.quorum import QuorumContext
 from pymw_bridge.boinc.validation.transitioner import (
     assimilated,
     cancelled,
@@ -25,7 +25,7 @@ from pymw_bridge.boinc.validation.transitioner import (
     is_unchecked,
     transition,
 )
-from pymw_bridge.boinc.validation.updates import conclude
+from pymw_bridge.boinc.validation.updates import apply_findings
 from tests.pymw_bridge.boinc.validation.factories import NOW, SETTINGS, a_host, a_workunit, after
 
 SERVER, LIAR = 0, 1
@@ -44,7 +44,7 @@ ESTABLISHED = {LIAR, 3}
 CAME_TOO_LATE = (Outcome.NO_REPLY, Outcome.CLIENT_DETACHED)
 
 
-class WholeLife(RuleBasedStateMachine):
+class WorkunitLifecycle(RuleBasedStateMachine):
     """A state machine for one workunit. The rules act as hosts and clock, `settle` as
     the daemon.
     """
@@ -88,9 +88,11 @@ class WholeLife(RuleBasedStateMachine):
 
     def validate(self):
         findings = {r.id: self.outputs[r.id] for r in self.results if is_unchecked(r)}
-        voters = Electorate(self.hosts, ESTABLISHED)
+        voters = QuorumContext(self.hosts, ESTABLISHED)
         self.write(
-            conclude(self.workunit, self.results, findings, voters, now=self.now, settings=SETTINGS)
+            apply_findings(
+                self.workunit, self.results, findings, voters, now=self.now, settings=SETTINGS
+            )
         )
 
     def write(self, move):
@@ -133,23 +135,23 @@ class WholeLife(RuleBasedStateMachine):
             result.host, result.owner, result.sent = number, host.owner, self.now
             result.deadline = self.now + self.workunit.delay_bound
 
-    @precondition(lambda self: self.under_way())
+    @precondition(lambda self: self.in_progress())
     @rule(data=st.data(), faults=st.booleans())
     def succeed(self, data, faults):
-        self.report(data.draw(st.sampled_from(self.under_way())), faults=faults)
+        self.report(data.draw(st.sampled_from(self.in_progress())), faults=faults)
 
-    @precondition(lambda self: self.under_way())
+    @precondition(lambda self: self.in_progress())
     @rule(data=st.data(), exit_status=st.sampled_from([1, 202, 203]))
     def fail(self, data, exit_status):
-        result = data.draw(st.sampled_from(self.under_way()))
+        result = data.draw(st.sampled_from(self.in_progress()))
         result.server_state, result.outcome = ServerState.OVER, Outcome.CLIENT_ERROR
         result.exit_status, result.received = exit_status, self.now
         self.wake()
 
-    @precondition(lambda self: self.under_way())
+    @precondition(lambda self: self.in_progress())
     @rule(data=st.data())
     def detach(self, data):
-        result = data.draw(st.sampled_from(self.under_way()))
+        result = data.draw(st.sampled_from(self.in_progress()))
         result.server_state, result.outcome = ServerState.OVER, Outcome.CLIENT_DETACHED
         self.wake()
 
@@ -162,7 +164,7 @@ class WholeLife(RuleBasedStateMachine):
     @rule(seconds=st.sampled_from([1.0, 700.0, 90_000.0]))
     def wait(self, seconds):
         self.now += seconds
-        if any(result.deadline <= self.now for result in self.under_way()):
+        if any(result.deadline <= self.now for result in self.in_progress()):
             self.workunit.transition_time = self.now  # as `wake_expired` would
         self.settle()
 
@@ -179,7 +181,7 @@ class WholeLife(RuleBasedStateMachine):
             self.workunit = cancelled(self.workunit, now=self.now)
             self.settle()
 
-    def under_way(self):
+    def in_progress(self):
         return [r for r in self.results if r.server_state == ServerState.IN_PROGRESS]
 
     def report(self, result, *, faults=False):
@@ -223,13 +225,13 @@ class WholeLife(RuleBasedStateMachine):
         for _ in range(60):
             if self.workunit.file_delete_state == FileDeleteState.READY:
                 return
-            self.go_on_alone()
+            self.advance_with_server_only()
         raise AssertionError(f"it never ends: {self.workunit}")
 
-    def go_on_alone(self):
+    def advance_with_server_only(self):
         unsent = [r for r in self.results if r.server_state == ServerState.UNSENT]
         self.ask_for_work(9)
-        for result in self.under_way():
+        for result in self.in_progress():
             if result.host == 9:
                 self.report(result)
         if unsent and not any(result.for_trusted for result in unsent):
@@ -242,5 +244,5 @@ class WholeLife(RuleBasedStateMachine):
         self.settle()
 
 
-TestWholeLife = WholeLife.TestCase
-TestWholeLife.settings = settings(max_examples=100, stateful_step_count=30, deadline=None)
+TestWorkunitLifecycle = WorkunitLifecycle.TestCase
+TestWorkunitLifecycle.settings = settings(max_examples=100, stateful_step_count=30, deadline=None)

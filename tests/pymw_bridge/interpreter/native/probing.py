@@ -6,11 +6,11 @@ import textwrap
 from dataclasses import dataclass
 from pathlib import Path
 
-from pymw_bridge.interpreter.native.client import Cell
+from pymw_bridge.interpreter.native.client import JailClient
 from pymw_bridge.interpreter.native.layers import LAYERS
 from pymw_bridge.interpreter.native.process import Program
 
-PLENTY = 120.0
+LONG_TIMEOUT = 120.0
 """A copy of the timeout in `tests.timeouts`, which is unavailable when another user
 runs this file.
 """
@@ -18,7 +18,7 @@ PROGRAM = Program("prober", (Path(__file__).with_name("prober.py"),))
 
 
 @dataclass(frozen=True)
-class Answer:
+class ProbeResult:
     """The outcome of a probe: its `result` as text, or its exception's class name and message."""
 
     result: str | None
@@ -42,12 +42,12 @@ class Prober:
 
     def open(self, files=None, limits=None, *, without=(), **options):
         layers = tuple(layer for layer in LAYERS if layer not in without)
-        cell = Cell(PROGRAM, files or {}, limits, layers=layers, **options)
+        cell = JailClient(PROGRAM, files or {}, limits, layers=layers, **options)
         self.cells.append(cell)
         cell.ready()
         return cell
 
-    def probe(self, source, seconds=PLENTY, **options):
+    def probe(self, source, seconds=LONG_TIMEOUT, **options):
         """Run a probe in a fresh jail. Jail exceptions such as `TooSlow` and `Closed` propagate."""
         return ask(self.open(**options), source, seconds)
 
@@ -63,7 +63,7 @@ class Prober:
             cell.close()
 
 
-def ask(cell, source, seconds=PLENTY):
+def ask(cell, source, seconds=LONG_TIMEOUT):
     """Run a probe in a jail that is already open."""
     reply, _ = cell.ask(textwrap.dedent(source), seconds)
-    return Answer(reply.get("result"), reply.get("error", ""), reply.get("text", ""))
+    return ProbeResult(reply.get("result"), reply.get("error", ""), reply.get("text", ""))

@@ -18,7 +18,7 @@ HEADERS = {
     "aarch64": Path("/usr/include/asm-generic/unistd.h"),
 }
 COMMANDS = {name: numbers for name, (numbers, _) in syscalls._COMMANDS.items()}
-TABLE = {**syscalls.ALLOWED, **COMMANDS, **syscalls._ENDS}
+TABLE = {**syscalls.ALLOWED, **COMMANDS, **syscalls._EXIT_CALLS}
 ALLOWED, REFUSED = seccomp.ALLOW, seccomp.REFUSE
 
 
@@ -65,7 +65,7 @@ def test_system_call_numbers_match_the_kernel_headers(machine):
 def test_exactly_the_listed_calls_are_allowed(machine):
     column = seccomp.MACHINES.index(machine)
     listed = {numbers[column] for numbers in syscalls.ALLOWED.values()} - {None}
-    special = {numbers[column] for numbers in (*COMMANDS.values(), *syscalls._ENDS.values())}
+    special = {numbers[column] for numbers in (*COMMANDS.values(), *syscalls._EXIT_CALLS.values())}
     for number in {*range(600), 0x40000000, 0x40000001, 2**32 - 1} - special:
         expected = ALLOWED if number in listed else REFUSED
         assert run(machine, number) == expected, number
@@ -83,7 +83,7 @@ def test_calls_that_take_a_command_allow_only_the_listed_commands(machine):
 @pytest.mark.parametrize("machine", seccomp.MACHINES)
 def test_an_exit_code_that_looks_like_a_signal_is_rejected(machine):
     column = seccomp.MACHINES.index(machine)
-    for numbers in syscalls._ENDS.values():
+    for numbers in syscalls._EXIT_CALLS.values():
         for code in range(512):
             expected = REFUSED if code & 0xFF >= 128 else ALLOWED
             assert run(machine, numbers[column], code) == expected

@@ -21,27 +21,27 @@ import pytest
 
 from pymw_bridge.interpreter.native import bubblewrap, landlock, layers, seccomp
 from pymw_bridge.interpreter.native.channel import Closed, Stalled, TooSlow
-from pymw_bridge.interpreter.native.client import Cell
+from pymw_bridge.interpreter.native.client import JailClient
 from pymw_bridge.interpreter.native.frames import BadFrame
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from pymw_bridge.interpreter.native.process import BRIDGE, NotIsolated, NotStarted, TooFull
 
 from .kills import SIGKILL_BY
-from .probing import PLENTY, PROGRAM, ask
+from .probing import LONG_TIMEOUT, PROGRAM, ask
 
 pytestmark = pytest.mark.system
 
 ROOT = Path(__file__).resolve().parents[4]
 
 
-def exits_within(process, seconds=PLENTY):
+def exits_within(process, seconds=LONG_TIMEOUT):
     """Return True if the process with the pidfd `process` exits within `seconds`."""
     return bool(select.select([process], [], [], seconds)[0])
 
 
 def exit_code(cell):
     """Wait for the jailed process to exit, even on a busy machine, and return its exit code."""
-    cell.process.popen.wait(PLENTY)
+    cell.process.popen.wait(LONG_TIMEOUT)
     return cell.process.exit_code()
 
 
@@ -184,10 +184,10 @@ def test_jails_leak_no_file_descriptors_however_they_end(prober, monkeypatch):
             ask(cell, source, 0.1)
         cell.close()
         assert cell.process.popen.returncode is not None
-    Cell(PROGRAM, {}).close()
+    JailClient(PROGRAM, {}).close()
     monkeypatch.setattr(bubblewrap, "NAMESPACES", ("pid", "nonsense"))
     with pytest.raises(NotStarted):
-        Cell(PROGRAM, {}).ready()
+        JailClient(PROGRAM, {}).ready()
     assert len(os.listdir("/proc/self/fd")) == before
 
 
@@ -243,7 +243,7 @@ def test_endless_code_times_out_and_sleep_counts_as_used_time(prober, source):
 def test_the_process_is_stopped_between_requests(prober):
     cell = prober.open()
     ask(cell, "import threading")
-    end, state = monotonic() + PLENTY, ""
+    end, state = monotonic() + LONG_TIMEOUT, ""
     while state != "T" and monotonic() < end:  # Signals are delivered asynchronously.
         state = Path(f"/proc/{cell.process.number}/stat").read_text().rsplit(")", 1)[1].split()[0]
     assert state == "T"
@@ -347,12 +347,12 @@ def test_the_bubblewrap_error_is_included_for_a_missing_layer(monkeypatch):
 def test_without_bubblewrap_nothing_starts(monkeypatch):
     monkeypatch.setattr(bubblewrap, "find", lambda: None)
     with pytest.raises(NotIsolated, match="bubblewrap"):
-        Cell(PROGRAM, {})
+        JailClient(PROGRAM, {})
 
 
 def test_a_bubblewrap_failure_is_reported_with_its_reason(monkeypatch):
     monkeypatch.setattr(bubblewrap, "NAMESPACES", ("pid", "nonsense"))
-    cell = Cell(PROGRAM, {})
+    cell = JailClient(PROGRAM, {})
     with pytest.raises(NotStarted, match="nonsense"):
         cell.ready()
 
@@ -360,14 +360,16 @@ def test_a_bubblewrap_failure_is_reported_with_its_reason(monkeypatch):
 def test_a_shared_namespace_is_detected_by_the_parent(monkeypatch):
     spaces = tuple(name for name in bubblewrap.NAMESPACES if name != "net")
     monkeypatch.setattr(bubblewrap, "NAMESPACES", spaces)
-    cell = Cell(PROGRAM, {})
+    cell = JailClient(PROGRAM, {})
     with pytest.raises(NotIsolated, match="net namespace"):
         cell.ready()
     cell.close()
 
 
 def test_a_missing_seccomp_filter_is_detected_by_the_parent():
-    cell = Cell(PROGRAM, {}, layers=tuple(name for name in layers.LAYERS if name != "seccomp"))
+    cell = JailClient(
+        PROGRAM, {}, layers=tuple(name for name in layers.LAYERS if name != "seccomp")
+    )
     cell.process._layers = layers.LAYERS
     with pytest.raises(NotIsolated, match="seccomp"):
         cell.ready()

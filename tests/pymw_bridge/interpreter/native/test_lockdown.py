@@ -15,7 +15,7 @@ import pytest
 
 from pymw_bridge.interpreter.native.channel import Closed
 
-from .probing import PLENTY
+from .probing import LONG_TIMEOUT
 
 pytestmark = pytest.mark.system
 
@@ -152,6 +152,6 @@ def test_a_process_cannot_exec_another_program(prober, layer):
     assert prober.probe_behind([layer], source).refused
     cell = prober.open(without=("limits", "landlock", "seccomp"))
     with pytest.raises(Closed):
-        cell.ask(source, PLENTY)
-    cell.process.popen.wait(PLENTY)
+        cell.ask(source, LONG_TIMEOUT)
+    cell.process.popen.wait(LONG_TIMEOUT)
     assert cell.process.exit_code() == 42

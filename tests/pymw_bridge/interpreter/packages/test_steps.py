@@ -13,7 +13,7 @@ import pytest
 
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.packages import compiler, headers, numpy
-from pymw_bridge.interpreter.packages.steps import making, run
+from pymw_bridge.interpreter.packages.steps import atomic_folder, run
 
 STARTS_ANOTHER = """
 import sys
@@ -25,13 +25,13 @@ run([sys.executable, "-c", waits], {}, "It ended", lambda line: print(line, flus
 
 def test_a_build_folder_is_created_atomically(tmp_path):
     folder = tmp_path / "kit"
-    with suppress(KeyboardInterrupt), making(folder) as new:
+    with suppress(KeyboardInterrupt), atomic_folder(folder) as new:
         (new / "half").touch()
         raise KeyboardInterrupt
     assert not folder.exists()
-    with making(folder) as new:
+    with atomic_folder(folder) as new:
         (new / "all").touch()
-    with making(folder) as new:
+    with atomic_folder(folder) as new:
         assert new is None
     assert [path.name for path in folder.iterdir()] == ["all"]
 
@@ -63,7 +63,7 @@ def test_the_local_python_headers_are_not_passed_to_the_compiler():
 def test_missing_python_headers_are_reported(monkeypatch, tmp_path):
     monkeypatch.setattr(headers.sysconfig, "get_path", lambda name: str(tmp_path))
     with pytest.raises(ImageError, match="python3-dev"):
-        headers.own_headers()
+        headers.host_headers()
 
 
 def test_insufficient_disk_space_is_reported(monkeypatch, tmp_path):
@@ -74,4 +74,4 @@ def test_insufficient_disk_space_is_reported(monkeypatch, tmp_path):
 
 
 def test_the_number_of_parallel_compilers_is_bounded():
-    assert 1 <= numpy.compilers() <= min(numpy.MOST_COMPILERS, os.cpu_count() or 1)
+    assert 1 <= numpy.compiler_count() <= min(numpy.MAX_COMPILERS, os.cpu_count() or 1)

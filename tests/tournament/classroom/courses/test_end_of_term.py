@@ -5,10 +5,16 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone
 
-from tests.tournament.factories import enter, finish, give_agent, keep, make_tournament
+from tests.tournament.factories import (
+    add_agent,
+    enter_teams,
+    finish_job,
+    make_tournament,
+    store_totals,
+)
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rule import grades_of
+from tournament.classroom.grades.rule import calculate_grades
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import HIDDEN, Tournament
@@ -23,8 +29,8 @@ def owner(course, ada, client_of):
 @pytest.fixture
 def cup(bobs_team, eves_team):
     cup = make_tournament(state="finished")
-    finish(*enter(cup, [give_agent(team).team for team in (bobs_team, eves_team)]))
-    keep(cup)
+    finish_job(*enter_teams(cup, [add_agent(team).team for team in (bobs_team, eves_team)]))
+    store_totals(cup)
     return cup
 
 
@@ -51,7 +57,7 @@ def test_archiving_warns_about_unpublished_grades_and_changes(owner, cup):
     grading = Grading.objects.create(tournament=cup, name="Contest", for_playing=5)
     assert warns_about(owner, grading)
     Grading.objects.update(published_at=timezone.now())
-    for grade in grades_of(grading):
+    for grade in calculate_grades(grading):
         grade.save()
     assert not warns_about(owner, grading)
     Grading.objects.update(for_playing=6)

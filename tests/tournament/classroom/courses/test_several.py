@@ -8,21 +8,33 @@ import pytest
 from django.core.management import call_command
 
 from tests.tournament.classroom.rosters.importing import text_of
-from tests.tournament.factories import add_gifs, enter, finish, keep, make_tournament, season
-from tests.tournament.pipeline.submissions.uploads import READY, checked, form, ready_agent
+from tests.tournament.factories import (
+    add_gifs,
+    enter_teams,
+    finish_job,
+    make_played_tournament,
+    make_tournament,
+    store_totals,
+)
+from tests.tournament.pipeline.submissions.uploads import (
+    READY,
+    complete_check,
+    ready_agent,
+    upload_form,
+)
 from tests.tournament.volunteers.project import make_host, make_volunteer, make_workunit
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
-from tests.tournament.web.layouts.boards import added
+from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
+from tests.tournament.web.layouts.boards import make_layout
 from tournament.classroom.courses.lifecycle import archive
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.enrolment import ARCHIVED, appoint
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.entrants import field_of
+from tournament.domain.tournaments.entrants import playing_agents
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.selectors import standings
 from tournament.results.standings.statistics import statistics
 from tournament.volunteers.models import Result
-from tournament.volunteers.services.people import admit, unadmit
+from tournament.volunteers.services.people import admit, revoke_admission
 from tournament.volunteers.states import ServerState
 
 pytestmark = pytest.mark.database
@@ -44,9 +56,9 @@ def test_a_site_with_one_course_has_no_course_prefix_in_its_urls(owner):
 def test_no_page_of_a_course_shows_or_links_to_another_course(
     bob, bobs_team, robotics, ida, client_of
 ):
-    add_gifs(season())
+    add_gifs(make_played_tournament())
     make_workunit(batch=make_tournament("Spring race", state="running").slug, label="Spring job")
-    added(), make_volunteer(bob), make_host(bob), ready_agent(bobs_team, bob)
+    make_layout(), make_volunteer(bob), make_host(bob), ready_agent(bobs_team, bob)
     Agent.objects.update(published=True)
     client, paths = client_of(ida), [ROBOTICS_URL]
     for path in paths:
@@ -67,9 +79,9 @@ def test_an_upload_goes_to_the_team_in_the_course_of_the_url(bob, bobs_team, rob
     client = client_of(bob)
     client.post(f"{ROBOTICS_URL}my-team/found/", {"name": "Night Owls"})
     client.get("/courses/first/", headers={"Accept": "text/html"})  # in another tab
-    client.post(f"{ROBOTICS_URL}my-team/upload/", form())
-    agent = checked(Agent.objects.get(team__course=robotics), READY)
-    assert field_of(make_tournament(course=robotics)) == [agent]
+    client.post(f"{ROBOTICS_URL}my-team/upload/", upload_form())
+    agent = complete_check(Agent.objects.get(team__course=robotics), READY)
+    assert playing_agents(make_tournament(course=robotics)) == [agent]
     client.post(f"{ROBOTICS_URL}my-team/leave/")
     assert bob.teams.get() == bobs_team
 
@@ -90,18 +102,18 @@ def test_a_url_without_a_course_uses_the_visitors_course(course, robotics, ida, 
 
 def test_an_archived_course_is_read_only(owner, bob, bobs_team, client_of):
     agent, running = ready_agent(bobs_team, bob), make_tournament("Late", state="running")
-    season()
+    make_played_tournament()
     archive_request = ("/instructor/course/archive/", {"archived": "1"})
     assert "Late is still in progress" in text_of(owner.post(*archive_request, follow=True))
     owner.post(f"{running.get_absolute_url()}cancel/")
     owner.post(*archive_request)
     student = client_of(bob)
     for client, path in ((student, "/my-team/upload/"), (owner, "/tournaments/new/")):
-        assert ARCHIVED.format("Pacman") in text_of(client.post(path, form(), follow=True))
+        assert ARCHIVED.format("Pacman") in text_of(client.post(path, upload_form(), follow=True))
     assert student.get(f"/agents/{agent.pk}/source/").status_code == 200
     assert owner.get("/tournaments/spring-cup/audit/").status_code == 200
     owner.post(archive_request[0])
-    student.post("/my-team/upload/", form())
+    student.post("/my-team/upload/", upload_form())
     assert bobs_team.agents.count() == 2
 
 
@@ -111,12 +123,12 @@ def cup(owner, bob, eve, bobs_team, eves_team):
     Night Owls.
     """
     owner.post("/instructor/baselines/", {"name": "Boss", "shipped": "greedy"})
-    checked(Agent.objects.get(), READY)
+    complete_check(Agent.objects.get(), READY)
     ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
     cup = make_tournament(state="finished")
-    for job in enter(cup, [agent.team for agent in field_of(cup)]):
-        finish(job, "first" if job.first.number < job.second.number else "second")
-    keep(cup)
+    for job in enter_teams(cup, [agent.team for agent in playing_agents(cup)]):
+        finish_job(job, "first" if job.first.number < job.second.number else "second")
+    store_totals(cup)
     return cup
 
 
@@ -128,17 +140,17 @@ def test_a_baseline_plays_is_labelled_and_has_no_rank(cup, owner, bob, client_of
     for path in ("/leaderboard/", cup.get_absolute_url()):
         assert text_of(student.get(path)).lower().count(">baseline<") == 1
     assert student.get(f"/agents/{boss.pk}/source/").status_code == 403
-    owner.post("/instructor/baselines/", form() | {"name": "boss"})
+    owner.post("/instructor/baselines/", upload_form() | {"name": "boss"})
     assert [one.uploaded_by for one in boss.team.agents.all()] == [None, None]
     owner.post("/teams/boss/retire/", {"retired": "1"})
-    assert len(field_of(cup)) == 2
+    assert len(playing_agents(cup)) == 2
 
 
 @pytest.mark.parametrize(
     ("published", "best"), [("night-owls", "Night Owls"), ("night-owls early-birds", "Early Birds")]
 )
 def test_the_next_course_begins_with_the_best_published_agents(cup, owner, course, published, best):
-    added()
+    make_layout()
     Agent.objects.filter(team__slug__in=published.split()).update(published=True)
     archive(course=course)
     owner.post("/new-course/", {"name": "Next", "follows": course.pk, "best": 1})
@@ -191,7 +203,7 @@ def test_hosts_compute_only_for_courses_that_admitted_their_owner(ada, vic, cour
 
     publish_app()
     for one in (course, robotics):
-        submit(batch=make_tournament(one.slug, course=one, state="running").slug)
+        submit_workunits(batch=make_tournament(one.slug, course=one, state="running").slug)
     host = BoincClient.of(vic, admitted=False)
     admit(user=vic, actor=ida, course=robotics)
     host.ask()
@@ -200,7 +212,7 @@ def test_hosts_compute_only_for_courses_that_admitted_their_owner(ada, vic, cour
     admit(user=vic, actor=ada, course=course)
     host.ask()
     assert computing(vic) == {"first", "robotics"}
-    unadmit(user=vic, actor=ida, course=robotics)
+    revoke_admission(user=vic, actor=ida, course=robotics)
     assert computing(vic) == {"first"}
 
 

@@ -6,7 +6,7 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from tests.tournament.classroom.rosters.importing import teams, text_of
-from tournament.classroom.teams.membership import BY_STAFF, TAKEN
+from tournament.classroom.teams.membership import ASSIGNED_BY_STAFF, NAME_TAKEN
 from tournament.domain.courses.enrolment import appoint
 
 
@@ -44,7 +44,7 @@ def test_staff_can_merge_teams_move_members_and_choose_leads(do, bobs_team, eves
     do("/teams/early-birds/merge/", into=bobs_team.pk)
     do(f"/memberships/{eve.memberships.get().pk}/lead/")
     assert bobs_team.memberships.get(is_lead=True).user == eve
-    assert TAKEN in do("/teams/night-owls/rename/", name="early BIRDS")
+    assert NAME_TAKEN in do("/teams/night-owls/rename/", name="early BIRDS")
     do("/teams/early-birds/add/", person=vic.enrolments.get().pk)
     assert teams() == {"Night Owls": {"bob", "eve"}, "Early Birds": {"vic"}}
     do(f"{page_of(eve)}team/", team=eves_team.pk)
@@ -61,7 +61,7 @@ def test_a_merge_that_is_too_large_changes_nothing(do, make_team, make_user, bob
 def test_a_course_can_let_only_staff_manage_teams(do, bob, bobs_team, vic):
     do("/instructor/course/", name="AI", anyone_joins="on")
     for path, user in (("found", vic), ("leave", bob)):
-        assert BY_STAFF in do(f"/my-team/{path}/", user, name="Mine")
+        assert ASSIGNED_BY_STAFF in do(f"/my-team/{path}/", user, name="Mine")
     assert teams() == {"Night Owls": {"bob"}}
 
 

@@ -10,11 +10,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.tournament.pipeline.real_tournament import started
-from tests.tournament.simulated_term import HOUR, play_out, told
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import HOUR, notifications_of, play_to_completion
 from tournament.classroom.disputes.models import Contest
-from tournament.classroom.disputes.rerun import Replayer
-from tournament.classroom.disputes.services import rule
+from tournament.classroom.disputes.rerun import DisputeRunner
+from tournament.classroom.disputes.services import apply_ruling
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Job, Match
@@ -34,8 +34,8 @@ def matches(clock, rivals):
     Night Owls won them as blue, red and blue, by 3, 1 and 2 points.
     """
     Agent.objects.update(sha256=store.put(b"agent"))
-    started(rivals)
-    play_out()
+    started_tournament(rivals)
+    play_to_completion()
     Match.objects.update(replay_sha256=store.put(json.dumps(REPLAY).encode()))
     return list(Match.objects.all())
 
@@ -50,7 +50,7 @@ class FakeMaster:
 
 
 def decide(match, ruling):
-    rule(match=match, ruling=ruling, reason="Our board was wrong", actor=None)
+    apply_ruling(match=match, ruling=ruling, reason="Our board was wrong", actor=None)
     job = Job.objects.get()
     return job.outcome, job.first_wins, job.second_wins, job.score
 
@@ -62,14 +62,14 @@ def test_a_dispute_survives_a_master_restart_and_reports_the_first_difference(
     page, machine, student = matches[0].get_absolute_url(), FakeMaster(), client_of(eve)
     student.post(f"{page}contest/", {"reason": "<b>Odd</b>"})
     assert "already been requested" in student.post(f"{page}contest/", follow=True).text
-    Replayer(machine).step()
+    DisputeRunner(machine).step()
     assert terms_of([machine.task]) == [None], "no host gets it"
     clock.shift(HOUR)
-    master = Replayer(machine)
+    master = DisputeRunner(machine)
     master.step()
     machine.task.set_result({"matches": [{"replay": REPLAY | {"moves": "NW"}}]})
     assert (master.step(), master.step()) == (True, False)
-    assert re.search(r"differed .* Move 1 .*agent 1.* is W .* S\.", told(eve)[-1])
+    assert re.search(r"differed .* Move 1 .*agent 1.* is W .* S\.", notifications_of(eve)[-1])
     assert "&lt;b&gt;Odd" in client_of(ada).get(page).text
     assert (
         "Odd" not in client_of(vic).get(page).text + client_of(vic).get(f"{page}contest/live/").text
@@ -82,7 +82,7 @@ def test_a_dispute_survives_a_master_restart_and_reports_the_first_difference(
 def test_a_failed_rerun_is_reported_and_can_be_requested_again(matches, client_of, ada):
     page, machine = matches[0].get_absolute_url(), FakeMaster()
     client_of(ada).post(f"{page}contest/")
-    master = Replayer(machine)
+    master = DisputeRunner(machine)
     while master.step():
         machine.task.set_exception(OSError())
         master.step()
@@ -91,12 +91,12 @@ def test_a_failed_rerun_is_reported_and_can_be_requested_again(matches, client_o
 
 
 def test_a_team_can_have_at_most_three_open_disputes(matches, rivals, client_of, eve):
-    started(rivals, name="Second")
-    play_out()
+    started_tournament(rivals, name="Second")
+    play_to_completion()
     for match in Match.objects.all()[:4]:
         response = client_of(eve).post(f"/matches/{match.pk}/contest/", follow=True)
     assert "3 open disputes" in response.text
-    rule(match=matches[0], ruling="", reason="It was fair", actor=None)
+    apply_ruling(match=matches[0], ruling="", reason="It was fair", actor=None)
     assert Contest.objects.filter(is_open=True).count() == 2
 
 
@@ -113,7 +113,9 @@ def test_a_ruling_is_previewed_and_then_sent_to_both_teams(matches, client_of, a
     staff.post(url, given | {"publish": ""})
     assert leaderboard()[0].team.name == "Early Birds"
     for user in (bob, eve):
-        assert told(user)[-1].endswith("awarded to Early Birds. Reason: The same {board}")
+        assert notifications_of(user)[-1].endswith(
+            "awarded to Early Birds. Reason: The same {board}"
+        )
     assert "The same {board}" in client_of(bob).get(matches[0].job.get_absolute_url()).text
     assert b"red,The same {board}" in staff.get("/tournaments/tiny-cup/matches.csv").getvalue()
 
@@ -135,5 +137,5 @@ def test_rulings_determine_the_job_outcome_and_can_be_undone(matches, anonymous)
 def test_a_match_keeps_its_ruling_if_a_requeue_gives_the_same_result(matches):
     decide(matches[0], "annulled")
     controls.requeue(job=matches[0].job, actor=None)
-    play_out()
+    play_to_completion()
     assert (Job.objects.get().second_wins, Match.objects.first().ruling) == (2, "annulled")

@@ -56,7 +56,7 @@ def test_a_word_in_its_title_does_not_hide_a_moodle_item(title):
         f"Email address,{title} (Real),{title} (Percentage),Course total (Real),"
         "Last downloaded from this course\na@uni.example,-,-,-,1797854400"
     )
-    assert (offered(sheet), sheet.kept) == ([title], [0])
+    assert (offered(sheet), sheet.copied_columns) == ([title], [0])
 
 
 def test_a_moodle_gradebook_in_an_unknown_language_is_read_by_its_contents():

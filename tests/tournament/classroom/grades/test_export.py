@@ -8,13 +8,13 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from xlsxwriter import Workbook
 
-from tests.tournament.pipeline.real_tournament import started
-from tests.tournament.simulated_term import baselines, play_out
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.feedback import teachers_comment
 from tournament.classroom.grades.gradebook import NEW
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rule import ABSENT, grades_of
-from tournament.classroom.rosters.xlsx_reader import LONGEST
+from tournament.classroom.grades.rule import ABSENT, calculate_grades
+from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 
 CANVAS = "Student,ID,SIS Login ID,Section,{} (7)\n  Points Possible,,,,{}\nBob,1,bob,A,{}\n"
 MOODLE = "Email address,Cup (Real),Cup (Feedback)\nbob@uni.example,{},{}\n"
@@ -28,8 +28,8 @@ WORKSHEET = (
 @pytest.fixture
 def grading(rivals):
     """A grading scheme worth 18 points, all of which bob earns."""
-    cup = started([*rivals, *baselines(1)])
-    play_out()
+    cup = started_tournament([*rivals, *make_baselines(1)])
+    play_to_completion()
     return Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
 
 
@@ -121,7 +121,7 @@ def test_a_teachers_comment_is_kept_unless_replacing_is_chosen(upload, export):
     page = upload(export.format(f'"{comment}"')).answer()
     header, row = page.download()
     assert comment in row[-1]
-    assert grades_of(Grading.objects.get())[0].reason in row[-1]
+    assert calculate_grades(Grading.objects.get())[0].reason in row[-1]
     assert not row[-1].startswith("'")
     assert upload(export.format(f'"{row[-1]}"')).answer().download()[1][-1] == row[-1]
     assert page.answer(feedback="none").download()[0] == header[:-1]
@@ -135,7 +135,9 @@ def test_comments_that_cannot_be_read_are_not_overwritten(upload):
     data = io.BytesIO()
     with Workbook(data) as book:
         sheet = book.add_worksheet()
-        for at, row in enumerate(csv.reader(io.StringIO(MOODLE.format("-", "long " * LONGEST)))):
+        for at, row in enumerate(
+            csv.reader(io.StringIO(MOODLE.format("-", "long " * MAX_CELL_LENGTH)))
+        ):
             sheet.write_row(at, 0, row)
     assert upload(data.getvalue()).answer().download()[0] == ["Email address", "Cup (Real)"]
 
@@ -143,7 +145,7 @@ def test_comments_that_cannot_be_read_are_not_overwritten(upload):
 def test_an_earlier_explanation_is_not_mistaken_for_a_comment(grading):
     grading.for_place = grading.for_points = grading.for_baselines = Decimal("12.5")
     grading.baselines = [grading.tournament.entries.get(team__is_baseline=True).team_id]
-    for grade in grades_of(grading):
+    for grade in calculate_grades(grading):
         earlier = grade.reason.replace("\n", " ")
         assert teachers_comment(f"Well done.\n{earlier}", "Another reason") == "Well done."
 

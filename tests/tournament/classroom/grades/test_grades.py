@@ -3,13 +3,19 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from tests.tournament.classroom.rosters.importing import imported, place
+from tests.tournament.classroom.rosters.importing import import_roster, roster_entry
 from tests.tournament.factories import make_teams
-from tests.tournament.pipeline.real_tournament import started
-from tests.tournament.simulated_term import DAY, FORM, baselines, play_out, told
-from tournament.classroom.courses.members import claim
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import (
+    DAY,
+    FORM,
+    make_baselines,
+    notifications_of,
+    play_to_completion,
+)
+from tournament.classroom.courses.members import claim_roster_entry
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rule import grades_of
+from tournament.classroom.grades.rule import calculate_grades
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.pipeline import controls
@@ -25,26 +31,26 @@ def staff(client_of, ada):
 
 @pytest.fixture
 def grading(rivals, staff, vic):
-    others, (baseline,) = make_teams(1), baselines(1)
-    started([*rivals, *others, baseline])
-    play_out()
+    others, (baseline,) = make_teams(1), make_baselines(1)
+    started_tournament([*rivals, *others, baseline])
+    play_to_completion()
     staff.post("/tournaments/tiny-cup/grades/", SCHEME_FORM | {"baselines": [baseline.pk]})
     return Grading.objects.get()
 
 
 def values(grading):
-    return {str(one.person): float(one.value) for one in grades_of(grading)}
+    return {str(one.person): float(one.value) for one in calculate_grades(grading)}
 
 
 def publish(staff, grading, seen=None):
-    seen = seen or staff.get(grading.get_absolute_url()).context["preview"].seal
+    seen = seen or staff.get(grading.get_absolute_url()).context["preview"].digest
     return staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen}, follow=True).text
 
 
 def test_grades_have_explanations_and_go_to_the_members_at_the_time(grading, eve, vic, rivals):
     Membership.objects.filter(user=eve).update(user=vic)
     assert values(grading) == {"bob": 100, "eve": 78.33}
-    assert grades_of(grading)[1].reason.splitlines() == [
+    assert calculate_grades(grading)[1].reason.splitlines() == [
         "Participation: 10 of 10 marks. The team played with submission v1.",
         "Baselines beaten: 40 of 40 marks. The team beat 1 of 1 baseline with at least 90%"
         " confidence on the layouts played (Baseline 003: 98%).",
@@ -55,7 +61,7 @@ def test_grades_have_explanations_and_go_to_the_members_at_the_time(grading, eve
 
 def test_absent_students_get_no_grade_unless_the_scheme_gives_zero(grading, rivals, staff):
     for team, state in zip(rivals, ("withdrawn", "disqualified"), strict=True):
-        controls.take_out(entry=team.entries.get(), state=state, reason="", actor=None)
+        controls.remove_entry(entry=team.entries.get(), state=state, reason="", actor=None)
     assert values(grading) == {"eve": 0}
     assert "2 students did not take part" in staff.get(grading.get_absolute_url()).text
     grading.absent_get_zero = True
@@ -64,10 +70,10 @@ def test_absent_students_get_no_grade_unless_the_scheme_gives_zero(grading, riva
 
 @pytest.mark.slow
 def test_more_scheduled_tournaments_raise_the_confidence_against_a_baseline(clock, rivals, staff):
-    keys = [baselines(1)[0].pk]
+    keys = [make_baselines(1)[0].pk]
     staff.post("/series/new/", FORM | {"last_day": "2026-10-28"})
     clock.shift(7 * DAY)
-    play_out()
+    play_to_completion()
     last = Tournament.objects.latest("night")
     grading = Grading(tournament=last, for_baselines=10, baselines=keys, confidence=97)
     assert values(grading)["eve"] == 0
@@ -81,10 +87,10 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
 ):
     student = client_of(eve)
     assert "78.33" not in student.get("/my-team/grades/").text
-    seen = staff.get(grading.get_absolute_url()).context["preview"].seal
+    seen = staff.get(grading.get_absolute_url()).context["preview"].digest
     assert "2 new or changed" in publish(staff, grading, seen)
     job = grading.tournament.jobs.get(first__number__in=[2, 3], second__number__in=[2, 3])
-    controls.drop(job=job, actor=None, reason="Wrong board")
+    controls.annul_job(job=job, actor=None, reason="Wrong board")
     page = staff.get(grading.get_absolute_url()).text
     assert "78.33 of 100 → <strong>100.00 of 100" in page
     assert "Wrong board" in page
@@ -95,12 +101,12 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     assert ("78.33" in own, "100.00" in own) == (True, False)
     assert b"Early Birds,78.33,100" in staff.get(f"/gradings/{grading.pk}/grades.csv").getvalue()
     assert "1 new or changed" in publish(staff, grading)
-    assert told(eve)[-1] == "Your grade has changed."
+    assert notifications_of(eve)[-1] == "Your grade has changed."
     assert link not in staff.get("/").text
 
 
 def test_grades_of_a_hidden_or_unfinished_tournament_cannot_be_published(grading, staff):
-    controls.show(tournament=grading.tournament, actor=None, shown_until=HIDDEN)
+    controls.set_visibility(tournament=grading.tournament, actor=None, shown_until=HIDDEN)
     assert "not public" in publish(staff, grading)
     assert values(Grading.objects.get())["bob"] == 100
     controls.requeue(job=grading.tournament.jobs.first(), actor=None)
@@ -109,11 +115,11 @@ def test_grades_of_a_hidden_or_unfinished_tournament_cannot_be_published(grading
 
 
 def test_a_grade_moves_to_the_roster_entry_that_its_student_claims(grading, staff, bob, client_of):
-    imported(staff)
+    import_roster(staff)
     Grading.objects.update(absent_get_zero=True)
     publish(staff, grading)
-    claim(place=place("zoe"), user=bob)
-    assert place("zoe").grades.get().value == 100
+    claim_roster_entry(entry=roster_entry("zoe"), user=bob)
+    assert roster_entry("zoe").grades.get().value == 100
 
 
 def test_the_downloaded_gradebook_matches_the_preview(grading, staff):

@@ -8,14 +8,25 @@ import pytest
 
 from pacman_engine.agents import team_path
 from pacman_engine.teams.upload.archive import TeamArchive
-from tests.tournament.factories import finish, give_agent, make_teams
-from tests.tournament.permission_matrix import A, I, M, S, Stop, T, to, trespass, unwalked, walk
-from tests.tournament.pipeline.real_tournament import play, started
-from tests.tournament.simulated_term import DAY, baselines, play_out
+from tests.tournament.factories import add_agent, finish_job, make_teams
+from tests.tournament.permission_matrix import (
+    A,
+    Endpoint,
+    I,
+    M,
+    S,
+    T,
+    access_violations,
+    allow,
+    cross_course_violations,
+    uncovered_patterns,
+)
+from tests.tournament.pipeline.real_tournament import run_master, started_tournament
+from tests.tournament.simulated_term import DAY, make_baselines, play_to_completion
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.classroom.practice import opponents, services
 from tournament.classroom.practice.models import Practice
-from tournament.classroom.practice.runner import Practiser
+from tournament.classroom.practice.runner import PracticeRunner
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.models import Course
@@ -31,7 +42,7 @@ class FakeMaster:
 
     def __init__(self):
         self.tasks, self.left, self.moves = [], 0, itertools.count()
-        self.master = Practiser(1, lambda: None, lambda workers: self)
+        self.master = PracticeRunner(1, lambda: None, lambda workers: self)
 
     def submit_task(self, _, input_data, **__):
         self.tasks.append((Future(), input_data[0]))
@@ -81,7 +92,7 @@ def test_practice_needs_consent_and_each_team_sees_only_its_own_debug_log(
     assert "no longer available" in ask(bob, theirs)
     client_of(eve).post(f"{PAGE}allow/", {"allowed": "1"})
     assert "1st in the queue" in ask(bob, theirs, publishes="on")
-    play(workers=1)
+    run_master(workers=1)
     page = Practice.objects.get().get_absolute_url()
     assert client_of(bob).get(page).text.count("Forfeited") == 2
     owls, birds, other = map(client_of, (bob, eve, vic))
@@ -102,7 +113,7 @@ def test_practice_needs_consent_and_each_team_sees_only_its_own_debug_log(
 def test_a_tournament_preempts_practice_which_resumes_afterwards(
     machine, rivals, ask, client_of, bob, eve
 ):
-    master_lease.take(interface="multicore", workers=1)
+    master_lease.acquire(interface="multicore", workers=1)
     ask(bob, boards=["glowworm", "citadel"])
     machine.master.step()
     Team.objects.filter(pk=rivals[0].pk).update(name="Renamed meanwhile")
@@ -111,20 +122,22 @@ def test_a_tournament_preempts_practice_which_resumes_afterwards(
     assert "2nd in the queue.</strong> About 3 min left." in ask(eve)
     first = Practice.objects.last()
     assert client_of(bob).get(f"{first.get_absolute_url()}live/").text.count(">Waiting<") == 3
-    started(rivals)
+    started_tournament(rivals)
     assert (machine.master.step(), machine.left) == (False, 1)
     assert "behind a tournament" in client_of(bob).get(first.get_absolute_url()).text
-    play_out()
+    play_to_completion()
     machine.play_all()
     assert [one.outcome[:5] for one in Practice.objects.all()] == ["2 won", "4 won"]
 
 
 def test_a_master_finishes_queued_practice_before_it_exits_when_idle(machine, rivals, ask, bob):
     ask(bob)
-    for job in started(rivals).jobs.all():
-        finish(job)
-    owner = master_lease.take(interface="multicore", workers=1)
-    master = Dispatcher(pymw=None, checker=None, owner=owner, workers=1, duties=[machine.master])
+    for job in started_tournament(rivals).jobs.all():
+        finish_job(job)
+    owner = master_lease.acquire(interface="multicore", workers=1)
+    master = Dispatcher(
+        pymw=None, checker=None, owner=owner, workers=1, loop_tasks=[machine.master]
+    )
     master.rest = lambda seconds: machine.end()
     master.run(threading.Event(), until_idle=True)
     assert Practice.objects.get().state == "done"
@@ -200,13 +213,13 @@ def test_withdrawing_consent_cancels_pending_practice(machine, rivals, ask, bob)
 
 
 def test_baselines_and_published_agents_of_archived_courses_are_offered(rivals, robotics, clock):
-    baselines(1)
+    make_baselines(1)
     former, private = make_teams(2, "Old")
     robotics.teams.add(former, private)
     former.agents.update(published=True, sha256="cd" * 32)
-    assert opponents.PUBLISHED not in opponents.offered(rivals[0])
+    assert opponents.PUBLISHED not in opponents.available_to(rivals[0])
     Course.objects.filter(pk=robotics.pk).update(archived_at="2026-01-01T00:00Z")
-    offered = [str(one) for kind in opponents.offered(rivals[0]).values() for one in kind]
+    offered = [str(one) for kind in opponents.available_to(rivals[0]).values() for one in kind]
     assert offered[:3] == ["Baseline 002 v1", "Old 003 v1", "baseline"]
 
 
@@ -215,7 +228,7 @@ def test_a_comparison_obeys_limits_yields_to_practice_and_stops_when_decided(
     machine, rivals, ask, client_of, ada, bob, eve
 ):
     old, student = rivals[0].agents.get(), client_of(bob)
-    new = give_agent(rivals[0], sha256=old.sha256)
+    new = add_agent(rivals[0], sha256=old.sha256)
     Check.objects.create(agent=new, state="done")
     form = {"old": old.pk, "new": new.pk, "opponents": ["baseline", "greedy"]}
     assert student.post(PAGE, form | {"browser": ""}).url == f"/agents/{new.pk}/play/?old={old.pk}"
@@ -233,17 +246,17 @@ def test_a_comparison_obeys_limits_yields_to_practice_and_stops_when_decided(
 
 PRACTICE_URL = "/practice/{practice}/"
 WALK = [
-    Stop(PAGE, to(S, M, I)),
-    Stop(f"{PAGE}allow/", to(S, M, I), "post"),
-    Stop("/instructor/course/practice/", to(I), "post"),
-    Stop("/teams/night-owls/practice/", to(A, S, M, I)),
+    Endpoint(PAGE, allow(S, M, I)),
+    Endpoint(f"{PAGE}allow/", allow(S, M, I), "post"),
+    Endpoint("/instructor/course/practice/", allow(I), "post"),
+    Endpoint("/teams/night-owls/practice/", allow(A, S, M, I)),
     *(
-        Stop(PRACTICE_URL + end, to(M, T, I))
+        Endpoint(PRACTICE_URL + end, allow(M, T, I))
         for end in ("", "live/", "1/", "1/film.json", "1/proof.json")
     ),
-    Stop(f"{PRACTICE_URL}1/notes-red.json", to(M, T, I)),
-    Stop(f"{PRACTICE_URL}stop/", to(M, I), "post"),
-    Stop(f"{PRACTICE_URL}publish/", to(M), "post"),
+    Endpoint(f"{PRACTICE_URL}1/notes-red.json", allow(M, T, I)),
+    Endpoint(f"{PRACTICE_URL}stop/", allow(M, I), "post"),
+    Endpoint(f"{PRACTICE_URL}publish/", allow(M), "post"),
 ]
 
 
@@ -251,6 +264,8 @@ def test_permission_matrix(machine, ask, bob, people, robotics, ida, client_of):
     ask(bob)
     machine.play_all()
     names = {"practice": Practice.objects.get().pk}
-    assert [one for who in Audience for one in walk(WALK, names, who, people[who])] == []
-    assert trespass(WALK, names, client_of(ida)) == []
-    assert unwalked(WALK, "practice", **names) == []
+    assert [
+        one for who in Audience for one in access_violations(WALK, names, who, people[who])
+    ] == []
+    assert cross_course_violations(WALK, names, client_of(ida)) == []
+    assert uncovered_patterns(WALK, "practice", **names) == []

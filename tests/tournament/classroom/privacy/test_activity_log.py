@@ -10,16 +10,16 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from tests.tournament.factories import enter, finish, keep, make_tournament
+from tests.tournament.factories import enter_teams, finish_job, make_tournament, store_totals
 from tests.tournament.pipeline.submissions.uploads import ready_agent
 from tests.tournament.volunteers.project import make_host
 from tournament.classroom.disputes.models import Contest
-from tournament.classroom.disputes.services import contest
+from tournament.classroom.disputes.services import open_dispute
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.teams.membership import rename
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job
 from tournament.pipeline.planning.extensions import extend
-from tournament.volunteers.services.hosts import _play_again
+from tournament.volunteers.services.hosts import _requeue_job
 
 pytestmark = pytest.mark.database
 
@@ -29,8 +29,8 @@ def job(bob, eve, bobs_team, eves_team) -> Job:
     """A finished pairing between two teams with one member each."""
     ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
     tournament = make_tournament(state="finished", started_at=timezone.now())
-    played = finish(*enter(tournament, [bobs_team, eves_team]))
-    keep(tournament)
+    played = finish_job(*enter_teams(tournament, [bobs_team, eves_team]))
+    store_totals(tournament)
     return played
 
 
@@ -43,8 +43,8 @@ def logged(action: str) -> list[str]:
 @pytest.mark.parametrize("renamed", [False, True])
 def test_the_reason_for_a_dispute_is_erased(job, bob, eve, bobs_team, eves_team, renamed):
     match = job.matches.get(number=1)
-    contest(match=match, team=bobs_team, reason="I was ill.\nSee my note.", actor=bob)
-    contest(match=match, team=eves_team, reason="It works locally.", actor=eve)
+    open_dispute(match=match, team=bobs_team, reason="I was ill.\nSee my note.", actor=bob)
+    open_dispute(match=match, team=eves_team, reason="It works locally.", actor=eve)
     if renamed:
         rename(team=bobs_team, name="Larks")
     erased, kept = logged("contest")
@@ -58,7 +58,7 @@ def test_the_reason_for_a_dispute_is_erased(job, bob, eve, bobs_team, eves_team,
 
 @pytest.mark.parametrize("verb", ["disputed", "contests"])
 def test_a_former_members_dispute_is_erased_in_old_wording_too(job, bob, vic, bobs_team, verb):
-    contest(match=job.matches.get(number=1), team=bobs_team, reason="Bob was ill.", actor=vic)
+    open_dispute(match=job.matches.get(number=1), team=bobs_team, reason="Bob was ill.", actor=vic)
     AuditEvent.objects.update(sentence=logged("contest")[0].replace("disputed", verb))
     delete_person(user=bob)
     assert logged("contest")[0].endswith(f"{verb} match 1 of {job.key}.")
@@ -78,7 +78,7 @@ def test_the_reason_for_an_extension_is_erased(job, ada, bob, bobs_team, eves_te
 
 def test_the_name_of_a_distrusted_host_is_erased(job, ada, bob):
     host = make_host(bob, "bob-laptop")
-    assert _play_again(job, host, ada)
+    assert _requeue_job(job, host, ada)
     assert "bob-laptop" in logged("requeue")[0]
     delete_person(user=bob)
     assert "bob-laptop" not in logged("requeue")[0]

@@ -12,8 +12,8 @@ from django.apps import apps
 from django.core.management import CommandError, call_command
 
 from tests.conftest import PASSWORD
-from tests.tournament.classroom.rosters.importing import imported, place, text_of
-from tests.tournament.factories import enter, finish, keep, make_tournament
+from tests.tournament.classroom.rosters.importing import import_roster, roster_entry, text_of
+from tests.tournament.factories import enter_teams, finish_job, make_tournament, store_totals
 from tests.tournament.pipeline.submissions.uploads import ready_agent
 from tests.tournament.volunteers.project import make_host
 from tournament.classroom.grades.models import Grade, Grading
@@ -31,15 +31,15 @@ pytestmark = pytest.mark.database
 @pytest.fixture
 def cup(ada, bob, eve, bobs_team, eves_team, client_of):
     """A finished tournament, with personal data about Bob in many different tables."""
-    imported(client_of(ada), "Name,Email,Student ID\nRobert Quill,bob@uni.example,X-260077")
+    import_roster(client_of(ada), "Name,Email,Student ID\nRobert Quill,bob@uni.example,X-260077")
     Identity.objects.create(user=bob, provider="uni", uid="bob-1")
     admit(user=bob, actor=ada)
     trust(host=make_host(bob, "bob-laptop", ip="192.0.2.7"), actor=ada)
     ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
     cup = make_tournament(state="finished")
-    finish(*enter(cup, [bobs_team, eves_team]))
+    finish_job(*enter_teams(cup, [bobs_team, eves_team]))
     record(tournament=cup, action="field", sentence="Night Owls plays with v1.")
-    keep(cup)
+    store_totals(cup)
     return cup
 
 
@@ -78,7 +78,9 @@ def test_the_export_omits_grades_and_ranks_while_results_are_hidden(cup, client_
         return len(data["grades"]), data["tournaments"][0]["rank"] is not None
 
     grading = Grading.objects.create(tournament=cup, name="Contest", published_at=cup.created_at)
-    Grade.objects.create(grading=grading, person=place("bob"), value=9, most=10, reason="1st")
+    Grade.objects.create(
+        grading=grading, person=roster_entry("bob"), value=9, most=10, reason="1st"
+    )
     assert exported() == (1, True)
     Tournament.objects.update(shown_until=HIDDEN)
     assert exported() == (0, False)
@@ -116,8 +118,10 @@ def test_an_owner_cannot_delete_a_student_who_is_in_another_course(
 ):
     appoint(course=course, user=ada, role="owner")
     appoint(course=robotics, user=bob, role="student")
-    imported(owner := client_of(ada), "bob@uni.example zoe@uni.example")
+    import_roster(owner := client_of(ada), "bob@uni.example zoe@uni.example")
     for name, expected in (("bob", "also in another course"), ("zoe", "has been deleted")):
-        assert expected in text_of(owner.post(f"/people/{place(name).pk}/delete/", follow=True))
+        assert expected in text_of(
+            owner.post(f"/people/{roster_entry(name).pk}/delete/", follow=True)
+        )
     with pytest.raises(CommandError, match="only owner of Pacman"):
         call_command("delete_person", "ada")

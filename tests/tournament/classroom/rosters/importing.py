@@ -39,11 +39,11 @@ def confirm(client, page, **fields):
     return change(client, page, **fields, **{"import": page.context["plan"].digest})
 
 
-def imported(client, given=CLASS, **fields):
+def import_roster(client, given=CLASS, **fields):
     return confirm(client, review(client, given), **fields)
 
 
-def place(name):
+def roster_entry(name):
     """Return the enrolment with the email address `name`@uni.example."""
     return Enrolment.objects.get(email=f"{name}@uni.example")
 

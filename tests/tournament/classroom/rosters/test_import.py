@@ -11,14 +11,14 @@ from tests.tournament.classroom.rosters.importing import (
     SAMPLES,
     change,
     confirm,
-    imported,
-    place,
+    import_roster,
     review,
+    roster_entry,
     teams,
     text_of,
 )
-from tests.tournament.threads import at_once
-from tournament.classroom.rosters.services import OTHER as PLAN_CHANGED
+from tests.tournament.threads import run_concurrently
+from tournament.classroom.rosters.services import PREVIEW_OUTDATED as PLAN_CHANGED
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
@@ -38,7 +38,7 @@ def test_nothing_changes_until_the_plan_is_confirmed(staff, finish_work, mailout
     assert (User.objects.count(), Team.objects.count()) == (1, 0)
     assert "3 new, 0 changed" in text_of(confirm(staff, page))
     assert teams() == INITIAL_TEAMS
-    assert place("zoe").number == "0012345"
+    assert roster_entry("zoe").number == "0012345"
     finish_work()
     assert sorted(mail.to[0][:3] for mail in mailoutbox) == ["uma", "yan", "zoe"]
 
@@ -51,40 +51,40 @@ def test_the_meaning_of_columns_can_be_corrected(staff):
         staff, page, rule="{login}@uni.example", **{"column-0": "first", "column-1": "last"}
     )
     confirm(staff, page)
-    assert place("zg1").full_name == "Zoë Größe"
+    assert roster_entry("zg1").full_name == "Zoë Größe"
 
 
 def test_reimporting_a_roster_keeps_manual_changes_and_sends_no_email(staff, finish_work):
-    imported(staff)
+    import_roster(staff)
     finish_work()
     staff.post("/teams/foxes/rename/", {"name": "Wolves"})
-    staff.post(f"/people/{place('yan').pk}/team/", {"name": "Solo"})
-    assert "0 new, 0 changed" in text_of(imported(staff))
+    staff.post(f"/people/{roster_entry('yan').pk}/team/", {"name": "Solo"})
+    assert "0 new, 0 changed" in text_of(import_roster(staff))
     assert finish_work() == 0
-    imported(staff, CLASS + "Al,Bo,al@uni.example,,,Foxes")
+    import_roster(staff, CLASS + "Al,Bo,al@uni.example,,,Foxes")
     assert teams() == {"Wolves": {"Zoë", "Al"}, "Solo": {"Yan"}, "Hares": {"Uma"}}
 
 
 def test_a_later_roster_moves_people_updates_emails_and_shows_who_left(staff, client):
-    imported(staff)
-    old = place("zoe")
+    import_roster(staff)
+    old = roster_entry("zoe")
     later = "Email,Student ID,Team\nzg@uni.example,0012345,Hares\numa@uni.example,,"
     page = review(staff, later)
     assert "address was zoe@uni.example; team was Foxes" in text_of(page)
-    assert page.context["plan"].missing == [place("yan")]
+    assert page.context["plan"].missing == [roster_entry("yan")]
     confirm(staff, page)
     assert teams() == {"Foxes": {"Yan"}, "Hares": {"Zoë", "Uma"}}
-    assert place("zg") == old
+    assert roster_entry("zg") == old
     assert client.get(old.link).status_code == 404
-    imported(staff, later, remove="on")
+    import_roster(staff, later, remove="on")
     assert (User.objects.count(), Enrolment.objects.count()) == (3, 3)
 
 
 def test_existing_members_keep_their_account_and_role(staff, bob):
     listed = "Email,Role\nBOB@uni.example,Teacher\ntom@uni.example,Teacher"
-    imported(staff, listed, assistants=["2", "3"])
-    assert (place("bob").user, place("bob").role) == (bob, "student")
-    assert place("tom").role == "assistant"
+    import_roster(staff, listed, assistants=["2", "3"])
+    assert (roster_entry("bob").user, roster_entry("bob").role) == (bob, "student")
+    assert roster_entry("tom").role == "assistant"
 
 
 def test_questions_must_be_answered(staff):
@@ -100,7 +100,7 @@ def test_questions_must_be_answered(staff):
 def test_an_oversized_team_rolls_back_the_whole_import(staff, make_team, make_user):
     make_team("foxes", *map(make_user, "abcd"))
     assert "foxes already exists" in text_of(review(staff, CLASS))
-    assert "foxes would have 6 members" in text_of(imported(staff))
+    assert "foxes would have 6 members" in text_of(import_roster(staff))
     assert (User.objects.count(), Team.objects.count()) == (5, 1)
 
 
@@ -127,7 +127,7 @@ def test_only_one_of_two_concurrent_imports_succeeds(database_file, client_of, a
     page = review(one, CLASS)
     sent = page.context["form"].data.dict() | {"import": page.context["plan"].digest}
     responses = []
-    at_once(
+    run_concurrently(
         lambda: responses.append(one.post(PAGE, sent)),
         lambda: responses.append(other.post(PAGE, sent)),
     )

@@ -6,7 +6,7 @@ import pytest
 
 from tests.tournament.classroom.rosters.test_questions import read
 from tests.tournament.classroom.rosters.test_reading import workbook
-from tournament.classroom.rosters.columns import doubts, guess
+from tournament.classroom.rosters.columns import column_warnings, guess_meanings
 from tournament.classroom.rosters.table import Unreadable, read_file, read_text
 
 
@@ -44,7 +44,7 @@ def test_a_column_that_varies_within_teams_is_not_a_section():
 def test_an_ignored_column_that_looks_like_teams_is_pointed_out():
     rows = [f"P{n},p{n}@x.edu,{'ABC'[n // 2]}" for n in range(6)]
     table = read_text("\n".join(["Name,Email,Table", *rows]))
-    assert "Table" in "".join(doubts(table, guess(table)))
+    assert "Table" in "".join(column_warnings(table, guess_meanings(table)))
 
 
 @pytest.mark.parametrize(

@@ -11,13 +11,13 @@ from tests.tournament.classroom.rosters.importing import (
     PAGE,
     change,
     confirm,
-    imported,
-    place,
+    import_roster,
     review,
+    roster_entry,
     teams,
     text_of,
 )
-from tests.tournament.factories import give_agent
+from tests.tournament.factories import add_agent
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 
@@ -55,11 +55,11 @@ def test_an_unknown_status_stops_the_import_until_it_is_answered(staff):
     assert confirm(staff, page).status_code == 422
     answer = {page.context["plan"].questions[1].name: "student"}
     confirm(staff, change(staff, page, **answer))
-    assert place("bo").role == "student"
+    assert roster_entry("bo").role == "student"
 
 
 def test_numbers_that_lost_their_zeros_are_the_same_team_and_student(staff):
-    imported(staff, "First name,SID,Team\nAl,002601,01\nBo,002602,01")
+    import_roster(staff, "First name,SID,Team\nAl,002601,01\nBo,002602,01")
     page = review(staff, "First name,SID,Team\nAl,2601,1\nBo,2602,1.0\nCy,2603,1")
     assert page.context["plan"].changed == []
     confirm(staff, page)
@@ -69,8 +69,8 @@ def test_numbers_that_lost_their_zeros_are_the_same_team_and_student(staff):
 
 @pytest.mark.parametrize("name", ["01. Feb", "Owls"])
 def test_a_renamed_team_keeps_its_submissions(staff, name):
-    imported(staff, roster("Al,1-2", "Bo,1-2"))
-    give_agent(team := Team.objects.get())
+    import_roster(staff, roster("Al,1-2", "Bo,1-2"))
+    add_agent(team := Team.objects.get())
     page = review(staff, roster(f"Al,{name}", f"Bo,{name}"))
     moving = change(staff, page, **{"renamed-teams": "move"})
     assert moving.context["plan"].abandoned == [team]
@@ -80,11 +80,11 @@ def test_a_renamed_team_keeps_its_submissions(staff, name):
 
 
 def test_team_one_of_a_second_list_is_not_merged_without_an_answer(staff):
-    imported(staff, roster("Al,1", "Bo,1"))
+    import_roster(staff, roster("Al,1", "Bo,1"))
     page = review(staff, roster("Cy,1", "Di,1"))
     assert confirm(staff, page).status_code == 422
     confirm(staff, change(staff, page, **{"existing-teams": "separate"}))
-    imported(staff, roster("Cy,1", "Di,1", "Ed,1"))
+    import_roster(staff, roster("Cy,1", "Di,1", "Ed,1"))
     assert teams() == {"Team 1": {"Al", "Bo"}, "Team 1 (2)": {"Cy", "Di", "Ed"}}
 
 
@@ -99,15 +99,15 @@ def test_an_answer_about_sections_is_preselected_next_time(staff, answer):
 def test_partners_get_a_free_team_name_and_keep_it(staff, make_team, bob):
     make_team("Team 1", bob)
     header = "First name,Partner first name,Partner email"
-    imported(staff, roster("Al,Bo,bo@uni.example", header=header))
-    imported(staff, roster("Cy,Di,di@uni.example", "Al,Bo,bo@uni.example", header=header))
+    import_roster(staff, roster("Al,Bo,bo@uni.example", header=header))
+    import_roster(staff, roster("Cy,Di,di@uni.example", "Al,Bo,bo@uni.example", header=header))
     assert teams() == {"Team 1": {"bob"}, "Team 2": {"Al", "Bo"}, "Team 3": {"Cy", "Di"}}
 
 
 def test_a_reused_number_does_not_replace_a_person_without_an_answer(staff):
-    imported(staff, roster("Al,2601", header="First name,ID"))
-    assert imported(staff, roster("Bo,2601", header="First name,ID")).status_code == 422
-    assert place("al").number == "2601"
+    import_roster(staff, roster("Al,2601", header="First name,ID"))
+    assert import_roster(staff, roster("Bo,2601", header="First name,ID")).status_code == 422
+    assert roster_entry("al").number == "2601"
 
 
 @pytest.mark.parametrize("size", [4_500_000, 7_000_000])
@@ -142,7 +142,7 @@ def test_sections_and_decimals_that_lost_their_zeros_move_nobody(staff, before, 
         rows = [f"p{n}@uni.example,{cells[n // 2]}" for n in range(4)]
         return "\n".join(["Email,Section,Team", *rows])
 
-    imported(staff, text(before))
+    import_roster(staff, text(before))
     assert Team.objects.filter(is_baseline=False).count() == 2
     assert review(staff, text(after)).context["plan"].changed == []
 

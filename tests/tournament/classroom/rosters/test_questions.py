@@ -7,10 +7,10 @@ from dataclasses import dataclass
 import pytest
 
 from tests.tournament.classroom.rosters.importing import SAMPLES
-from tournament.classroom.rosters.columns import conflict, guess
-from tournament.classroom.rosters.grouping import teams_of, unnamed_teams
+from tournament.classroom.rosters.columns import duplicate_meaning, guess_meanings
+from tournament.classroom.rosters.grouping import team_names, unnamed_teams
 from tournament.classroom.rosters.questions import Question, Questions
-from tournament.classroom.rosters.rows import Do, read_lines
+from tournament.classroom.rosters.rows import LineAction, read_lines
 from tournament.classroom.rosters.table import read_file
 
 
@@ -44,11 +44,13 @@ def read(text, answers=None):
     if isinstance(text, str):
         text = text.replace("|", "\n").replace("@", "@x.edu").encode()
     table, questions = read_file(text), Questions(answers)
-    meanings = guess(table)
-    assert conflict(table.header, meanings) is None
-    lines = [one for one in read_lines(table, meanings, "", questions) if one.do == Do.TAKE]
+    meanings = guess_meanings(table)
+    assert duplicate_meaning(table.header, meanings) is None
+    lines = [
+        one for one in read_lines(table, meanings, "", questions) if one.action == LineAction.IMPORT
+    ]
     teams = {}
-    for line, name in teams_of(lines, meanings, questions).items():
+    for line, name in team_names(lines, meanings, questions).items():
         teams.setdefault(name, []).append(line)
     assert len({one.name for one in questions.asked}) == len(questions.asked)
     return ParsedRoster(
@@ -148,7 +150,7 @@ def test_an_advisor_or_personal_email_is_not_used_as_the_students(heading):
 
 def test_members_without_an_address_are_not_dropped_silently():
     table = read_file(b'Team,Members,Contact email\nOwls,"Al A, Bo B",a@x.edu')
-    assert read_lines(table, guess(table))[0].has_several_names
+    assert read_lines(table, guess_meanings(table))[0].has_several_names
 
 
 def test_an_advisors_email_is_never_used_as_a_fallback():

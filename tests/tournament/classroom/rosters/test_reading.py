@@ -13,9 +13,9 @@ from hypothesis import strategies as st
 from xlsxwriter import Workbook
 
 from tests.tournament.classroom.rosters.importing import SAMPLES
-from tournament.classroom.rosters.columns import doubts, guess
-from tournament.classroom.rosters.grouping import teams_of
-from tournament.classroom.rosters.rows import Do, read_lines
+from tournament.classroom.rosters.columns import column_warnings, guess_meanings
+from tournament.classroom.rosters.grouping import team_names
+from tournament.classroom.rosters.rows import LineAction, read_lines
 from tournament.classroom.rosters.table import Unreadable, read_file, read_rows
 
 
@@ -26,7 +26,11 @@ def rows(name):
 
 def read(data, **more):
     table = read_file(data.encode() if isinstance(data, str) else data)
-    return [line for line in read_lines(table, guess(table), **more) if line.do != Do.SKIP]
+    return [
+        line
+        for line in read_lines(table, guess_meanings(table), **more)
+        if line.action != LineAction.SKIP
+    ]
 
 
 def cells(one):
@@ -50,7 +54,7 @@ def workbook(*sheets):
 @pytest.mark.parametrize("name", [row["file"] for row in rows("files.tsv")])
 def test_sample_platform_exports_are_parsed_as_expected(name):
     found = [
-        [name, str(one.line), one.do, *cells(one), "staff" if one.is_staff else "student"]
+        [name, str(one.line), one.action, *cells(one), "staff" if one.is_staff else "student"]
         for one in read((SAMPLES / name).read_bytes())
     ]
     expected = [row for row in rows("expected.tsv") if row["file"] == name and row["do"] != "skip"]
@@ -189,7 +193,7 @@ PIECES = st.sampled_from([*';,\t\n"<> =', "Name", "Email", "ID", "Team", "a@x.ed
 @given(st.binary() | st.lists(PIECES, max_size=40).map("".join))
 def test_no_input_yields_a_duplicate_or_a_person_without_an_identifier(data):
     with suppress(Unreadable):
-        taken = [one.keys for one in read(data) if one.do == Do.TAKE]
+        taken = [one.keys for one in read(data) if one.action == LineAction.IMPORT]
         keys = [key for keys in taken for key in keys]
         assert all(taken)
         assert len(keys) == len(set(keys))
@@ -202,7 +206,7 @@ def test_private_columns_are_dropped_when_the_file_is_read():
 
 def test_guesses_and_damaged_values_produce_warnings():
     table = read_file((SAMPLES / "28-no-header.csv").read_bytes())
-    assert "family name" in doubts(table, guess(table))[0]
+    assert "family name" in column_warnings(table, guess_meanings(table))[0]
     number, team = read((SAMPLES / "29-damaged-by-excel.csv").read_bytes())[0].notes
     assert "2.6E+06" in number
     assert "into a date" in team
@@ -223,7 +227,7 @@ def test_a_doubtful_name_gets_a_warning(name):
 )
 def test_a_list_of_bare_ids_gets_a_warning_and_export_advice(text, count):
     table = read_file(text.encode())
-    assert len(doubts(table, guess(table))) == count
+    assert len(column_warnings(table, guess_meanings(table))) == count
 
 
 def test_an_email_pattern_fills_in_missing_addresses():
@@ -244,4 +248,7 @@ def test_an_email_pattern_fills_in_missing_addresses():
 def test_only_small_groups_are_teams(heading, groups, found):
     lines = [f"Email;{heading}", *(f"s{n}@x.edu;{group}" for n, group in enumerate(groups))]
     table = read_file("\n".join(lines).encode())
-    assert list(teams_of(read_lines(table, guess(table)), guess(table)).values()) == found
+    assert (
+        list(team_names(read_lines(table, guess_meanings(table)), guess_meanings(table)).values())
+        == found
+    )

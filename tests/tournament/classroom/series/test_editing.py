@@ -8,7 +8,7 @@ import pytest
 from icalendar import Calendar
 
 from tests.tournament.factories import make_teams
-from tests.tournament.simulated_term import DAY, FORM, HOUR, tick, told, utc
+from tests.tournament.simulated_term import DAY, FORM, HOUR, notifications_of, tick, utc
 from tournament.classroom.courses.lifecycle import archive
 from tournament.classroom.series.models import Series
 from tournament.domain.tournaments.models import Extension, Tournament
@@ -145,4 +145,4 @@ def test_a_team_with_an_extension_cannot_be_deselected_unnoticed(staff, run, riv
 def test_the_notification_of_a_shortened_extension_gives_the_old_deadline(staff, run, rivals, bob):
     extend(staff, run, rivals[0], "2026-10-28T18:00")
     extend(staff, run, rivals[0], "2026-10-26T18:00")
-    assert "28 October" in told(bob)[-1]
+    assert "28 October" in notifications_of(bob)[-1]

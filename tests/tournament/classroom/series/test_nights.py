@@ -6,9 +6,17 @@ import pytest
 from icalendar import Calendar
 
 from tests.tournament.classroom.rosters.importing import text_of
-from tests.tournament.factories import give_agent
-from tests.tournament.pipeline.real_tournament import started
-from tests.tournament.simulated_term import DAY, FORM, HOUR, baselines, play_out, tick, utc
+from tests.tournament.factories import add_agent
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import (
+    DAY,
+    FORM,
+    HOUR,
+    make_baselines,
+    play_to_completion,
+    tick,
+    utc,
+)
 from tournament.classroom.courses.lifecycle import archive, reopen
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Check
@@ -81,9 +89,9 @@ def test_a_run_starts_after_its_deadline_and_the_next_is_announced(series, clock
 
 @pytest.mark.database
 def test_missed_runs_use_the_submissions_from_their_own_deadlines(series, clock, rivals):
-    give_agent(rivals[0], uploaded_at=utc("2026-10-25 12:00"))
+    add_agent(rivals[0], uploaded_at=utc("2026-10-25 12:00"))
     clock.shift(30 * DAY)
-    play_out()
+    play_to_completion()
     assert states_by_day() == dict.fromkeys(range(24, 29), "finished")
     assert [one.agent.version for one in rivals[0].entries.order_by("pk")] == [1, 1, 2, 2, 2]
     assert Series.objects.get().next_at is None
@@ -111,7 +119,7 @@ def test_a_series_can_freeze_results_from_a_date_and_publish_them_together(serie
     staff.post(f"/series/{series.pk}/edit/", frozen)
     for _ in range(2):
         clock.shift(DAY)
-        play_out()
+        play_to_completion()
     assert [one.withholds for one in series.nights.order_by("night")] == [False, True, True]
     staff.post(f"/series/{series.pk}/edit/", WEEK)
     assert not series.nights.exclude(shown_until=None).exists()
@@ -142,7 +150,7 @@ def test_a_run_with_too_few_teams_is_cancelled_without_an_alert(series, clock, s
 
 @pytest.mark.parametrize(("check", "at_first"), [("queued", "starting"), ("failed", "running")])
 def test_an_unfinished_check_delays_a_run_only_briefly(series, clock, rivals, check, at_first):
-    Check.objects.create(agent=give_agent(rivals[0], state="checking"), state=check)
+    Check.objects.create(agent=add_agent(rivals[0], state="checking"), state=check)
     clock.shift(DAY)
     tick()
     assert states_by_day()[24] == at_first
@@ -154,7 +162,7 @@ def test_an_unfinished_check_delays_a_run_only_briefly(series, clock, rivals, ch
 def test_a_run_waits_for_its_sandbox_and_then_alerts_the_instructor(
     series, clock, staff, monkeypatch
 ):
-    monkeypatch.setattr(plan, "_lacks_backend", lambda _: "No image.")
+    monkeypatch.setattr(plan, "_backend_problem", lambda _: "No image.")
     for wait, state in ((DAY, "starting"), (HOUR, "draft"), (HOUR, "draft")):
         clock.shift(wait)
         tick()
@@ -163,8 +171,8 @@ def test_a_run_waits_for_its_sandbox_and_then_alerts_the_instructor(
 
 
 def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, rivals):
-    chosen, _ = baselines(2)
-    started(rivals, name="Nightly, 25 Oct 2026")
+    chosen, _ = make_baselines(2)
+    started_tournament(rivals, name="Nightly, 25 Oct 2026")
     fields = {"also": "25.10.2026", "field": "baselines", "baselines": [chosen.pk]}
     staff.post("/series/new/", FORM | fields)
     clock.shift(5 * DAY)
@@ -174,7 +182,7 @@ def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, riva
 
 
 def test_a_series_or_a_tournament_is_copied_from_any_tournament(staff, rivals):
-    started(rivals, length=44, system="swiss")
+    started_tournament(rivals, length=44, system="swiss")
     for page in ("series", "tournaments"):
         form = staff.get(f"/{page}/new/?like=tiny-cup").context["form"]
         values = [form[name].value() for name in ("name", "length", "system", "field")]
@@ -206,8 +214,8 @@ def test_a_late_team_sees_which_run_its_submission_will_enter(
     series, clock, rivals, client_of, bob
 ):
     clock.move_to(utc("2026-10-24 00:20"))
-    play_out()
-    Check.objects.create(agent=give_agent(rivals[0]), state="done")
+    play_to_completion()
+    Check.objects.create(agent=add_agent(rivals[0]), state="done")
     expected = (
         "v2 was submitted too late for Nightly, 24 Oct 2026. It will play in <strong>Nightly, 25"
         " Oct"
@@ -216,9 +224,9 @@ def test_a_late_team_sees_which_run_its_submission_will_enter(
 
 
 def test_a_runs_gif_is_rendered_when_its_job_page_is_opened(series, clock, anonymous):
-    baselines(1)
+    make_baselines(1)
     clock.shift(DAY)
-    play_out()
+    play_to_completion()
     jobs = series.nights.get(state="finished").jobs
     assert jobs.filter(matches__gif__isnull=False).count() == 1
     assert "Generating the GIF" in anonymous.get(jobs.first().get_absolute_url()).text

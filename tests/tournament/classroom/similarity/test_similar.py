@@ -13,10 +13,10 @@ from pacman_engine import distances, mazes
 from pacman_engine.cli.new import starter
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from tests.tournament.classroom.rosters.importing import text_of
-from tests.tournament.factories import enter, make_tournament
-from tests.tournament.pipeline.submissions.uploads import SOURCE, uploaded, zipped
-from tournament.classroom.similarity.passages import compare, prints_of
-from tournament.classroom.similarity.selection import MOST_TEXT, select
+from tests.tournament.factories import enter_teams, make_tournament
+from tests.tournament.pipeline.submissions.uploads import SOURCE, upload_agent, zipped
+from tournament.classroom.similarity.passages import compare, fingerprints_of
+from tournament.classroom.similarity.selection import MAX_CHARACTERS, select
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.submissions.uploads import upload
@@ -44,8 +44,8 @@ def staff(make_team, ada, client_of):
     sources = {"Authors": OWN, "Copiers": disguised(OWN), "Honest": OTHER, "Idle": "", "Lazy": ""}
     teams = [make_team(name) for name in sources]
     for team in teams:
-        uploaded(team, ada, f"{sources[team.name]}\n{starter('classic')}".encode())
-    enter(make_tournament(state="running"), teams)
+        upload_agent(team, ada, f"{sources[team.name]}\n{starter('classic')}".encode())
+    enter_teams(make_tournament(state="running"), teams)
     return client_of(ada)
 
 
@@ -69,9 +69,9 @@ def test_the_archive_has_a_folder_for_each_team_and_the_starter_code(staff):
 
 
 def test_common_code_and_tables_of_numbers_are_ignored():
-    prints = prints_of({"a.py": OWN})
+    prints = fingerprints_of({"a.py": OWN})
     assert [len(compare(dict.fromkeys(range(n), prints), set())[0]) for n in (5, 6)] == [10, 0]
-    assert prints_of({"a.py": repr([[n, -n] for n in range(500)])}) == {}
+    assert fingerprints_of({"a.py": repr([[n, -n] for n in range(500)])}) == {}
 
 
 def listed(staff):
@@ -95,7 +95,7 @@ def test_a_late_copy_is_listed_at_once_even_beside_the_framework(staff, make_tea
 
 
 def test_files_truncated_by_the_size_limit_are_listed(staff, make_team, ada):
-    table = "".join(f"# {number}\n" for number in range(MOST_TEXT // 5))
+    table = "".join(f"# {number}\n" for number in range(MAX_CHARACTERS // 5))
     main = f"{OTHER}\nimport weights\n{SOURCE.decode()}"
     enter_late(make_team("Late"), ada, {"myTeam.py": main, "weights.py": table})
     assert ("Honest", "Late") in listed(staff)

@@ -46,7 +46,7 @@ RESPONSE = """<p:Response xmlns:p="{ns}:protocol" xmlns="{ns}:assertion" ID="r{i
 ATTRIBUTE = '<a:Attribute Name="{}"><a:AttributeValue>{}</a:AttributeValue></a:Attribute>'
 
 
-class University(ThreadingHTTPServer):
+class FakeIdentityProvider(ThreadingHTTPServer):
     """An identity provider that runs in a background thread.
 
     Each `at_*` method serves one endpoint.

@@ -13,8 +13,8 @@ from pathlib import Path
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from tests.certificate import certificate
-from tests.live_site import ROOT, answers, free_port
-from tests.subprocesses import Service, await_true, program
+from tests.live_site import ROOT, free_port, is_listening
+from tests.subprocesses import Service, await_true, find_program
 
 INSTALLED = ROOT / "var" / "identity-providers"
 
@@ -48,7 +48,9 @@ class Provider(Service):
                 stderr=log,
                 start_new_session=True,
             )
-        await_true(lambda: answers(self.port), "the provider listens", self._process, log=self.log)
+        await_true(
+            lambda: is_listening(self.port), "the provider listens", self._process, log=self.log
+        )
 
 
 class OidcProvider(Provider):
@@ -78,7 +80,7 @@ class OidcProvider(Provider):
             json.dumps({"issuer": self.url, "client": client, "methods": self.methods})
         )
         self._run(
-            program("node", "nodejs"),
+            find_program("node", "nodejs"),
             Path(__file__).parent / "oidc_provider" / "server.js",
             installed("oidc/node_modules/oidc-provider"),
             config,
@@ -148,7 +150,7 @@ class SimpleSamlPhp(Provider):
             "$config = ['person' => array_merge(['exampleauth:StaticSource'], $person)];\n"
         )
         self._run(
-            program("php", "php-cli"),
+            find_program("php", "php-cli"),
             *("-d", "opcache.enable=0", "-S", f"127.0.0.1:{self.port}"),
             *("-t", files / "usr/share/simplesamlphp/www"),
             SIMPLESAMLPHP_CONFIG_DIR=folder,

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from tests.tournament.classroom.rosters.importing import imported, place
-from tournament.classroom.sso.claims import Claims, of_oidc
+from tests.tournament.classroom.rosters.importing import import_roster, roster_entry
+from tournament.classroom.sso.claims import Claims, from_oidc
 from tournament.classroom.sso.services import connect, sign_in
 from tournament.core import sso_settings
 from tournament.core.errors import Refusal
@@ -54,12 +54,12 @@ def test_a_local_account_must_be_connected_before_single_sign_on(bob, eve):
 
 
 def test_roster_entries_are_matched_by_any_email_or_by_login(client_of, ada):
-    imported(client_of(ada))
+    import_roster(client_of(ada))
     zoe = sign_in(replace(ZOE, emails=["z@alias.example", "zoe@uni.example"]))
     yan = sign_in(Claims(ZOE.provider, "y", login="yl2"))
     sign_in(Claims(ZOE.provider, "later", ZOE.emails, login="yl2"))
-    assert (place("zoe").user, place("yan").user) == (zoe, yan)
-    assert place("uma").user.is_placeholder
+    assert (roster_entry("zoe").user, roster_entry("yan").user) == (zoe, yan)
+    assert roster_entry("uma").user.is_placeholder
 
 
 @pytest.mark.parametrize(
@@ -73,7 +73,7 @@ def test_roster_entries_are_matched_by_any_email_or_by_login(client_of, ada):
 )
 def test_an_email_is_used_only_if_verified_or_trusted(said, trusted, believed):
     data = {"id_token": {"iss": "i", "sub": "s"}, "userinfo": {"email": "a@x.edu", **said}}
-    assert len(of_oidc(data, {"trust_email": trusted, "login": ""}).emails) == believed
+    assert len(from_oidc(data, {"trust_email": trusted, "login": ""}).emails) == believed
 
 
 @pytest.mark.parametrize(

@@ -8,18 +8,26 @@ from django.contrib.messages.storage import default_storage
 from django.contrib.sessions.backends.db import SessionStore
 from django.core.exceptions import ImproperlyConfigured
 
-from tests.tournament.classroom.rosters.importing import imported, place
-from tournament.classroom.sso.claims import Claims, of_oidc, of_saml
+from tests.tournament.classroom.rosters.importing import import_roster, roster_entry
+from tournament.classroom.sso.claims import Claims, from_oidc, from_saml
 from tournament.classroom.sso.services import connect, sign_in
 from tournament.core.errors import Refusal
-from tournament.core.sso_settings import GIVEN_NAME, MAIL, OIDC, SAML, SHORT_NAMES, STABLE, SURNAME
+from tournament.core.sso_settings import (
+    GIVEN_NAME,
+    MAIL,
+    OIDC,
+    SAML,
+    SHORT_NAMES,
+    STABLE_IDENTIFIERS,
+    SURNAME,
+)
 from tournament.domain.accounts.models import Identity, User
 from tournament.web.sso import views
 
 GOOGLE = "https://accounts.google.com"
 ENTRA = "https://login.microsoftonline.com"
 MICROSOFT = "http://schemas.xmlsoap.org/ws/2005/05/identity/claims"
-SUBJECT_ID = STABLE["subject-id"]
+SUBJECT_ID = STABLE_IDENTIFIERS["subject-id"]
 
 
 def token(**claims):
@@ -53,42 +61,42 @@ def test_a_shared_issuer_without_a_rule_or_a_malformed_rule_is_rejected(
     [(GOOGLE, "none"), (f"{ENTRA}/0a1b2c3d/v2.0", ""), ("https://gitlab.uni.example", "")],
 )
 def test_a_private_issuer_or_an_explicit_waiver_admits_everyone(configure, issuer, required):
-    assert of_oidc(token(), configure(OIDC, OIDC_ISSUER=issuer, OIDC_REQUIRED_CLAIMS=required))
+    assert from_oidc(token(), configure(OIDC, OIDC_ISSUER=issuer, OIDC_REQUIRED_CLAIMS=required))
 
 
 def test_google_admits_only_the_listed_workspace_domains(configure):
     rules = "hd=uni.example, hd = Students.Uni.example"
     settings = configure(OIDC, OIDC_ISSUER=GOOGLE, OIDC_REQUIRED_CLAIMS=rules)
     for domain in ("uni.example", "students.uni.example"):
-        assert of_oidc(token(hd=domain), settings)
+        assert from_oidc(token(hd=domain), settings)
     # A personal Google account can have a verified university email address, but it has no `hd`
     # (hosted domain) claim.
     personal = {"email": "zoe@uni.example", "email_verified": True}
     for claims in (personal, {"hd": "notuni.example"}, {"hd": ""}, {"hd": None}):
         with pytest.raises(Refusal):
-            of_oidc(token(**claims), settings)
+            from_oidc(token(**claims), settings)
 
 
 def test_every_required_claim_must_match(configure):
     settings = configure(OIDC, OIDC_REQUIRED_CLAIMS="acct=0,groups=cs188,active=true")
     member = {"acct": 0, "groups": ["all", "cs188"], "active": True}
-    assert of_oidc(token(**member), settings)
+    assert from_oidc(token(**member), settings)
     for change in ({"acct": 1}, {"groups": []}, {"groups": "cs1880"}, {"active": False}):
         with pytest.raises(Refusal):
-            of_oidc(token(**member | change), settings)
+            from_oidc(token(**member | change), settings)
 
 
 def test_saml_can_require_an_attribute(configure):
     settings = configure(SAML, SAML_REQUIRED_ATTRIBUTES="eduPersonAffiliation=member")
     affiliation = SHORT_NAMES["eduPersonAffiliation"]
-    assert of_saml({SUBJECT_ID: ["a@x"], affiliation: ["student", "member"]}, settings)
+    assert from_saml({SUBJECT_ID: ["a@x"], affiliation: ["student", "member"]}, settings)
     with pytest.raises(Refusal):
-        of_saml({SUBJECT_ID: ["a@x"], affiliation: ["alum"]}, settings)
+        from_saml({SUBJECT_ID: ["a@x"], affiliation: ["alum"]}, settings)
 
 
 def test_a_username_at_a_public_service_is_not_a_roster_login(configure):
     settings = configure(OIDC, OIDC_ISSUER="https://gitlab.com", OIDC_REQUIRED_CLAIMS="groups=uni")
-    assert of_oidc(token(groups=["uni"], preferred_username="zg1"), settings).login == ""
+    assert from_oidc(token(groups=["uni"], preferred_username="zg1"), settings).login == ""
 
 
 @pytest.mark.parametrize(
@@ -104,7 +112,7 @@ def test_a_username_at_a_public_service_is_not_a_roster_login(configure):
     ],
 )
 def test_an_email_is_either_used_or_a_reason_is_given(configure, claims, is_used):
-    found = of_oidc(token(**{"email": "zoe@uni.example"} | claims), configure(OIDC))
+    found = from_oidc(token(**{"email": "zoe@uni.example"} | claims), configure(OIDC))
     assert (bool(found.emails), bool(found.email_problem)) == (is_used, not is_used)
 
 
@@ -119,8 +127,8 @@ def test_an_email_is_either_used_or_a_reason_is_given(configure, claims, is_used
 )
 def test_the_usual_saml_attribute_names_are_recognised(configure, names):
     attributes = dict(zip(names, (["zoe@uni.example"], ["Zoë"], ["Größe"]), strict=True))
-    attributes[STABLE["objectidentifier"]] = ["0a1b"]
-    found = of_saml(attributes, configure(SAML, SAML_UID="objectidentifier"))
+    attributes[STABLE_IDENTIFIERS["objectidentifier"]] = ["0a1b"]
+    found = from_saml(attributes, configure(SAML, SAML_UID="objectidentifier"))
     assert (found.emails, found.first_name, found.last_name) == (
         ["zoe@uni.example"],
         "Zoë",
@@ -130,10 +138,10 @@ def test_the_usual_saml_attribute_names_are_recognised(configure, names):
 
 def test_an_unknown_email_attribute_is_named_in_the_log_and_can_be_configured(configure):
     attributes = {SUBJECT_ID: ["a@x"], "campusMail": ["zoe@uni.example"]}
-    problem = of_saml(attributes, configure(SAML)).email_problem
+    problem = from_saml(attributes, configure(SAML)).email_problem
     assert "campusMail" in problem
     assert "zoe@" not in problem
-    assert of_saml(attributes, configure(SAML, SAML_EMAIL="campusMail")).emails
+    assert from_saml(attributes, configure(SAML, SAML_EMAIL="campusMail")).emails
 
 
 @pytest.mark.django_db
@@ -142,7 +150,7 @@ class TestIdentifierCase:
     @pytest.fixture
     def claims(self, configure):
         settings = configure(SAML)
-        return lambda uid: of_saml({SUBJECT_ID: [uid]}, settings)
+        return lambda uid: from_saml({SUBJECT_ID: [uid]}, settings)
 
     def test_any_spelling_opens_the_same_account(self, claims):
         assert sign_in(claims("AbC@uni.example")) == sign_in(claims("abc@UNI.example"))
@@ -164,7 +172,7 @@ class TestIdentifierCase:
 
     def test_a_custom_identifier_stays_case_sensitive(self, configure):
         settings = configure(SAML, SAML_UID="campusKey", SAML_UID_IS_STABLE="1")
-        first, second = (of_saml({"campusKey": [uid]}, settings) for uid in ("aB", "Ab"))
+        first, second = (from_saml({"campusKey": [uid]}, settings) for uid in ("aB", "Ab"))
         assert sign_in(first) != sign_in(second)
 
 
@@ -174,16 +182,16 @@ def test_students_are_warned_when_they_match_no_roster_entry(rf, client_of, ada,
         request = rf.get("/")
         request.user, request.session = AnonymousUser(), SessionStore()
         request._messages = default_storage(request)
-        views.arrived(request, claims, "/")
+        views.complete_sign_in(request, claims, "/")
         return [str(message) for message in request._messages if message.level_tag == "warning"]
 
-    imported(client_of(ada))
+    import_roster(client_of(ada))
     unverified = token(email="zoe@uni.example")
     for _ in range(2):
-        assert warnings(of_oidc(unverified, configure(OIDC))) == [views.NOT_MATCHED]
+        assert warnings(from_oidc(unverified, configure(OIDC))) == [views.NOT_MATCHED]
     assert "OIDC_TRUST_EMAIL" in caplog.text
-    assert warnings(of_oidc(unverified, configure(OIDC, OIDC_TRUST_EMAIL="1"))) == []
-    assert not place("zoe").user.is_placeholder
+    assert warnings(from_oidc(unverified, configure(OIDC, OIDC_TRUST_EMAIL="1"))) == []
+    assert not roster_entry("zoe").user.is_placeholder
 
     alias = Claims("issuer", "s2", ["y.li@uni.example"])
     (warning,) = warnings(alias)

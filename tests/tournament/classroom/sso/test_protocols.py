@@ -14,9 +14,9 @@ from onelogin.saml2.xml_utils import OneLogin_Saml2_XML
 
 from tests.conftest import PASSWORD
 from tests.live_site import Site
-from tests.tournament.classroom.sso.fake_idp import University
+from tests.tournament.classroom.sso.fake_idp import FakeIdentityProvider
 from tournament.classroom.sso.claims import NO_IDENTIFIER
-from tournament.core.sso_settings import MAIL, STABLE
+from tournament.core.sso_settings import MAIL, STABLE_IDENTIFIERS
 from tournament.web.sso import views
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("university")]
@@ -27,7 +27,7 @@ COUNT_USERS = "SELECT COUNT(*) FROM accounts_user"
 @pytest.fixture(scope="module")
 def running(tmp_path_factory):
     folder = tmp_path_factory.mktemp("university")
-    with University(folder) as university, Site(folder, **university.environment) as site:
+    with FakeIdentityProvider(folder) as university, Site(folder, **university.environment) as site:
         yield university, site
 
 
@@ -43,7 +43,7 @@ class Visitor(requests.Session):
         self.cookies.clear()
         claims = {"sub": self.name, "email": self.email, "email_verified": True, **other}
         if kind == "saml":
-            claims = {STABLE["subject-id"]: claims["sub"], MAIL: claims["email"]}
+            claims = {STABLE_IDENTIFIERS["subject-id"]: claims["sub"], MAIL: claims["email"]}
         claims["urn:oid:1.3.6.1.4.1.5923.1.1.1.9"] = "faculty@uni.example"
         self.university.person = {name: value for name, value in claims.items() if value}
         page = self.get(f"{self.site.url}/accounts/sign-in/?next=/accounts/")
@@ -95,7 +95,7 @@ def test_an_existing_user_connects_their_account_with_its_password(zoe):
 def test_an_unavailable_provider_shows_an_error_and_creates_no_account(zoe, monkeypatch, step):
     before = zoe.site.value(COUNT_USERS)
     monkeypatch.setattr(zoe.university, "away", [step])
-    assert views.AWAY in html.unescape(zoe.sign_in("oidc").text)
+    assert views.PROVIDER_UNAVAILABLE in html.unescape(zoe.sign_in("oidc").text)
     assert zoe.site.value(COUNT_USERS) == before
 
 
@@ -128,5 +128,5 @@ def test_the_metadata_is_valid_never_expires_and_requests_attributes(zoe):
     root = etree.fromstring(xml)
     assert root.xpath("//@validUntil") == []
     required = root.xpath("//*[local-name()='RequestedAttribute'][@isRequired='true']/@Name")
-    assert set(required) == {STABLE["subject-id"], MAIL}
+    assert set(required) == {STABLE_IDENTIFIERS["subject-id"], MAIL}
     assert root.findtext(".//{*}EntityAttributes//{*}AttributeValue") == "subject-id"

@@ -9,7 +9,7 @@ from django.core.cache import cache
 from django.utils import timezone
 
 from tests.live_site import free_port
-from tests.tournament.classroom.sso.fake_idp import University
+from tests.tournament.classroom.sso.fake_idp import FakeIdentityProvider
 from tournament.classroom.sso import idp_metadata, token_endpoint
 from tournament.classroom.sso.claims import Claims
 from tournament.classroom.sso.services import sign_in
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture(scope="module")
 def running(tmp_path_factory):
-    with University(tmp_path_factory.mktemp("university")) as university:
+    with FakeIdentityProvider(tmp_path_factory.mktemp("university")) as university:
         yield university
 
 

@@ -14,10 +14,10 @@ import requests
 from playwright.sync_api import sync_playwright
 
 from tests.live_site import ROOT, Site
-from tests.subprocesses import program
-from tests.system.browser.conftest import FLAGS, LIMIT_MS
+from tests.subprocesses import find_program
+from tests.system.browser.conftest import FLAGS, TIMEOUT_MS
 from tests.tournament.classroom.sso.real_providers import OidcProvider, SimpleSamlPhp
-from tournament.core.sso_settings import GIVEN_NAME, MAIL, STABLE, SURNAME
+from tournament.core.sso_settings import GIVEN_NAME, MAIL, STABLE_IDENTIFIERS, SURNAME
 from tournament.web.sso import views
 
 pytestmark = [pytest.mark.system, pytest.mark.stack, pytest.mark.xdist_group("real providers")]
@@ -72,7 +72,10 @@ def new_person(running, kind, **changes):
         person |= {"given_name": "Zoë", "family_name": "Größe"}
         person |= {"hd": "uni.example", "groups": ["library", "students"]}
     else:
-        person = {STABLE["subject-id"]: f"Id{name}@uni.example", MAIL: f"{name}@uni.example"}
+        person = {
+            STABLE_IDENTIFIERS["subject-id"]: f"Id{name}@uni.example",
+            MAIL: f"{name}@uni.example",
+        }
         person |= {GIVEN_NAME: "Zoë", SURNAME: "Größe"}
     person = {key: value for key, value in (person | changes).items() if value is not None}
     getattr(running, kind).set_person(person)
@@ -111,11 +114,11 @@ def test_a_browser_stays_signed_in_after_the_cross_site_redirect(running, kind):
     person = new_person(running, kind)
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(
-            executable_path=program("chromium-headless-shell", "chromium-headless-shell"),
+            executable_path=find_program("chromium-headless-shell", "chromium-headless-shell"),
             args=[*FLAGS, *(["--no-sandbox"] if os.geteuid() == 0 else [])],
         )
         page = browser.new_page()
-        page.set_default_timeout(LIMIT_MS)
+        page.set_default_timeout(TIMEOUT_MS)
         page.goto(f"{running.site.url}/accounts/sign-in/?next=/accounts/")
         page.click(f'a[href^="{LOGIN[kind]}"]')
         page.wait_for_url(f"{running.site.url}/accounts/")
@@ -151,7 +154,10 @@ def test_a_provider_may_support_only_one_authentication_method(running, monkeypa
 def test_the_case_of_the_subject_id_does_not_matter(running):
     person = new_person(running, "saml")
     name = username(sign_in(running, "saml"))
-    running.saml.set_person(person | {STABLE["subject-id"]: person[STABLE["subject-id"]].upper()})
+    running.saml.set_person(
+        person
+        | {STABLE_IDENTIFIERS["subject-id"]: person[STABLE_IDENTIFIERS["subject-id"]].upper()}
+    )
     assert username(sign_in(running, "saml")) == name
 
 

@@ -122,7 +122,7 @@ def test_an_invitation_expires_after_two_weeks(
     with time_machine.travel(timezone.now(), tick=False) as clock:
         invitation = invitations.invite(team=bobs_team, by=bob, who="vic")
         clock.shift(INVITATION_LIFE + timedelta(seconds=1))
-        with pytest.raises(Refusal, match=invitations.CLOSED):
+        with pytest.raises(Refusal, match=invitations.NO_LONGER_VALID):
             invitations.accept(invitation=invitation, user=vic)
         assert "no invitations yet" in client_of(vic).get("/my-team/").content.decode()
         assert invitations.invite(team=bobs_team, by=bob, who="vic").is_open

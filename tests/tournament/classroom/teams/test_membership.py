@@ -29,7 +29,7 @@ def test_team_names_are_unique_regardless_of_case_and_unicode_form(
 ) -> None:
     response = client_of(vic).post("/my-team/found/", {"name": name})
     assert response.status_code == 422
-    assert membership.TAKEN in response.content.decode()
+    assert membership.NAME_TAKEN in response.content.decode()
     assert not Membership.objects.filter(user=vic).exists()
 
 
@@ -42,21 +42,21 @@ def test_an_invalid_team_name_is_rejected(client_of: Any, vic: User, name: str) 
 def test_colliding_slugs_get_a_numeric_suffix(make_user: Any) -> None:
     names = ["Team One!", "Team One?", "\u65e5\u672c", "\u4e2d\u56fd"]
     made = [
-        membership.found_team(user=make_user(f"u{i}"), name=name) for i, name in enumerate(names)
+        membership.create_team(user=make_user(f"u{i}"), name=name) for i, name in enumerate(names)
     ]
     assert [team.slug for team in made] == ["team-one", "team-one-2", "team", "team-2"]
 
 
 def test_a_user_cannot_be_in_two_teams(bob: User, bobs_team: Any) -> None:
-    with pytest.raises(Refusal, match=membership.ALREADY):
-        membership.found_team(user=bob, name="Second Team")
+    with pytest.raises(Refusal, match=membership.ALREADY_IN_TEAM):
+        membership.create_team(user=bob, name="Second Team")
     assert not Team.objects.filter(name="Second Team").exists()
 
 
 def test_the_lead_role_passes_to_the_longest_serving_member(
     make_user: Any, make_team: Any, bob: User
 ) -> None:
-    team = membership.found_team(user=bob, name="Heirs")
+    team = membership.create_team(user=bob, name="Heirs")
     first, second = make_user("first"), make_user("second")
     for user in (first, second):
         Membership.objects.create(team=team, user=user)
@@ -120,7 +120,7 @@ def test_leaving_without_a_team_shows_an_error(client_of: Any, vic: User) -> Non
 def test_only_the_lead_and_instructors_can_remove_members(
     client_of: Any, make_user: Any, ada: User, bob: User
 ) -> None:
-    team = membership.found_team(user=bob, name="Removers")
+    team = membership.create_team(user=bob, name="Removers")
     first, second = make_user("first"), make_user("second")
     members = [Membership.objects.create(team=team, user=user) for user in (first, second)]
     client_of(first).post(f"/memberships/{members[1].pk}/remove/")

@@ -32,5 +32,5 @@ class Chores:
         self.woken: list[int] = []
         monkeypatch.setattr(work, "wake", lambda kind, pk: self.woken.append(pk))
 
-    def are(self, runner: Callable[[Chore], None]) -> None:
+    def set_runner(self, runner: Callable[[Chore], None]) -> None:
         work.register("chores", Chore, runner)

@@ -16,8 +16,8 @@ from kombu import Connection
 from kombu.simple import SimpleQueue
 
 from tests.pymw_bridge.celery.brokers import RabbitMQ, running
-from tests.pymw_bridge.celery.flaky_proxy import Line
-from tests.subprocesses import LIMIT, Program
+from tests.pymw_bridge.celery.flaky_proxy import FlakyProxy
+from tests.subprocesses import WAIT_TIMEOUT, Program
 from tournament.core.background import broker
 
 
@@ -38,7 +38,7 @@ def test_messages_arrive_in_the_order_they_were_sent(tmp_path):
             checks.put({"number": number})
         got = []
         for _ in range(20):
-            message = checks.get(timeout=LIMIT)
+            message = checks.get(timeout=WAIT_TIMEOUT)
             got.append(message.payload["number"])
             message.ack()
     assert got == list(range(20))
@@ -49,7 +49,7 @@ def test_each_kind_of_work_has_its_own_queue(tmp_path):
         gifs.put({"kind": "gif"})
         with pytest.raises(checks.Empty):
             checks.get(block=False)
-        assert gifs.get(timeout=LIMIT).payload == {"kind": "gif"}
+        assert gifs.get(timeout=WAIT_TIMEOUT).payload == {"kind": "gif"}
 
 
 def test_a_half_written_message_is_never_seen(tmp_path, monkeypatch):
@@ -62,7 +62,7 @@ def test_a_half_written_message_is_never_seen(tmp_path, monkeypatch):
         monkeypatch.setattr("tournament.core.background.broker.os.replace", power_cut)
         with pytest.raises(OSError, match="gone"):
             checks.put({"second": True})
-        assert checks.get(timeout=LIMIT).payload == {"first": True}
+        assert checks.get(timeout=WAIT_TIMEOUT).payload == {"first": True}
         with pytest.raises(checks.Empty):
             checks.get(block=False)
 
@@ -80,7 +80,7 @@ def test_sending_a_wake_up_does_not_block_on_an_unresponsive_broker(tmp_path):
         "work.wake('checks', 1); print('goes on', flush=True); signal.pause()"
     )
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        silent.settimeout(LIMIT)
+        silent.settimeout(WAIT_TIMEOUT)
         url = f"redis://127.0.0.1:{silent.getsockname()[1]}/0"
         site = {"CELERY_BROKER_URL": url, "VAR_DIR": str(tmp_path)}
         with Program([sys.executable, "-c", wakes], site) as page, silent.accept()[0]:
@@ -96,12 +96,12 @@ def test_wake_ups_resume_after_the_rabbitmq_connection_stalled(tmp_path):
         "from tournament.core.background import work\n"
         "while True: work.wake('checks', time.monotonic_ns()); time.sleep(0.2)"
     )
-    with running(RabbitMQ(tmp_path / "broker")) as server, Line(server.url) as line:
+    with running(RabbitMQ(tmp_path / "broker")) as server, FlakyProxy(server.url) as line:
         site = {"CELERY_BROKER_URL": line.url, "VAR_DIR": str(tmp_path / "var")}
         with Program([sys.executable, "-c", sweeps], site), Connection(server.url) as direct:
             checks = direct.SimpleQueue("checks", no_ack=True)
-            checks.get(timeout=LIMIT)
+            checks.get(timeout=WAIT_TIMEOUT)
             with line.silent():
                 since = time.monotonic_ns()
-            while checks.get(timeout=LIMIT).payload[0][1] < since:
+            while checks.get(timeout=WAIT_TIMEOUT).payload[0][1] < since:
                 continue

@@ -21,18 +21,18 @@ from pymw_bridge.celery.executor import COMPUTE
 from pymw_bridge.celery.jobs import Job
 from pymw_bridge.interfaces.fallback import FallbackInterface
 from tests.pymw_bridge.celery.lab import MEMORY, lab_machine
-from tests.tournament.pipeline.submissions.uploads import READY, uploaded
+from tests.tournament.pipeline.submissions.uploads import READY, upload_agent
 from tournament.core import lab
 from tournament.core.background import work
 from tournament.pipeline.submissions import checks
 from tournament.processes.checks import check_lab
-from tournament.results.replays.services import _drawn
+from tournament.results.replays.services import _render
 
 
 @pytest.fixture
 def site_with_lab(settings: Any) -> Iterator[None]:
     """Configure the site to send tasks to lab machines, without starting any machine."""
-    settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab.LAB, MEMORY
+    settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab.LAB_INTERFACE, MEMORY
     lab._master.cache_clear()
     yield
     lab._master(os.getpid()).leave()
@@ -44,18 +44,18 @@ def machine(
     site_with_lab: None, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[list[str]]:
     """Start a lab machine, and yield a list that collects the names of the functions it runs."""
-    monkeypatch.setattr(lab, "_PATIENCE", 60.0)
+    monkeypatch.setattr(lab, "_ACCEPT_TIMEOUT", 60.0)
     given: list[str] = []
     with lab_machine(
-        tmp_path, program=lab.PROGRAM, entries=lab.ENTRIES, compute=COMPUTE
+        tmp_path, program=lab.PROGRAM_ID, entries=lab.ENTRY_POINTS, compute=COMPUTE
     ) as executor:
-        begin = executor._begin
+        begin = executor._start_task
 
         def recording_begin(master: str, attempt: str, job: Job) -> Any:
             given.append(job.document.function)
             return begin(master, attempt, job)
 
-        executor._begin = recording_begin
+        executor._start_task = recording_begin
         yield given
 
 
@@ -63,7 +63,7 @@ def machine(
 def test_a_lab_machine_renders_gifs_and_stills(machine: list[str], monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(pacman_engine.render, "render_gif", lambda replay: replay["a"].encode())
     monkeypatch.setattr(pacman_engine.render, "render_still", lambda replay: b"still")
-    assert _drawn({"a": "film"}) == (b"film", b"still")
+    assert _render({"a": "film"}) == (b"film", b"still")
     assert machine == [lab.DRAW]
 
 
@@ -85,9 +85,9 @@ def test_a_lab_machine_checks_an_upload_and_reports_progress(
         seen.wait()
         return {**READY, "main": archive.main}
 
-    monkeypatch.setattr(checks, "_show", show)
+    monkeypatch.setattr(checks, "_save_progress", show)
     monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
-    agent = uploaded(bobs_team, bob)
+    agent = upload_agent(bobs_team, bob)
     work.run(checks.KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
@@ -100,14 +100,17 @@ def test_a_lab_machine_checks_an_upload_and_reports_progress(
 def test_a_task_runs_locally_if_no_lab_machine_takes_it(
     site_with_lab: None, monkeypatch: pytest.MonkeyPatch
 ):
-    monkeypatch.setattr(lab, "_PATIENCE", 0.1)
+    monkeypatch.setattr(lab, "_ACCEPT_TIMEOUT", 0.1)
     monkeypatch.setattr(pacman_engine.render, "render_gif", lambda replay: b"film")
     monkeypatch.setattr(pacman_engine.render, "render_still", lambda replay: b"still")
-    assert _drawn({}) == (b"film", b"still")
+    assert _render({}) == (b"film", b"still")
 
 
 def test_a_lab_with_a_local_only_broker_fails_the_system_check(settings: Any):
-    settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab.LAB, "filesystem://localhost"
+    settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = (
+        lab.LAB_INTERFACE,
+        "filesystem://localhost",
+    )
     assert [found.id for found in check_lab()] == ["tournament.E012"]
     settings.CELERY_BROKER_URL = "redis://127.0.0.1/0"
     assert check_lab() == []

@@ -81,8 +81,8 @@ def _await_ready(site: Site, worker: Program, agents: int) -> None:
 
 def test_doctor_reports_whether_the_broker_is_reachable(redis: PrivateRedis, settings, monkeypatch):
     monkeypatch.setenv("SSL_CERT_FILE", str(redis.certificate))
-    settings.CELERY_BROKER_URL = broker.address("CELERY_BROKER_URL", redis.url)
-    settings.CELERY_BROKER_TRANSPORT_OPTIONS = connections.options(redis.url)
+    settings.CELERY_BROKER_URL = broker.validate_url("CELERY_BROKER_URL", redis.url)
+    settings.CELERY_BROKER_TRANSPORT_OPTIONS = connections.transport_options(redis.url)
     [finding] = broker_check.findings()
     assert finding.id == "tournament.W020"
     assert PASSWORD not in finding.msg

@@ -13,7 +13,7 @@ from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
 from tournament.core.background import work
 from tournament.core.background.stalled import Backlog, backlogs
-from tournament.core.background.transient_errors import trouble, trouble_elsewhere
+from tournament.core.background.transient_errors import transient_cause, transient_cause_in_text
 from tournament.core.background.work import WorkState
 
 pytestmark = pytest.mark.django_db
@@ -33,13 +33,13 @@ def end_back_off() -> None:
 
 def test_a_full_disk_costs_no_attempt_and_the_work_resumes(chores: Chores):
     chore = Chore.objects.create()
-    chores.are(runner_raising(DISK_FULL))
+    chores.set_runner(runner_raising(DISK_FULL))
     for _ in range(work.MAX_ATTEMPTS + 1):
         work.run("chores", chore.pk)
         end_back_off()
     chore.refresh_from_db()
     assert (chore.state, chore.attempt, chore.error) == ("queued", 0, "The disk is full.")
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     assert work.sweep() == 1
     work.run("chores", chores.woken.pop())
     chore.refresh_from_db()
@@ -48,9 +48,9 @@ def test_a_full_disk_costs_no_attempt_and_the_work_resumes(chores: Chores):
 
 def test_a_back_off_pauses_all_work_of_the_same_kind(chores: Chores):
     first, second = Chore.objects.create(), Chore.objects.create()
-    chores.are(runner_raising(DISK_FULL))
+    chores.set_runner(runner_raising(DISK_FULL))
     work.run("chores", first.pk)
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     work.run("chores", second.pk)
     assert work.sweep(everything=True) == 0
     assert set(Chore.objects.values_list("state", flat=True)) == {WorkState.QUEUED}
@@ -59,9 +59,9 @@ def test_a_back_off_pauses_all_work_of_the_same_kind(chores: Chores):
 
 
 def test_setting_the_clock_back_extends_no_back_off_or_lease(chores: Chores, time_machine):
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     work.claim(Chore, Chore.objects.create().pk)
-    work.rest(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
+    work.back_off(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
     assert work.sweep() == 0
     time_machine.move_to(timezone.now() - timedelta(hours=1))
     assert work.sweep() == 2
@@ -69,21 +69,21 @@ def test_setting_the_clock_back_extends_no_back_off_or_lease(chores: Chores, tim
 
 def test_a_transient_cause_is_recognised_anywhere_in_a_message():
     text = f"cannot start a worker with python: {OSError(errno.EMFILE, 'Too many open files')}"
-    assert trouble_elsewhere(text) == "Too many files are open."
+    assert transient_cause_in_text(text) == "Too many files are open."
 
 
 def test_the_backlog_lists_waiting_and_failed_work(chores: Chores):
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     assert backlogs() == []
-    work.rest(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
-    work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", for_good=True)
+    work.back_off(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
+    work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", permanent=True)
     assert backlogs() == [Backlog("chores", "chores", 1, 1, "The disk is full.")]
 
 
 def test_all_failed_work_can_be_retried_at_once(chores: Chores):
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     for _ in range(3):
-        work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", for_good=True)
+        work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", permanent=True)
     assert work.retry_all("chores") == 3
     assert len(chores.woken) == 3
     assert set(Chore.objects.values_list("state", "attempt")) == {("queued", 0)}
@@ -92,7 +92,9 @@ def test_all_failed_work_can_be_retried_at_once(chores: Chores):
 def test_an_exception_is_traced_to_its_transient_cause():
     wrapped = RuntimeError("the picture cannot be kept")
     wrapped.__cause__ = DISK_FULL
-    assert trouble(wrapped) == trouble_elsewhere(str(DISK_FULL)) == "The disk is full."
-    assert "memory" in trouble(MemoryError())
-    assert trouble(OperationalError("gone away")) == "Database error: gone away"
-    assert trouble(ValueError("our own")) == trouble_elsewhere("our own") == ""
+    assert (
+        transient_cause(wrapped) == transient_cause_in_text(str(DISK_FULL)) == "The disk is full."
+    )
+    assert "memory" in transient_cause(MemoryError())
+    assert transient_cause(OperationalError("gone away")) == "Database error: gone away"
+    assert transient_cause(ValueError("our own")) == transient_cause_in_text("our own") == ""

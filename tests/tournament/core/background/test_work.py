@@ -68,15 +68,15 @@ def test_a_finished_row_is_never_claimed_again():
 def test_the_lease_of_a_killed_worker_expires_at_once():
     chore = Chore.objects.create()
     abandon(chore)
-    assert [row.pk for row in work.expired(Chore)] == [chore.pk]
+    assert [row.pk for row in work.abandoned_rows(Chore)] == [chore.pk]
     assert work.claim(Chore, chore.pk).attempt == 2
 
 
 def test_the_lease_of_a_live_worker_lasts_until_its_deadline():
     row = work.claim(Chore, Chore.objects.create().pk)
-    assert work.expired(Chore) == []
+    assert work.abandoned_rows(Chore) == []
     Chore.objects.update(lease_until=timezone.now() - timedelta(seconds=1))
-    assert [lost.pk for lost in work.expired(Chore)] == [row.pk]
+    assert [lost.pk for lost in work.abandoned_rows(Chore)] == [row.pk]
 
 
 def test_a_worker_that_lost_its_lease_cannot_store_its_result():
@@ -93,7 +93,7 @@ def test_a_runner_error_requeues_the_row_and_the_third_fails_it(chores: Chores):
     def breaks(row: Chore) -> None:
         raise OSError("no more disk")
 
-    chores.are(breaks)
+    chores.set_runner(breaks)
     chore = Chore.objects.create()
     states = []
     for _ in range(work.MAX_FAILURES):
@@ -105,7 +105,7 @@ def test_a_runner_error_requeues_the_row_and_the_third_fails_it(chores: Chores):
 
 
 def test_a_runner_that_forgets_to_finish_its_row_is_an_error(chores: Chores):
-    chores.are(lambda row: None)
+    chores.set_runner(lambda row: None)
     chore = Chore.objects.create()
     work.run("chores", chore.pk)
     chore.refresh_from_db()
@@ -114,9 +114,9 @@ def test_a_runner_that_forgets_to_finish_its_row_is_an_error(chores: Chores):
 
 def test_a_failed_row_can_be_retried(chores: Chores):
     row = work.claim(Chore, Chore.objects.create().pk)
-    work.fail(row, "broken", for_good=True)
+    work.fail(row, "broken", permanent=True)
     assert work.retry(row)
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     work.run("chores", row.pk)
     assert Chore.objects.get().state == WorkState.DONE
 
@@ -128,7 +128,7 @@ def test_a_duplicate_wake_up_runs_the_work_once(chores: Chores):
         runs.append(row.pk)
         work.finish(row)
 
-    chores.are(count)
+    chores.set_runner(count)
     chore = Chore.objects.create()
     work.run("chores", chore.pk)
     work.run("chores", chore.pk)
@@ -136,7 +136,7 @@ def test_a_duplicate_wake_up_runs_the_work_once(chores: Chores):
 
 
 def test_the_sweeper_wakes_only_abandoned_and_queued_rows(chores: Chores):
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     waiting, lost, running, done = (Chore.objects.create() for _ in range(4))
     abandon(lost)
     work.claim(Chore, running.pk)
@@ -146,14 +146,14 @@ def test_the_sweeper_wakes_only_abandoned_and_queued_rows(chores: Chores):
 
 
 def test_a_sweep_is_capped_unless_it_is_a_full_sweep(chores: Chores):
-    chores.are(work.finish)
-    Chore.objects.bulk_create([Chore() for _ in range(work.WAKES_PER_SWEEP + 5)])
-    assert work.sweep() == work.WAKES_PER_SWEEP
-    assert work.sweep(everything=True) == work.WAKES_PER_SWEEP + 5
+    chores.set_runner(work.finish)
+    Chore.objects.bulk_create([Chore() for _ in range(work.WAKEUPS_PER_SWEEP + 5)])
+    assert work.sweep() == work.WAKEUPS_PER_SWEEP
+    assert work.sweep(everything=True) == work.WAKEUPS_PER_SWEEP + 5
 
 
 def test_a_row_that_kills_every_worker_finally_fails(chores: Chores):
-    chores.are(work.finish)
+    chores.set_runner(work.finish)
     chore = Chore.objects.create()
     abandon(chore, attempt=work.MAX_ATTEMPTS)
     assert work.sweep() == 0

@@ -25,7 +25,7 @@ _READ = re.compile(rf"(?:FROM|JOIN) {_NAME}")
 _ADDED = re.compile(rf"\s*INSERT (?:IGNORE )?INTO {_NAME} \(([^)]*)\)")
 
 
-class Watch:
+class LockOrderChecker:
     """Tracker of the tables that the current transaction has locked, and of lock-order violations.
 
     The transaction that wraps a test is ignored. The next nested block counts as the transaction of
@@ -33,27 +33,27 @@ class Watch:
     """
 
     def __init__(self) -> None:
-        self.breaches: list[str] = []
+        self.violations: list[str] = []
         self._held: list[str] = []
         self._locked: list[str] = []
-        self._around = len(connection.atomic_blocks)
+        self._outer_depth = len(connection.atomic_blocks)
 
-    def begins(self) -> None:
+    def before_atomic(self) -> None:
         """Reset the held locks if the `transaction.atomic` block about to be entered is
         outermost.
         """
-        if len(connection.atomic_blocks) == self._around:
+        if len(connection.atomic_blocks) == self._outer_depth:
             self._held, self._locked = [], []
 
     def __call__(self, execute: Callable, sql: str, params: Any, many: bool, context: Any) -> Any:
         """Check the locks that the statement takes, then execute it (a Django execute wrapper)."""
-        if len(connection.atomic_blocks) > self._around:
+        if len(connection.atomic_blocks) > self._outer_depth:
             # The database decides the order of the locks within a single statement.
-            models = {_label(table) for table in locked_by(sql, params, many)}
+            models = {_label(table) for table in tables_locked_by(sql, params, many)}
             for model in sorted(models.intersection(ORDER), key=ORDER.index):
                 self._lock(model, waits="SKIP LOCKED" not in sql)
             for model in models.intersection(GUARDED):
-                self._need(GUARDED[model], model)
+                self._require_guard(GUARDED[model], model)
             if added := _ADDED.match(sql):
                 # Later references to this table are taken to point at the new row.
                 self._held.append(_label(added[1]))
@@ -61,39 +61,39 @@ class Watch:
             sql = _LOCKING.sub("", sql)
         return execute(sql, params, many, context)
 
-    def _need(self, guard: str, model: str) -> None:
+    def _require_guard(self, guard: str, model: str) -> None:
         if guard not in self._held and model not in self._held:
-            self.breaches.append(f"{model} without {guard}")
+            self.violations.append(f"{model} without {guard}")
 
     def _lock(self, model: str, *, waits: bool) -> None:
         if model in self._held:
             return
         later = [held for held in self._locked if ORDER.index(held) > ORDER.index(model)]
         if waits and not EXCEPTIONS.get(model, frozenset()).issuperset(later):
-            self.breaches.append(f"{model} after {', '.join(later)}")
+            self.violations.append(f"{model} after {', '.join(later)}")
         self._held.append(model)
         self._locked.append(model)
 
 
 @contextmanager
-def watched_locks(monkeypatch: Any) -> Iterator[list[str]]:
+def lock_order_violations(monkeypatch: Any) -> Iterator[list[str]]:
     """Check this thread's transactions, and yield a list that collects lock-order violations."""
-    checker = Watch()
+    checker = LockOrderChecker()
     enter, thread_id = transaction.Atomic.__enter__, threading.get_ident()
 
     def entering(block: transaction.Atomic) -> None:
         if threading.get_ident() == thread_id:
-            checker.begins()
+            checker.before_atomic()
         enter(block)
 
     monkeypatch.setattr(transaction.Atomic, "__enter__", entering)
     for feature in ("has_select_for_update", "has_select_for_update_skip_locked"):
         monkeypatch.setattr(connection.features, feature, True)
     with connection.execute_wrapper(checker):
-        yield checker.breaches
+        yield checker.violations
 
 
-def locked_by(sql: str, params: Any, many: bool = False) -> Iterator[str]:
+def tables_locked_by(sql: str, params: Any, many: bool = False) -> Iterator[str]:
     """Yield the tables in which the statement locks rows that other transactions may need."""
     written = _WRITTEN.match(sql)
     if written:

@@ -10,11 +10,11 @@ import pytest
 from django.core import checks
 from django.db import connection
 
-from tests.timeouts import PLENTY
-from tests.tournament.threads import at_once
+from tests.timeouts import LONG_TIMEOUT
+from tests.tournament.threads import run_concurrently
 from tournament.core.database import pool as pools
 from tournament.core.database import request_scope
-from tournament.core.database.pool import LEAST, Pool, Room, patiently
+from tournament.core.database.pool import MIN_PER_PROCESS, ConnectionLimit, Pool, connect_with_retry
 from tournament.domain.accounts.models import User
 
 pytestmark = pytest.mark.database
@@ -54,56 +54,56 @@ def test_threads_share_a_smaller_number_of_connections():
 
     def work() -> None:
         for _ in range(20):
-            connection, _ = pool.take(server.connect)
+            connection, _ = pool.acquire(server.connect)
             done[connection] += 1
-            pool.give_back(connection)
+            pool.release(connection)
 
     threads = [threading.Thread(target=work) for _ in range(12)]
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(PLENTY)
+        thread.join(LONG_TIMEOUT)
     assert done.total() == 240
     assert server.made <= 3
 
 
 def test_waiting_threads_get_connections_in_fifo_order():
     server, pool, served = Server(most=1), Pool(lambda _: 1), []
-    only, _ = pool.take(server.connect)
+    only, _ = pool.acquire(server.connect)
 
     def wait(name: int) -> None:
-        connection, _ = pool.take(server.connect)
+        connection, _ = pool.acquire(server.connect)
         served.append(name)
-        pool.give_back(connection)
+        pool.release(connection)
 
     threads = []
     for name in range(5):
         threads.append(threading.Thread(target=wait, args=(name,)))
         threads[-1].start()
         with pool._change:
-            assert pool._change.wait_for(lambda now=name: len(pool._queue) > now, PLENTY)
-    pool.give_back(only)
+            assert pool._change.wait_for(lambda now=name: len(pool._queue) > now, LONG_TIMEOUT)
+    pool.release(only)
     for thread in threads:
-        thread.join(PLENTY)
+        thread.join(LONG_TIMEOUT)
     assert served == [0, 1, 2, 3, 4]
 
 
 def test_a_connection_closed_by_the_server_is_replaced():
     server, pool = Server(most=1), Pool(lambda _: 1)
-    first, _ = pool.take(server.connect)
+    first, _ = pool.acquire(server.connect)
     first.broken = True
-    pool.give_back(first)
-    second, is_new = pool.take(server.connect)
+    pool.release(first)
+    second, is_new = pool.acquire(server.connect)
     assert is_new
     assert second is not first
 
 
 def test_an_idle_connection_is_closed(monkeypatch):
     server, pool = Server(most=2), Pool(lambda _: 2)
-    both = [pool.take(server.connect)[0] for _ in range(2)]
-    monkeypatch.setattr(pools, "IDLE", -1.0)
+    both = [pool.acquire(server.connect)[0] for _ in range(2)]
+    monkeypatch.setattr(pools, "IDLE_TIMEOUT", -1.0)
     for each in both:
-        pool.give_back(each)
+        pool.release(each)
     assert server.open == 0
 
 
@@ -112,18 +112,18 @@ def test_connecting_to_a_full_server_is_retried(monkeypatch):
     other_client = server.connect()
     pause = threading.Event()
     monkeypatch.setattr(pools.time, "sleep", lambda _: (other_client.close(), pause.set()))
-    assert patiently(server.connect).server is server
+    assert connect_with_retry(server.connect).server is server
     assert pause.is_set()
 
 
 def test_waiting_for_a_connection_times_out(monkeypatch):
     server, pool = Server(most=1), Pool(lambda _: 1)
-    pool.take(server.connect)
-    monkeypatch.setattr(pools, "PATIENCE", 0.0)
+    pool.acquire(server.connect)
+    monkeypatch.setattr(pools, "ACQUIRE_TIMEOUT", 0.0)
     with pytest.raises(TimeoutError, match="limited to 1\\)"):
-        pool.take(server.connect)
+        pool.acquire(server.connect)
     with pytest.raises(OSError, match="Too many"):
-        patiently(server.connect)
+        connect_with_retry(server.connect)
 
 
 @pytest.mark.parametrize(
@@ -134,9 +134,9 @@ def test_the_per_process_limit_is_derived_from_the_server_limit(
     settings, most, most_of_user, processes, each
 ):
     settings.WEB_PROCESSES, settings.WEB_THREADS, settings.WORKER_PROCESSES = processes, 64, 2
-    limit = Room.of(most, most_of_user)
-    assert limit.each == each
-    assert (limit.allowed >= limit.needed) == (each >= LEAST)
+    limit = ConnectionLimit.of(most, most_of_user)
+    assert limit.per_process == each
+    assert (limit.allowed >= limit.needed) == (each >= MIN_PER_PROCESS)
 
 
 needs_mysql = pytest.mark.skipif(connection.vendor != "mysql", reason="needs a database server")
@@ -176,10 +176,10 @@ def test_a_thread_releases_its_connection_while_reading_the_request(monkeypatch)
         return []
 
     def serve() -> None:
-        shared = request_scope.share(application)
+        shared = request_scope.with_connection_pool(application)
         shared({"wsgi.input": Network()}, None)
         record_idle()
         request_scope.pool.drop(request_scope.pool._idle.pop()[0])
 
-    at_once(serve)
+    run_concurrently(serve)
     assert idle == [0, 1, 1]

@@ -6,7 +6,7 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 
-from tests.tournament.core.database.locking import locked_by, watched_locks
+from tests.tournament.core.database.locking import lock_order_violations, tables_locked_by
 from tests.tournament.factories import make_tournament
 from tournament.core.database.locks import GUARDED, ORDER
 from tournament.domain.tournaments.audit import record
@@ -40,13 +40,13 @@ def test_every_model_appears_in_the_lock_order():
     ],
 )
 def test_locked_tables_are_inferred_from_the_sql(sql, params, tables):
-    assert list(locked_by(sql, params)) == tables
+    assert list(tables_locked_by(sql, params)) == tables
 
 
 @pytest.mark.django_db
 def test_a_lock_order_violation_is_detected(monkeypatch):
     tournament = make_tournament()
-    with watched_locks(monkeypatch) as violations:
+    with lock_order_violations(monkeypatch) as violations:
         with transaction.atomic():
             Tournament.objects.select_for_update().get()
             record(tournament=tournament, action="edit", sentence="In order.")

@@ -12,10 +12,15 @@ import time_machine
 from django.middleware.security import SecurityMiddleware
 from django.utils import timezone
 
-from tests.tournament.pipeline.submissions.uploads import SOURCE, form, ready_agent
-from tournament.core.http.arrival_time import LONGEST, PunctualityMiddleware, arrived, taken
+from tests.tournament.pipeline.submissions.uploads import SOURCE, ready_agent, upload_form
+from tournament.core.http.arrival_time import (
+    MAX_REQUEST_AGE,
+    ArrivalTimeMiddleware,
+    arrival_time,
+    track_arrival,
+)
 from tournament.domain.agents.models import Choice, Invitation
-from tournament.domain.tournaments.entrants import Reason, places_of
+from tournament.domain.tournaments.entrants import NotPlayingReason, entrants_of
 from tournament.pipeline.planning.drafts import create_tournament
 
 
@@ -43,10 +48,10 @@ def test_an_upload_counts_as_of_its_arrival(client_of, bob, bobs_team, busy, clo
     cup = create_tournament(
         name="Cup", actor=None, layouts=["glowworm", "fireflies"], submissions_close_at=closes
     )
-    client_of(bob).post("/my-team/upload/", form(SOURCE))
-    (entrant,) = places_of(cup)
+    client_of(bob).post("/my-team/upload/", upload_form(SOURCE))
+    (entrant,) = entrants_of(cup)
     assert entrant.is_awaited == in_time
-    assert (Reason.LATE in entrant.why) == (not in_time)
+    assert (NotPlayingReason.LATE in entrant.explanation) == (not in_time)
 
 
 @pytest.mark.django_db
@@ -75,8 +80,8 @@ def connection() -> Iterator[tuple[socket.socket, socket.socket]]:
 
 
 def _age_of(connection: socket.socket) -> timedelta:
-    with taken(connection):
-        return timezone.now() - arrived()
+    with track_arrival(connection):
+        return timezone.now() - arrival_time()
 
 
 def test_time_spent_waiting_for_a_thread_does_not_delay_the_arrival(connection):
@@ -98,10 +103,10 @@ def test_opening_a_connection_early_does_not_backdate_a_request(connection):
 def test_an_endless_request_cannot_hold_a_deadline_open(clock):
     def answer(request: Any) -> Any:
         clock.shift(timedelta(days=1))
-        return arrived()
+        return arrival_time()
 
-    ended = PunctualityMiddleware(answer)(type("Request", (), {"META": {}})())
-    assert timezone.now() - ended == LONGEST
+    ended = ArrivalTimeMiddleware(answer)(type("Request", (), {"META": {}})())
+    assert timezone.now() - ended == MAX_REQUEST_AGE
 
 
 @pytest.mark.parametrize(
@@ -113,5 +118,5 @@ def test_only_a_trusted_proxy_can_report_the_age_of_a_request(
 ):
     settings.PROXY_REQUEST_TIME = trusted
     request = rf.post("/", headers={"X-Request-Time": told})
-    at = PunctualityMiddleware(lambda request: arrived())(request)
+    at = ArrivalTimeMiddleware(lambda request: arrival_time())(request)
     assert (timezone.now() - at).total_seconds() == seconds

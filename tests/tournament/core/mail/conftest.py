@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.core.mail.server import running, use
+from tests.tournament.core.mail.server import configure_site, running
 
 
 @pytest.fixture
 def server(settings, monkeypatch):
     with running() as server:
-        use(server, settings, monkeypatch)
+        configure_site(server, settings, monkeypatch)
         yield server
 
 

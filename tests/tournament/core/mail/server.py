@@ -121,7 +121,7 @@ def running(*, ssl: Any = None, **options: Any) -> Iterator[MailServer]:
         loop.close()
 
 
-def use(server: MailServer, settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def configure_site(server: MailServer, settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """Point the site at `server`, without TLS or a password."""
     settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
     settings.EMAIL_HOST, settings.EMAIL_PORT = "127.0.0.1", server.port

@@ -9,7 +9,7 @@ from unittest.mock import patch
 import pytest
 from django.core.mail import EmailMessage
 
-from tests.tournament.classroom.rosters.importing import imported, place, text_of
+from tests.tournament.classroom.rosters.importing import import_roster, roster_entry, text_of
 from tests.tournament.core.mail.server import HANG_UP, SILENCE
 from tests.tournament.simulated_term import DAY, HOUR
 from tournament.core.background import mail, smtp, wakeups, work
@@ -22,7 +22,7 @@ PAGE = "/instructor/emails/"
 
 @pytest.fixture(autouse=True)
 def _roster(clock, staff):
-    imported(staff, "\n".join(["Email", *EVERYONE]))
+    import_roster(staff, "\n".join(["Email", *EVERYONE]))
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ def test_a_temporary_failure_delays_only_that_email(server, sweep, clock, staff,
     sweep()
     work.run("mails", umas_email().pk)  # a duplicate wake-up does not cut the delay short
     assert (server.recipients(), server.attempts.count(UMA)) == ([YAN, ZOE], 1)
-    assert not work.waits(next(kind for kind in work.kinds() if kind.name == "mails"))
+    assert not work.has_due_rows(next(kind for kind in work.kinds() if kind.name == "mails"))
     assert reply == HANG_UP or reply in text_of(staff.get(PAGE))
     server.replies.clear()
     clock.shift(3 * MINUTE)
@@ -82,7 +82,7 @@ def test_a_permanent_failure_ends_only_that_email(server, sweep, clock, staff, s
         clock.shift(HOUR)
     assert (server.recipients(), server.attempts.count(UMA)) == ([YAN, ZOE], 1)
     assert not umas_email().is_unconfirmed
-    for page in (PAGE, "/instructor/people/", place("uma").get_absolute_url()):
+    for page in (PAGE, "/instructor/people/", roster_entry("uma").get_absolute_url()):
         assert "550 5.7.1 &lt;b&gt;Refused&lt;/b&gt; by policy" in staff.get(page).text
 
 
@@ -120,7 +120,7 @@ def test_staff_can_retry_a_delayed_email_at_once(server, sweep, staff):
     server.replies["RCPT", UMA] = "450 Later"
     sweep()
     server.replies.clear()
-    staff.post(f"/people/{place('uma').pk}/remind/")
+    staff.post(f"/people/{roster_entry('uma').pk}/remind/")
     sweep()
     assert server.recipients() == EVERYONE
 
@@ -138,7 +138,7 @@ def test_an_unconfirmed_email_is_sent_again_only_on_request(server, sweep, clock
     server.replies.clear()
     url, data = {
         "list": (f"{PAGE}send/", {"email": f"mails:{umas_email().pk}"}),
-        "person": (f"/people/{place('uma').pk}/remind/", {}),
+        "person": (f"/people/{roster_entry('uma').pk}/remind/", {}),
         "overview": ("/instructor/work/again/", {"kind": "mails"}),
     }[button]
     staff.post(url, data)
@@ -164,14 +164,14 @@ def test_a_killed_worker_neither_loses_nor_repeats_an_email(
 
 
 def test_a_worker_that_lost_its_lease_does_not_complete_the_message(server):
-    pk, keep = umas_email().pk, work.keep
+    pk, keep = umas_email().pk, work.renew_lease
 
     def taken_over(row, **fields):
         if "handed_over" in fields:
             InvitationMail.objects.filter(pk=pk).update(owner="another worker")
         keep(row, **fields)
 
-    with patch.object(work, "keep", taken_over):
+    with patch.object(work, "renew_lease", taken_over):
         work.run("mails", pk)
     assert (server.attempts, server.received) == ([UMA], [])
 

@@ -13,8 +13,8 @@ from tests.tournament.simulated_term import DAY, HOUR
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import Invitation
-from tournament.results.notices.mail import DEADLINE
-from tournament.results.notices.services import News, tell
+from tournament.results.notices.mail import DEADLINE_PREFIX
+from tournament.results.notices.services import Notification, notify_users
 
 pytestmark = pytest.mark.usefixtures("clock")
 GREYLISTED = "450 4.2.0 Greylisted"
@@ -23,7 +23,7 @@ GREYLISTED = "450 4.2.0 Greylisted"
 def notify(user, key="result"):
     user.mails_notices = user.mails_deadlines = True
     user.save()
-    tell(1, {user.pk: News(key, "Cup", "You won.", "my-team/", "My team")})
+    notify_users(1, {user.pk: Notification(key, "Cup", "You won.", "my-team/", "My team")})
 
 
 @pytest.fixture
@@ -104,7 +104,9 @@ def test_deleting_a_person_deletes_the_replies_about_them(server, request_email,
     assert not PasswordResetMail.objects.exists()
 
 
-@pytest.mark.parametrize(("key", "left"), [("result", (False, True)), (DEADLINE, (True, False))])
+@pytest.mark.parametrize(
+    ("key", "left"), [("result", (False, True)), (DEADLINE_PREFIX, (True, False))]
+)
 def test_one_click_unsubscribes_without_a_sign_in(server, finish_work, vic, key, left):
     def subscriptions():
         vic.refresh_from_db()

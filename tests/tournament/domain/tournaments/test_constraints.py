@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.db import IntegrityError, transaction
 
-from tests.tournament.factories import enter, finish, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tournament.domain.tournaments.models import Entry, Job, MasterSeat, Match, Tournament
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 @pytest.fixture
 def job():
-    return enter(make_tournament(state="running"), make_teams(2))[0]
+    return enter_teams(make_tournament(state="running"), make_teams(2))[0]
 
 
 def assert_rejected(change):
@@ -56,7 +56,7 @@ def test_a_team_enters_a_tournament_once(job):
 
 
 def test_a_job_has_at_most_three_uniquely_numbered_matches(job):
-    finish(job)
+    finish_job(job)
     assert_rejected(lambda: Match.objects.filter(job=job, number=2).update(number=1))
     assert_rejected(lambda: Match.objects.filter(job=job, number=2).update(number=4))
 

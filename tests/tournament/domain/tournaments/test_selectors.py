@@ -7,9 +7,15 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from tests.tournament.factories import enter, finish, make_teams, make_tournament, season
+from tests.tournament.factories import (
+    enter_teams,
+    finish_job,
+    make_played_tournament,
+    make_teams,
+    make_tournament,
+)
 from tournament.domain.tournaments import master_lease, progress, selectors
-from tournament.domain.tournaments.labels import about, duration
+from tournament.domain.tournaments.labels import format_duration, format_estimate
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 
@@ -19,7 +25,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 @pytest.fixture
 def tournament():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    enter(tournament, make_teams(4))
+    enter_teams(tournament, make_teams(4))
     return tournament
 
 
@@ -30,7 +36,7 @@ def set_state(job, state, **fields):
 
 def test_progress_counts_jobs_including_partly_played_ones(tournament):
     done, running, undecided, cancelled, *_ = tournament.jobs.all()
-    finish(done)
+    finish_job(done)
     set_state(running, JobState.RUNNING, progress=0.5)
     set_state(undecided, JobState.UNDECIDED)
     set_state(cancelled, JobState.CANCELLED)
@@ -54,7 +60,7 @@ def test_the_live_strip_shows_the_oldest_running_tournament(django_assert_max_nu
         tournament = make_tournament(name, state=TournamentState.RUNNING)
         tournament.started_at += timedelta(hours=number)
         tournament.save()
-        enter(tournament, make_teams(2))
+        enter_teams(tournament, make_teams(2))
     with django_assert_max_num_queries(4):
         strip = progress.live_strip()
     assert (strip.name, strip.done, strip.total) == ("first", 0, 3)
@@ -63,18 +69,18 @@ def test_the_live_strip_shows_the_oldest_running_tournament(django_assert_max_nu
 def test_drafts_are_listed_only_on_request():
     make_tournament("a draft")
     make_tournament("a dropped draft", state=TournamentState.CANCELLED)
-    season(2, name="played")
+    make_played_tournament(2, name="played")
     names = [t.name for t in selectors.visible_tournaments(drafts=False)]
     assert names == ["played"]
     assert selectors.visible_tournaments(drafts=True).count() == 3
 
 
 def attention_messages():
-    return [need.sentence for need in selectors.attention()]
+    return [need.sentence for need in selectors.course_todos()]
 
 
 def test_an_undecided_job_needs_attention_unless_the_tournament_is_cancelled(tournament):
-    master_lease.take(interface="multicore", workers=1)
+    master_lease.acquire(interface="multicore", workers=1)
     set_state(tournament.jobs.first(), JobState.UNDECIDED)
     assert attention_messages() == ["Spring cup: 1 pairing needs your decision."]
     set_state(tournament.jobs.last(), JobState.UNDECIDED)
@@ -87,10 +93,10 @@ def test_an_undecided_job_needs_attention_unless_the_tournament_is_cancelled(tou
 def test_attention_items_take_a_fixed_number_of_queries(django_assert_num_queries):
     for number in range(5):
         tournament = make_tournament(f"cup {number}", state=TournamentState.RUNNING)
-        job = enter(tournament, make_teams(3))[0]
+        job = enter_teams(tournament, make_teams(3))[0]
         set_state(job, JobState.UNDECIDED)
     with django_assert_num_queries(2):
-        assert len(selectors.attention()) == 5
+        assert len(selectors.course_todos()) == 5
 
 
 def test_recent_jobs_are_the_finished_ones_newest_first(tournament):
@@ -98,7 +104,7 @@ def test_recent_jobs_are_the_finished_ones_newest_first(tournament):
     team = jobs[0].first.team
     mine = [job for job in jobs if team in (job.first.team, job.second.team)]
     for job in mine[:2]:
-        finish(job)
+        finish_job(job)
     assert selectors.recent_jobs(team) == [mine[1], mine[0]]
     assert selectors.recent_jobs(team, limit=1) == [mine[1]]
 
@@ -117,8 +123,8 @@ def test_recent_jobs_are_the_finished_ones_newest_first(tournament):
     ],
 )
 def test_durations_are_formatted_in_a_suitable_unit(seconds, words):
-    assert duration(seconds) == words
+    assert format_duration(seconds) == words
 
 
 def test_a_missing_estimate_is_formatted_as_an_empty_string():
-    assert about(None) == ""
+    assert format_estimate(None) == ""

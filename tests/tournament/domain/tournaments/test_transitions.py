@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.factories import enter, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, make_teams, make_tournament
 from tournament.domain.tournaments import states
 from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.transitions import IllegalTransition, may_move, move, move_all
@@ -20,7 +20,7 @@ TABLES = [
 
 def row_of(model):
     tournament = make_tournament(state=states.TournamentState.RUNNING)
-    job = enter(tournament, make_teams(2))[0]
+    job = enter_teams(tournament, make_teams(2))[0]
     return {Tournament: tournament, Entry: job.first, Job: job}[model]
 
 
@@ -54,7 +54,7 @@ def test_only_allowed_transitions_are_stored(model, old, new):
 
 def test_a_bulk_transition_changes_only_rows_in_the_given_states():
     tournament = make_tournament(state=states.TournamentState.RUNNING)
-    jobs = enter(tournament, make_teams(3))
+    jobs = enter_teams(tournament, make_teams(3))
     Job.objects.filter(pk=jobs[0].pk).update(state=states.JobState.UNDECIDED)
     moved = move_all(Job.objects.all(), [states.JobState.WAITING], states.JobState.CANCELLED)
     assert moved == 2
@@ -62,7 +62,7 @@ def test_a_bulk_transition_changes_only_rows_in_the_given_states():
 
 
 def test_an_illegal_bulk_transition_is_rejected():
-    enter(make_tournament(state=states.TournamentState.RUNNING), make_teams(2))
+    enter_teams(make_tournament(state=states.TournamentState.RUNNING), make_teams(2))
     with pytest.raises(IllegalTransition):
         move_all(Job.objects.all(), [states.JobState.DONE], states.JobState.CANCELLED)
 

@@ -6,14 +6,14 @@ import json
 
 import pytest
 
-from tests.tournament.factories import enter, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, make_teams, make_tournament
 from tests.tournament.pipeline.job_results import made_up_result
 from tournament.core.files import store
 from tournament.domain.tournaments.models import Fault, Job, Match
 from tournament.domain.tournaments.states import JobState, JobWinner, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch import claims
-from tournament.pipeline.dispatch.assimilate import MAX_FAILURES, Claim, assimilate, give_back
+from tournament.pipeline.dispatch.assimilate import MAX_FAILURES, Claim, assimilate, record_failure
 from tournament.results.replays.models import Gif
 
 pytestmark = pytest.mark.django_db
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def job():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    enter(tournament, make_teams(2))
+    enter_teams(tournament, make_teams(2))
     return claims.claim_jobs(owner="me", limit=1)[0]
 
 
@@ -123,7 +123,7 @@ def test_a_write_that_fails_half_way_leaves_nothing(job):
 
 def fail(job, **options):
     job.refresh_from_db()
-    return give_back(claim=Claim.of(job), reason="no memory", **options)
+    return record_failure(claim=Claim.of(job), reason="no memory", **options)
 
 
 def test_a_host_failure_is_retried_and_the_third_makes_the_job_undecided(job):
@@ -139,26 +139,26 @@ def test_a_host_failure_is_retried_and_the_third_makes_the_job_undecided(job):
 
 
 def test_a_permanent_failure_makes_the_job_undecided_at_once(job):
-    fail(job, for_good=True)
+    fail(job, permanent=True)
     job.refresh_from_db()
     assert job.state == JobState.UNDECIDED
 
 
 def test_a_failure_reported_twice_counts_once(job):
     claim = Claim.of(job)
-    assert give_back(claim=claim, reason="once")
-    assert not give_back(claim=claim, reason="twice")
+    assert record_failure(claim=claim, reason="once")
+    assert not record_failure(claim=claim, reason="twice")
     job.refresh_from_db()
     assert (job.failures, job.reason) == (1, "once")
 
 
 def test_requeueing_resets_the_failure_count(job, ada):
-    fail(job, for_good=True)
+    fail(job, permanent=True)
     controls.requeue(job=job, actor=ada)
     job.refresh_from_db()
     assert (job.state, job.failures, job.reason) == (JobState.WAITING, 0, "")
 
 
 def test_a_long_failure_reason_is_truncated(job):
-    give_back(claim=Claim.of(job), reason="x" * 10_000, for_good=True)
+    record_failure(claim=Claim.of(job), reason="x" * 10_000, permanent=True)
     assert len(Job.objects.get(pk=job.pk).reason) == 500

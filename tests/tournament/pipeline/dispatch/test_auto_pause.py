@@ -5,10 +5,14 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.runtime import WASMTIME_VERSION
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.progress import progress
-from tournament.domain.tournaments.selectors import attention, needs_of
+from tournament.domain.tournaments.selectors import course_todos, tournament_todos
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch import dispatcher
@@ -57,8 +61,10 @@ def change_specs(tournament, **changes):
     ],
 )
 def test_an_unplayable_tournament_is_paused_with_the_reason(changes, words):
-    tournament = change_specs(started(enter_agents("baseline", "greedy", "wanderer")), **changes)
-    play(workers=1)
+    tournament = change_specs(
+        started_tournament(make_builtin_teams("baseline", "greedy", "wanderer")), **changes
+    )
+    run_master(workers=1)
     *held, message = status_of(tournament)
     assert tuple(held) == PAUSED
     assert words in message
@@ -66,47 +72,48 @@ def test_an_unplayable_tournament_is_paused_with_the_reason(changes, words):
 
 
 def test_a_tournament_can_be_resumed_once_the_cause_is_fixed(ada):
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     runtime = tournament.jobs.get().spec["runtime"]
     change_specs(tournament, runtime=MISSING_RUNTIME)
-    play(workers=1)
+    run_master(workers=1)
     assert status_of(tournament)[:3] == PAUSED
     change_specs(tournament, runtime=runtime)
     controls.resume(tournament=tournament, actor=ada)
-    play(workers=1)
+    run_master(workers=1)
     assert status_of(tournament)[:2] == (TournamentState.FINISHED, {JobState.DONE})
 
 
 def test_an_automatic_pause_needs_attention_until_it_is_resumed(ada):
     tournament = change_specs(
-        started(enter_agents("baseline", "greedy"), length=12), runtime=MISSING_RUNTIME
+        started_tournament(make_builtin_teams("baseline", "greedy"), length=12),
+        runtime=MISSING_RUNTIME,
     )
-    play(workers=1)
+    run_master(workers=1)
     tournament.refresh_from_db()
-    (item,) = needs_of(tournament, progress(tournament))
+    (item,) = tournament_todos(tournament, progress(tournament))
     assert item.sentence.startswith("Paused automatically")
     assert f"runtime image {MISSING_RUNTIME['image']} is missing" in item.sentence
-    assert [need.sentence for need in attention()] == [f"{tournament.name}: {item.sentence}"]
+    assert [need.sentence for need in course_todos()] == [f"{tournament.name}: {item.sentence}"]
     controls.resume(tournament=tournament, actor=ada)
     controls.pause(tournament=tournament, actor=ada)
-    assert attention() == []
+    assert course_todos() == []
 
 
 @pytest.mark.system
 def test_a_missing_native_jail_pauses_only_native_tournaments(monkeypatch, settings):
     settings.NATIVE_TRUSTED = True
-    teams = enter_agents("baseline", "greedy", "wanderer")
-    native = started(teams, name="Native", length=12, backend="native")
-    sandboxed = started(teams, name="Sandboxed", length=12)
-    monkeypatch.setattr(dispatcher, "PLAY", NO_BACKEND)
-    play(workers=1)
+    teams = make_builtin_teams("baseline", "greedy", "wanderer")
+    native = started_tournament(teams, name="Native", length=12, backend="native")
+    sandboxed = started_tournament(teams, name="Sandboxed", length=12)
+    monkeypatch.setattr(dispatcher, "PLAY_JOB_TASK", NO_BACKEND)
+    run_master(workers=1)
     assert status_of(native)[:3] == PAUSED
     assert "lacks bubblewrap" in status_of(native)[3]
     assert status_of(sandboxed)[:2] == (TournamentState.FINISHED, {JobState.DONE})
 
 
 def test_the_job_deadline_covers_all_time_limits_of_its_agents():
-    spec = started(enter_agents("baseline", "greedy")).jobs.get().spec
+    spec = started_tournament(make_builtin_teams("baseline", "greedy")).jobs.get().spec
     limits = spec["limits"]
     reference = 3 * 4 * (limits["startup"] + limits["total"] + limits["final"])
-    assert dispatcher.deadline_of(spec) > reference * dispatcher.WALL_FACTOR
+    assert dispatcher.job_timeout(spec) > reference * dispatcher.WALL_FACTOR

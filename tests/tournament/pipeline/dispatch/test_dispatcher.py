@@ -12,7 +12,11 @@ import pytest
 from django.db import IntegrityError
 
 from pymw_bridge import Master, get_interface
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
 from tournament.core.files import store
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import Job, Match
@@ -21,7 +25,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.dispatch import claims
 from tournament.pipeline.dispatch import dispatcher as dispatch
 from tournament.pipeline.dispatch.assimilate import assimilate
-from tournament.pipeline.dispatch.dispatcher import Dispatcher, Stopped
+from tournament.pipeline.dispatch.dispatcher import Dispatcher, MasterStopped
 from tournament.pipeline.dispatch.validate import Validator
 from tournament.results.replays.models import Gif
 
@@ -33,13 +37,13 @@ STEP_TIMEOUT = 60.0
 @pytest.fixture
 def machine(monkeypatch):
     """Return a function that makes the workers run the named function from `faulty_workers`."""
-    return lambda name: monkeypatch.setattr(dispatch, "PLAY", f"{FAULTY_WORKERS}:{name}")
+    return lambda name: monkeypatch.setattr(dispatch, "PLAY_JOB_TASK", f"{FAULTY_WORKERS}:{name}")
 
 
 @pytest.fixture
 def dispatcher():
     """Yield a dispatcher with one real worker. The test calls `step()` itself."""
-    owner = master_lease.take(interface="multicore", workers=1)
+    owner = master_lease.acquire(interface="multicore", workers=1)
     checker = Validator()
     with Master(get_interface("multicore", workers=1)) as pymw:
         made = Dispatcher(pymw=pymw, checker=checker, owner=owner, workers=1)
@@ -55,7 +59,7 @@ def step_until(dispatcher, condition):
     while not condition():
         assert time.monotonic() < end, "it never came to that"
         dispatcher.step()
-        dispatcher.rest(0.1)
+        dispatcher.wait(0.1)
 
 
 class InstantMaster:
@@ -92,15 +96,15 @@ class ManualValidator:
 
 
 def test_a_burst_of_results_is_validated_in_limited_batches():
-    started(enter_agents("baseline", "greedy", "wanderer"), rounds=10)
-    checks, owner = ManualValidator(), master_lease.take(interface="boinc", workers=1)
+    started_tournament(make_builtin_teams("baseline", "greedy", "wanderer"), rounds=10)
+    checks, owner = ManualValidator(), master_lease.acquire(interface="boinc", workers=1)
     made = Dispatcher(
         pymw=InstantMaster(), checker=checks, owner=owner, workers=1, computed_by=lambda key: []
     )
     for _ in range(3):
         made.step()
     assert made.in_flight == 30
-    assert len(checks.begun) == dispatch.MOST_CHECKS
+    assert len(checks.begun) == dispatch.MAX_VALIDATIONS
     for check in checks.begun:
         check.set_result(["refused"])
     made.step()
@@ -120,8 +124,8 @@ def test_a_burst_of_results_is_validated_in_limited_batches():
 )
 def test_a_forged_result_is_rejected_retried_and_finally_undecided(machine, lie, words):
     machine(lie)
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
-    play(workers=1)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
+    run_master(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures, job.attempt) == (JobState.UNDECIDED, 3, 3)
     assert "failed validation" in job.reason
@@ -133,8 +137,8 @@ def test_a_forged_result_is_rejected_retried_and_finally_undecided(machine, lie,
 
 def test_a_failing_worker_costs_no_team_a_point(machine):
     machine("failing")
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
-    play(workers=1)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
+    run_master(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures) == (JobState.UNDECIDED, 3)
     assert "no memory left" in job.reason
@@ -145,8 +149,8 @@ def test_a_failing_worker_costs_no_team_a_point(machine):
 
 def test_an_overloaded_worker_yields_no_result_and_the_job_is_retried(machine):
     machine("overloaded")
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
-    play(workers=1)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
+    run_master(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures) == (JobState.UNDECIDED, 3)
     assert "far longer than its fuel" in job.lost_attempts.first().message
@@ -157,8 +161,8 @@ def test_an_overloaded_worker_yields_no_result_and_the_job_is_retried(machine):
 @pytest.mark.parametrize("lie", ["other_image", "other_backend", "forged_fuel"])
 def test_a_result_from_a_different_runtime_is_rejected(machine, lie, light_isolation):
     machine(lie)
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
-    play(workers=1)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
+    run_master(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures) == (JobState.UNDECIDED, 3)
     assert "failed validation" in job.reason
@@ -167,11 +171,11 @@ def test_a_result_from_a_different_runtime_is_rejected(machine, lie, light_isola
 
 def test_a_job_that_failed_once_is_retried_and_counts_once(machine, tmp_path):
     machine("lies_once")
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     job = tournament.jobs.get()
     job.spec["teams"][0]["options"] = {"mark": str(tmp_path / "lied")}
     job.save()
-    play(workers=1)
+    run_master(workers=1)
     job.refresh_from_db()
     assert (job.state, job.attempt, job.reason) == (JobState.DONE, 2, "")
     assert (Match.objects.count(), Gif.objects.count()) == (3, 1)
@@ -182,9 +186,9 @@ def test_a_result_that_cannot_be_stored_fails_the_job_but_not_the_master(monkeyp
     def refuse(**_):
         raise IntegrityError("no such row")
 
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     monkeypatch.setattr(dispatch, "assimilate", refuse)
-    play(workers=1)
+    run_master(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures) == (JobState.UNDECIDED, 3)
     assert "could not be stored" in job.reason
@@ -199,28 +203,28 @@ def test_a_full_disk_only_delays_storing_the_result(monkeypatch):
             raise full.pop()
         return assimilate(**kwargs)
 
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     monkeypatch.setattr(dispatch, "assimilate", assimilate_at_last)
-    play(workers=1)
+    run_master(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures, job.attempt) == (JobState.DONE, 0, 1)
 
 
 def test_a_full_disk_during_a_job_costs_no_attempt(machine, monkeypatch, tmp_path):
     machine("full_disk_once")
-    monkeypatch.setattr(dispatch, "PAUSE", 0.0)
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    monkeypatch.setattr(dispatch, "BACKOFF_SECONDS", 0.0)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     job = tournament.jobs.get()
     job.spec["teams"][0]["options"] = {"mark": str(tmp_path / "full")}
     job.save()
-    play(workers=1)
+    run_master(workers=1)
     job.refresh_from_db()
     assert (job.state, job.failures, job.reason) == (JobState.DONE, 0, "")
     assert not job.lost_attempts.exists()
 
 
 def test_a_missing_submission_file_pauses_the_tournament(dispatcher):
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     store.path(tournament.entries.first().agent.sha256).unlink()
     dispatcher.step()
     tournament.refresh_from_db()
@@ -230,7 +234,7 @@ def test_a_missing_submission_file_pauses_the_tournament(dispatcher):
 
 def test_four_jobs_per_worker_are_in_flight(machine, dispatcher):
     machine("endless")
-    started(enter_agents("baseline", "greedy", "wanderer", "homebound"), length=12)
+    started_tournament(make_builtin_teams("baseline", "greedy", "wanderer", "homebound"), length=12)
     dispatcher.step()
     assert dispatcher.in_flight == 4
     assert Job.objects.filter(state=JobState.RUNNING).count() == 4
@@ -239,13 +243,13 @@ def test_four_jobs_per_worker_are_in_flight(machine, dispatcher):
 
 def test_progress_of_a_running_job_is_shown(machine, dispatcher):
     machine("endless")
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     step_until(dispatcher, lambda: tournament.jobs.get().progress == 0.5)
 
 
 def test_cancelling_a_tournament_cancels_its_running_tasks(machine, dispatcher, ada):
     machine("endless")
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     step_until(dispatcher, lambda: tournament.jobs.get().progress > 0)
     controls.cancel(tournament=tournament, actor=ada)
     dispatcher.step()
@@ -255,7 +259,7 @@ def test_cancelling_a_tournament_cancels_its_running_tasks(machine, dispatcher, 
 
 def test_requeueing_a_running_job_restarts_it(machine, dispatcher, ada):
     machine("endless")
-    tournament = started(enter_agents("baseline", "greedy"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     dispatcher.step()
     controls.requeue(job=tournament.jobs.get(), actor=ada)
     dispatcher.step()
@@ -265,7 +269,9 @@ def test_requeueing_a_running_job_restarts_it(machine, dispatcher, ada):
 
 @pytest.mark.slow
 def test_a_paused_tournament_finishes_running_jobs_and_starts_no_others(dispatcher, ada):
-    tournament = started(enter_agents("baseline", "greedy", "wanderer", "homebound"), length=12)
+    tournament = started_tournament(
+        make_builtin_teams("baseline", "greedy", "wanderer", "homebound"), length=12
+    )
     dispatcher.step()
     controls.pause(tournament=tournament, actor=ada)
     step_until(dispatcher, lambda: dispatcher.in_flight == 0)
@@ -276,9 +282,9 @@ def test_a_paused_tournament_finishes_running_jobs_and_starts_no_others(dispatch
 
 @pytest.mark.slow
 def test_the_jobs_of_a_dead_master_are_played_by_the_next_one_once():
-    tournament = started(enter_agents("baseline", "greedy", "wanderer"), length=12)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy", "wanderer"), length=12)
     claims.claim_jobs(owner="host/boot/1/2/gone", limit=2)
-    play(workers=2)
+    run_master(workers=2)
     jobs = tournament.jobs.all()
     assert {job.state for job in jobs} == {JobState.DONE}
     assert (Match.objects.count(), Gif.objects.count()) == (9, 3)
@@ -287,7 +293,7 @@ def test_the_jobs_of_a_dead_master_are_played_by_the_next_one_once():
 
 def test_a_stopped_master_requeues_all_its_jobs(machine, dispatcher):
     machine("endless")
-    started(enter_agents("baseline", "greedy", "wanderer"), length=12)
+    started_tournament(make_builtin_teams("baseline", "greedy", "wanderer"), length=12)
     dispatcher.step()
     stop = threading.Event()
     stop.set()
@@ -298,22 +304,24 @@ def test_a_stopped_master_requeues_all_its_jobs(machine, dispatcher):
 
 def test_a_master_that_lost_its_lease_stops(dispatcher):
     master_lease.MasterSeat.objects.update(owner="elsewhere/boot/1/2/x")
-    with pytest.raises(Stopped, match="taken over"):
+    with pytest.raises(MasterStopped, match="taken over"):
         dispatcher.step()
 
 
 def test_the_master_stops_if_it_has_no_backend_to_run_agents(light_isolation, monkeypatch):
-    tournament = started(enter_agents("baseline", "greedy"), length=12, backend="process")
+    tournament = started_tournament(
+        make_builtin_teams("baseline", "greedy"), length=12, backend="process"
+    )
     monkeypatch.delenv("ALLOW_LIGHT_ISOLATION")
     with pytest.raises(Exception, match="ALLOW_LIGHT_ISOLATION") as raised:
-        play(workers=1)
+        run_master(workers=1)
     assert raised.value.returncode == 2
     assert [job.state for job in tournament.jobs.all()] == [JobState.WAITING]
 
 
 def test_a_second_master_is_rejected(dispatcher):
     with pytest.raises(Exception, match="Another master is running") as raised:
-        play(workers=1)
+        run_master(workers=1)
     assert raised.value.returncode == 2
 
 
@@ -338,8 +346,8 @@ class EndlessMaster(InstantMaster):
 
 
 def test_requeueing_during_a_step_cancels_the_old_task(ada, monkeypatch):
-    started(enter_agents("baseline", "greedy"))
-    pymw, owner = EndlessMaster(), master_lease.take(interface="boinc", workers=1)
+    started_tournament(make_builtin_teams("baseline", "greedy"))
+    pymw, owner = EndlessMaster(), master_lease.acquire(interface="boinc", workers=1)
     made = Dispatcher(pymw=pymw, checker=None, owner=owner, workers=1, computed_by=lambda key: [])
     made.step()
     job = Job.objects.get()

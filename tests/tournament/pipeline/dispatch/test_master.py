@@ -7,7 +7,11 @@ import json
 import pytest
 
 from pacman_engine.replay import verify
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
 from tournament.core.files import store
 from tournament.domain.tournaments.models import Fault, Job, MasterSeat, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
@@ -22,8 +26,10 @@ def read_json(sha256):
 
 
 def test_a_tournament_is_played_and_its_results_match_its_replays(ada, finish_work):
-    tournament = started(enter_agents("baseline", "greedy", "crasher"), actor=ada, length=60)
-    play()
+    tournament = started_tournament(
+        make_builtin_teams("baseline", "greedy", "crasher"), actor=ada, length=60
+    )
+    run_master()
     tournament.refresh_from_db()
     assert tournament.state == TournamentState.FINISHED
     assert [job.state for job in tournament.jobs.all()] == [JobState.DONE] * 3
@@ -42,8 +48,8 @@ def test_a_tournament_is_played_and_its_results_match_its_replays(ada, finish_wo
 
 
 def test_a_traceback_appears_only_in_the_logs_of_the_crashing_team():
-    started(enter_agents("crasher", "baseline"), length=120)
-    play()
+    started_tournament(make_builtin_teams("crasher", "baseline"), length=120)
+    run_master()
     job = Job.objects.get()
     names = {job.first_logs: job.first.team.name, job.second_logs: job.second.team.name}
     faults = {name: [log["fault"] for log in read_json(sha256)] for sha256, name in names.items()}
@@ -54,12 +60,12 @@ def test_a_traceback_appears_only_in_the_logs_of_the_crashing_team():
 
 
 def test_a_missing_archive_pauses_the_tournament():
-    teams = enter_agents("baseline", "greedy")
+    teams = make_builtin_teams("baseline", "greedy")
     gone = teams[0].agents.get()
     gone.sha256 = "0" * 64
     gone.save()
-    tournament = started(teams)
-    play()
+    tournament = started_tournament(teams)
+    run_master()
     job = tournament.jobs.get()
     assert (job.state, job.failures) == (JobState.WAITING, 0)
     tournament.refresh_from_db()
@@ -68,10 +74,10 @@ def test_a_missing_archive_pauses_the_tournament():
 
 
 def test_a_corrupt_archive_is_a_host_failure_and_costs_no_team_anything():
-    teams = enter_agents("baseline", "greedy")
-    tournament = started(teams)
+    teams = make_builtin_teams("baseline", "greedy")
+    tournament = started_tournament(teams)
     store.path(teams[0].agents.get().sha256).write_bytes(b"rotten")
-    play()
+    run_master()
     job = tournament.jobs.get()
     assert (job.state, job.failures) == (JobState.UNDECIDED, 3)
     assert "SHA-256" in job.reason
@@ -82,6 +88,6 @@ def test_a_corrupt_archive_is_a_host_failure_and_costs_no_team_anything():
 @pytest.mark.parametrize("interface", ["generic", "inline"])
 def test_every_local_interface_can_play_a_tournament(interface, settings):
     settings.PYMW_INTERFACE = interface
-    tournament = started(enter_agents("baseline", "greedy", "wanderer"), length=12)
-    play()
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy", "wanderer"), length=12)
+    run_master()
     assert [job.state for job in tournament.jobs.all()] == [JobState.DONE] * 3

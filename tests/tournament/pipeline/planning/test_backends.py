@@ -10,13 +10,17 @@ from django.urls import reverse
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.rules import RULES_VERSION
 from pymw_bridge.interpreter.constants import WASMTIME
-from tests.tournament.factories import give_agent, make_teams
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
-from tests.tournament.web.agents.pages import Page
+from tests.tournament.factories import add_agent, make_teams
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
+from tests.tournament.web.agents.pages import HtmlChecker
 from tests.tournament.web.tournaments.test_manage_views import form_data
 from tournament.core import sandbox_backends
 from tournament.domain.agents.models import Agent
-from tournament.domain.tournaments.entrants import field_of
+from tournament.domain.tournaments.entrants import playing_agents
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart
@@ -38,9 +42,11 @@ def draft_of(teams, backend="wasm", **fields):
 def trusted(settings, monkeypatch):
     """Configure a server that allows the native backend and has all its isolation layers."""
     settings.NATIVE_TRUSTED = True
-    complete = {"native": sandbox_backends.Standing("native", "")}
-    real = sandbox_backends.standing
-    monkeypatch.setattr(sandbox_backends, "standing", lambda name: complete.get(name) or real(name))
+    complete = {"native": sandbox_backends.BackendStatus("native", "")}
+    real = sandbox_backends.backend_status
+    monkeypatch.setattr(
+        sandbox_backends, "backend_status", lambda name: complete.get(name) or real(name)
+    )
 
 
 @pytest.fixture
@@ -52,7 +58,7 @@ def native_only():
 
 
 def test_the_start_pins_image_wasmtime_engine_and_rules(runtime_image):
-    tournament = started(make_teams(2), length=12)
+    tournament = started_tournament(make_teams(2), length=12)
     tournament.refresh_from_db()
     assert (tournament.image, tournament.wasmtime) == (runtime_image.sha256, WASMTIME)
     assert (tournament.engine_version, tournament.rules_version) == (ENGINE_VERSION, RULES_VERSION)
@@ -87,31 +93,31 @@ def test_starting_without_an_image_fails_and_names_the_build_command(monkeypatch
 def test_a_native_only_submission_is_excluded_and_reported(client_of, ada, native_only):
     teams = make_teams(2)
     tournament = draft_of([*teams, native_only])
-    assert [agent.team for agent in field_of(tournament)] == teams
+    assert [agent.team for agent in playing_agents(tournament)] == teams
     page = client_of(ada).get(tournament.get_absolute_url()).text
     assert "1 team has submitted code that needs a Python package" in page
 
 
 def test_an_older_compatible_submission_plays_instead():
     teams = make_teams(2)
-    give_agent(teams[0])
+    add_agent(teams[0])
     Agent.objects.filter(team=teams[0], version=2).update(native_only=True)
-    versions = {agent.team: agent.version for agent in field_of(draft_of(teams))}
+    versions = {agent.team: agent.version for agent in playing_agents(draft_of(teams))}
     assert versions == {teams[0]: 1, teams[1]: 1}
 
 
 def test_a_native_tournament_accepts_all_submissions(client_of, ada, trusted, native_only):
     teams = make_teams(1)
     tournament = draft_of([*teams, native_only], backend="native")
-    assert len(field_of(tournament)) == 2
+    assert len(playing_agents(tournament)) == 2
     page = client_of(ada).get(tournament.get_absolute_url()).text
     assert "needs a Python package" not in page
     assert "native only" in page
 
 
 def test_the_form_counts_agents_that_need_a_native_tournament(client_of, ada, bobs_team, eves_team):
-    give_agent(bobs_team)
-    give_agent(eves_team)
+    add_agent(bobs_team)
+    add_agent(eves_team)
     Agent.objects.update(native_only=True)
     page = client_of(ada).get(CREATE).text
     assert "2 teams have submitted code that needs a Python package" in page
@@ -159,7 +165,7 @@ def test_the_form_shows_the_worst_case_duration_of_its_values(client_of, ada):
     browser = client_of(ada)
     teams = [team.pk for team in make_teams(3)]
     page = browser.get(CREATE).text
-    assert Page(page).faults == []
+    assert HtmlChecker(page).faults == []
     assert "<span data-hours>0.0</span>" in page
     data = form_data(field="chosen", teams=teams, length=1200, layouts=[])
     page = browser.post(CREATE, data).text
@@ -181,12 +187,12 @@ def test_invalid_time_limits_expand_their_section_of_the_form(client_of, ada):
 @pytest.fixture
 def played(bobs_team, eves_team):
     """Return a job between bob's and eve's teams that was played in the sandbox."""
-    tournament = started(enter_agents("baseline", "greedy"), length=40)
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=40)
     job = tournament.jobs.get()
     for entry, team in ((job.first, bobs_team), (job.second, eves_team)):
         entry.team = team
         entry.save()
-    play(workers=1)
+    run_master(workers=1)
     return tournament.jobs.get()
 
 
@@ -202,7 +208,7 @@ def test_fuel_usage_is_stored_and_shown_to_its_own_team_and_staff(
         ("nobody", anonymous), ("bob", client_of(bob)), ("ada", client_of(ada)))}  # fmt: skip
     plots = {name: page.count('class="plot time-plot"') for name, page in pages.items()}
     assert plots == {"nobody": 0, "bob": 3, "ada": 6}
-    assert all(Page(page).faults == [] for page in pages.values())
+    assert all(HtmlChecker(page).faults == [] for page in pages.values())
     assert "output of Night Owls</h2>" in pages["bob"]
     assert "Early Birds</h2>" not in pages["bob"]
     assert all(len(page.encode()) < 150_000 for page in pages.values())
@@ -230,5 +236,5 @@ def test_the_evidence_of_a_match_is_public(played, anonymous, runtime_image):
 def test_the_same_tournament_played_twice_has_the_same_evidence(played):
     before = list(Match.objects.values_list("number", "evidence_digest", "fuel"))
     controls.requeue(job=played, actor=None)
-    play(workers=2)
+    run_master(workers=2)
     assert list(Match.objects.values_list("number", "evidence_digest", "fuel")) == before

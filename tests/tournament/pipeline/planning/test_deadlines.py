@@ -8,13 +8,31 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from tests.tournament.factories import give_agent, make_teams
+from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
-from tests.tournament.pipeline.submissions.uploads import READY, SOURCE, checked, form, uploaded
-from tests.tournament.simulated_term import DAY, FORM, HOUR, play_out, tick, told, utc
+from tests.tournament.pipeline.submissions.uploads import (
+    READY,
+    SOURCE,
+    complete_check,
+    upload_agent,
+    upload_form,
+)
+from tests.tournament.simulated_term import (
+    DAY,
+    FORM,
+    HOUR,
+    notifications_of,
+    play_to_completion,
+    tick,
+    utc,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check
-from tournament.domain.tournaments.team_deadlines import cups_of, open_cups, too_late
+from tournament.domain.tournaments.team_deadlines import (
+    deadlines_for,
+    late_submission,
+    open_deadlines,
+)
 from tournament.pipeline import controls
 from tournament.pipeline.planning import extensions, start
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
@@ -46,8 +64,8 @@ def slow_upload(monkeypatch, client_of, bob, owls):
         read = uploads.read_upload
         with monkeypatch.context() as patch:
             patch.setattr(uploads, "read_upload", lambda *args: (meanwhile(), read(*args))[1])
-            client_of(bob).post("/my-team/upload/", form(SOURCE))
-        return checked(owls.agents.latest("version"), READY)
+            client_of(bob).post("/my-team/upload/", upload_form(SOURCE))
+        return complete_check(owls.agents.latest("version"), READY)
 
     return upload
 
@@ -77,12 +95,12 @@ def test_an_upload_that_is_still_being_read_at_the_start_plays(
     clock.move_to(CLOSES + 50 * SECOND)
     slow_upload(lambda: (clock.shift(3 * MINUTE), tick()))
     assert version_in(cup, owls) == 1
-    assert told(ada)
-    assert told(ada) == told(bob)
+    assert notifications_of(ada)
+    assert notifications_of(ada) == notifications_of(bob)
     # Existing databases contain this text, and the code recognises it.
     reason = "Submitted on time; the server was still receiving it at the start."
     assert cup.extensions.get().reason == reason
-    play_out()
+    play_to_completion()
     assert version_in(cup, owls) == 2
     assert [entry.byes for entry in cup.entries.all()] == [[], []]
 
@@ -94,16 +112,16 @@ def test_a_first_upload_enters_a_manually_started_tournament(cup, owls, clock, s
     cup.refresh_from_db()
     slow_upload(lambda: (clock.shift(SECOND), start.start_tournament(tournament=cup, actor=None)))
     clock.shift(2 * MINUTE)
-    play_out()
+    play_to_completion()
     assert version_in(cup, owls) == 2
 
 
 def test_an_upload_still_being_read_when_an_extension_ends_plays(cup, owls, clock, slow_upload):
     extend(cup, owls, CLOSES + DAY)
     clock.move_to(CLOSES + DAY)
-    play_out()
+    play_to_completion()
     slow_upload(lambda: (clock.shift(3 * MINUTE), tick()))
-    play_out()
+    play_to_completion()
     assert version_in(cup, owls) == 2
 
 
@@ -112,14 +130,14 @@ def test_the_start_waits_for_an_upload_stored_during_planning(cup, owls, clock, 
 
     def upload_first(*args):
         if owls.agents.count() == 1:
-            Check.objects.create(agent=give_agent(owls, state="checking", uploaded_at=CLOSES))
+            Check.objects.create(agent=add_agent(owls, state="checking", uploaded_at=CLOSES))
         return pins(*args)
 
     monkeypatch.setattr(start, "_pins", upload_first)
     clock.move_to(CLOSES + 2 * MINUTE)
     tick()
     assert not cup.entries.exists()
-    checked(owls.agents.get(version=2), READY)
+    complete_check(owls.agents.get(version=2), READY)
     tick()
     assert version_in(cup, owls) == 2
 
@@ -130,27 +148,31 @@ def test_team_and_instructor_are_notified_if_a_slow_upload_cannot_play(
 ):
     def meanwhile():
         clock.shift(HOUR if cause == "too slow" else 3 * MINUTE)
-        start.start_due(cup)
+        start.request_auto_start(cup)
         if cause == "cancelled":
             controls.cancel(tournament=cup, actor=None)
 
     clock.move_to(CLOSES)
     slow_upload(meanwhile)
-    assert (len(told(ada)), len(told(bob)), cup.extensions.count()) == (1, 1, 0)
+    assert (len(notifications_of(ada)), len(notifications_of(bob)), cup.extensions.count()) == (
+        1,
+        1,
+        0,
+    )
 
 
 def test_a_late_upload_changes_nothing(cup, owls, clock, ada, bob):
     clock.move_to(CLOSES + 2 * MINUTE)
     tick()
-    uploaded(owls, bob)
-    assert (told(ada), cup.extensions.count()) == ([], 0)
+    upload_agent(owls, bob)
+    assert (notifications_of(ada), cup.extensions.count()) == ([], 0)
 
 
 def test_a_start_during_the_last_minute_does_not_shorten_it(cup, owls, clock, bob):
     clock.move_to(CLOSES + SECOND)
     start.start_tournament(tournament=cup, actor=None)
     clock.shift(30 * SECOND)
-    checked(uploaded(owls, bob), READY)
+    complete_check(upload_agent(owls, bob), READY)
     clock.shift(2 * MINUTE)
     tick()
     assert version_in(cup, owls) == 2
@@ -163,14 +185,14 @@ def test_the_displayed_minute_counts(cup, owls, clock, course, extended, seconds
     if extended:
         extend(cup, owls, deadline)
     clock.move_to(deadline + seconds * SECOND)
-    play_out()
-    newest = give_agent(owls)
-    assert any(one.is_open for one in cups_of(owls, newest)) == on_time
-    assert bool(open_cups(course, owls.pk)) == on_time
+    play_to_completion()
+    newest = add_agent(owls)
+    assert any(one.is_open for one in deadlines_for(owls, newest)) == on_time
+    assert bool(open_deadlines(course, owls.pk)) == on_time
     clock.shift(2 * MINUTE)
-    play_out()
+    play_to_completion()
     assert version_in(cup, owls) == 1 + on_time
-    assert (too_late(cups_of(owls, newest), newest) is None) == on_time
+    assert (late_submission(deadlines_for(owls, newest), newest) is None) == on_time
 
 
 def test_the_list_of_tournaments_shows_a_team_its_own_deadline(cup, owls, client_of, bob, eve):
@@ -184,7 +206,7 @@ def test_each_team_is_reminded_once_before_its_own_deadline(cup, owls, clock, bo
     extend(cup, owls, CLOSES + 7 * DAY)
     for offset in (-HOUR, HOUR, 7 * DAY - 2 * HOUR, 7 * DAY - HOUR):
         clock.move_to(CLOSES + offset)
-        play_out()
+        play_to_completion()
     assert (reminders(eve), reminders(bob)) == ([CLOSES - HOUR], [CLOSES + 7 * DAY - 2 * HOUR])
 
 
@@ -192,7 +214,7 @@ def test_a_team_whose_extension_is_revoked_gets_the_common_reminder(cup, owls, b
     User.objects.update(mails_deadlines=True)
     extend(cup, owls, CLOSES + 7 * DAY)
     tick()
-    extensions.withdraw(extension=cup.extensions.get(), actor=None)
+    extensions.revoke(extension=cup.extensions.get(), actor=None)
     tick()
     assert reminders(bob) == reminders(eve) == [timezone.now()]
 
@@ -201,11 +223,13 @@ def test_an_extension_outlasts_a_later_deadline_and_never_shortens_it(cup, owls,
     extend(cup, owls, CLOSES + DAY)
     for closes, own in ((CLOSES + 2 * DAY,) * 2, (CLOSES, CLOSES + DAY), (CLOSES + 2 * DAY,) * 2):
         move_deadline(cup, closes)
-        assert open_cups(course, owls.pk)[0].closes == cups_of(owls, None)[0].closes == own
-    give_agent(owls, uploaded_at=CLOSES + DAY + HOUR)
+        assert (
+            open_deadlines(course, owls.pk)[0].closes == deadlines_for(owls, None)[0].closes == own
+        )
+    add_agent(owls, uploaded_at=CLOSES + DAY + HOUR)
     clock.move_to(CLOSES + 3 * DAY)
-    play_out()
-    play_out()
+    play_to_completion()
+    play_to_completion()
     assert version_in(cup, owls) == 2
 
 
@@ -215,7 +239,7 @@ def test_sources_are_not_published_while_a_team_can_still_submit(
     extend(cup, rivals[0], CLOSES + DAY)
     for offset, published in ((HOUR, 0), (2 * DAY, 2)):
         clock.move_to(CLOSES + offset)
-        play_out()
+        play_to_completion()
         staff = client_of(ada)
         staff.post(f"/agents/{rivals[1].agents.get().pk}/publish/", {"published": "1"})
         staff.post("/tournaments/cup/publish/")
@@ -227,7 +251,7 @@ def test_a_mistyped_year_is_rejected_or_shown(cup, owls, client_of, ada, bob):
     page = staff.post("/tournaments/cup/extensions/", given | {"until": "2062-01-05T10:00"})
     assert "until" in page.context["form"].errors
     staff.post("/tournaments/cup/extensions/", given | {"until": "2028-01-05T10:00"})
-    assert "5 January 2028" in told(bob)[0]
+    assert "5 January 2028" in notifications_of(bob)[0]
     assert "5 January 2028, 10:00 UTC</time>" in client_of(bob).get("/my-team/").text
     past = {"submissions_close_at": "2026-01-05T10:00", "starts_itself": "on"}
     page = staff.post("/tournaments/new/", FORM | past)

@@ -7,14 +7,18 @@ from contextlib import suppress
 import pytest
 from django.db import OperationalError, connection
 
-from tests.tournament.factories import give_agent, make_teams
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
-from tests.tournament.simulated_term import baselines, play_out, play_quickly
+from tests.tournament.factories import add_agent, make_teams
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
+from tests.tournament.simulated_term import make_baselines, play_quickly, play_to_completion
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.pipeline import controls
-from tournament.pipeline.errors import wrong_size
+from tournament.pipeline.errors import size_error
 from tournament.pipeline.planning import jobs, swiss
 from tournament.pipeline.planning.extensions import extend
 from tournament.results.standings.selectors import standings, tables
@@ -46,18 +50,18 @@ def test_every_swiss_round_pairs_all_teams_without_rematches(teams, rounds, time
 def test_size_limits_are_reported_as_numbers_of_teams():
     assert Schedule("swiss", 9).jobs(500) == 2250
     assert (
-        wrong_size(Schedule("swiss", 10), 1000, 5) == wrong_size(Schedule("groups"), 500, 5) == ""
+        size_error(Schedule("swiss", 10), 1000, 5) == size_error(Schedule("groups"), 500, 5) == ""
     )
-    assert "at most 1000" in wrong_size(Schedule("swiss"), 1001, 0)
-    assert "two teams" in wrong_size(Schedule("swiss"), 1, 5)
+    assert "at most 1000" in size_error(Schedule("swiss"), 1001, 0)
+    assert "two teams" in size_error(Schedule("swiss"), 1, 5)
 
 
 @pytest.mark.database
 def test_swiss_rounds_rank_the_best_first_and_give_all_equally_many_jobs(db, anonymous):
     teams = make_teams(9)
-    cup = started([*teams, *baselines(2)], system="swiss", rounds=4)
+    cup = started_tournament([*teams, *make_baselines(2)], system="swiss", rounds=4)
     assert progress(cup).total == 34
-    play_out(play_quickly)
+    play_to_completion(play_quickly)
     assert len(set(pairs(cup))) == len(pairs(cup)) == 34
     lines = tables(cup)[""]
     assert [line.tally.jobs for line in lines] == [6] * 9
@@ -69,24 +73,24 @@ def test_swiss_rounds_rank_the_best_first_and_give_all_equally_many_jobs(db, ano
 
 
 def test_removing_and_reinstating_a_swiss_team_costs_nobody_a_job(db):
-    cup = started(make_teams(12), system="swiss", rounds=3)
+    cup = started_tournament(make_teams(12), system="swiss", rounds=3)
     entry = cup.entries.first()
-    controls.take_out(entry=entry, state="withdrawn", reason="", actor=None)
-    play_out(play_quickly)
+    controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
+    play_to_completion(play_quickly)
     assert [line.tally.jobs for line in standings(cup)] == [3] * 11 + [0]
     controls.reinstate(entry=entry, actor=None)
-    play_out(play_quickly)
+    play_to_completion(play_quickly)
     assert [line.tally.jobs for line in standings(cup)] == [3] * 12
 
 
 def test_late_teams_catch_up_on_swiss_rounds_without_affecting_others(db):
     *teams, late, later = make_teams(10)
-    cup = started(teams, system="swiss", rounds=3)
-    play_out(play_quickly)
+    cup = started_tournament(teams, system="swiss", rounds=3)
+    play_to_completion(play_quickly)
     before = {line.entry: line.tally for line in standings(cup)}
     for team in (late, later):
         extend(tournament=cup, team=team, until=None, reason="new", actor=None)
-    play_out(play_quickly)
+    play_to_completion(play_quickly)
     after = {line.entry: line.tally for line in standings(cup)}
     assert before.items() < after.items()
     assert {tally.jobs for tally in after.values()} == {3}
@@ -95,11 +99,13 @@ def test_late_teams_catch_up_on_swiss_rounds_without_affecting_others(db):
 
 def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):
     *teams, late = make_teams(12)
-    started(teams, name="Before")
-    play_out(play_quickly)
-    cup = started([*teams, *baselines(1)], system="groups", group_size=4, finalists=2)
+    started_tournament(teams, name="Before")
+    play_to_completion(play_quickly)
+    cup = started_tournament(
+        [*teams, *make_baselines(1)], system="groups", group_size=4, finalists=2
+    )
     planned = progress(cup).total
-    play_out(play_quickly)
+    play_to_completion(play_quickly)
     found = tables(cup)
     assert [len(lines) for lines in found.values()] == [6, 3, 4, 4, 1]
     assert [line.entry.team for line in found["Final"]] == teams[:6]
@@ -107,7 +113,7 @@ def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):
     assert [line.rank for line in standings(cup)][:7] == [1, 2, 3, 4, 5, 6, 7]
     assert cup.jobs.count() == planned
     extend(tournament=cup, team=late, until=None, reason="new", actor=None)
-    play_out(play_quickly)
+    play_to_completion(play_quickly)
     assert (cup.jobs.count(), len(tables(cup)["Group 1"])) == (planned + 4, 4)
     assert "<h2>Final</h2>" in anonymous.get(cup.get_absolute_url()).text
 
@@ -116,13 +122,13 @@ def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):
 def test_a_start_holds_no_lock_between_batches_and_survives_interruption(
     db, monkeypatch, meanwhile
 ):
-    monkeypatch.setattr(jobs, "AT_ONCE", 4)
-    make, around = jobs._job, len(connection.atomic_blocks)
+    monkeypatch.setattr(jobs, "BATCH_SIZE", 4)
+    make, around = jobs._build_job, len(connection.atomic_blocks)
 
     def interrupted(cup, *more):
         assert len(connection.atomic_blocks) == around
         if cup.jobs.count() == 4:
-            monkeypatch.setattr(jobs, "_job", make)
+            monkeypatch.setattr(jobs, "_build_job", make)
             if meanwhile == "dies":
                 raise OperationalError
             jobs.add_jobs(cup) if "pairs" in meanwhile else controls.cancel(
@@ -130,19 +136,19 @@ def test_a_start_holds_no_lock_between_batches_and_survives_interruption(
             )
         return make(cup, *more)
 
-    monkeypatch.setattr(jobs, "_job", interrupted)
+    monkeypatch.setattr(jobs, "_build_job", interrupted)
     with suppress(OperationalError):
-        started(make_teams(5))
-    play_out(play_quickly)
+        started_tournament(make_teams(5))
+    play_to_completion(play_quickly)
     states = Counter(Job.objects.values_list("state", flat=True))
     assert states == ({"cancelled": 4} if meanwhile == "cancelled" else {"done": 10})
     assert Tournament.objects.get().has_ended
 
 
 def test_a_round_that_cannot_be_created_pauses_the_tournament(db):
-    cup = started(make_teams(4), system="swiss", rounds=2)
+    cup = started_tournament(make_teams(4), system="swiss", rounds=2)
     Tournament.objects.update(layouts=["gone"])
-    play_out(play_quickly)
+    play_to_completion(play_quickly)
     event = cup.events.first()
     assert event.action == "hold"
     assert "pairings could not be created" in event.sentence
@@ -150,9 +156,9 @@ def test_a_round_that_cannot_be_created_pauses_the_tournament(db):
 
 @pytest.mark.slow
 def test_the_real_master_plays_round_after_round(database_file):
-    teams = enter_agents("wanderer", "greedy", "baseline")
-    cup = started(teams, system="swiss", rounds=2, length=8)
-    play(workers=1)
+    teams = make_builtin_teams("wanderer", "greedy", "baseline")
+    cup = started_tournament(teams, system="swiss", rounds=2, length=8)
+    run_master(workers=1)
     assert list(cup.jobs.values_list("round", "state")) == [(1, "done"), (2, "done")]
     assert Tournament.objects.get().state == "finished"
 
@@ -161,14 +167,14 @@ def test_the_real_master_plays_round_after_round(database_file):
 @pytest.mark.database
 def test_a_fixed_submission_gets_new_swiss_opponents(db):
     teams = make_teams(13)
-    cup, fixed_team = started(teams, system="swiss", rounds=4), teams[4]
-    play_out(crashes=[fixed_team])
+    cup, fixed_team = started_tournament(teams, system="swiss", rounds=4), teams[4]
+    play_to_completion(crashes=[fixed_team])
     before = {line.entry.team: line for line in standings(cup)}
     for _ in range(2):
         keys = set(cup.jobs.values_list("key", flat=True))
-        give_agent(fixed_team)
+        add_agent(fixed_team)
         extend(tournament=cup, team=fixed_team, until=None, reason="ill", actor=None)
-        play_out()
+        play_to_completion()
         assert cup.jobs.exclude(key__in=keys).count() == 4
     after = {line.entry.team: line for line in standings(cup)}
     assert {line.tally.jobs for line in after.values()} == {4}

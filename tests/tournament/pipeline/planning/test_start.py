@@ -7,14 +7,20 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from tests.tournament.factories import enter, finish, give_agent, make_teams, make_tournament
+from tests.tournament.factories import (
+    add_agent,
+    enter_teams,
+    finish_job,
+    make_teams,
+    make_tournament,
+)
 from tournament.domain.tournaments import estimate, formats
 from tournament.domain.tournaments.formats import round_robin
 from tournament.domain.tournaments.models import Entry, Job, Match
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import errors
-from tournament.pipeline.errors import CannotStart, ChangedMeanwhile
+from tournament.pipeline.errors import CannotStart, ConcurrentChange
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.plan import plan_of
 from tournament.pipeline.planning.start import start_tournament
@@ -35,11 +41,11 @@ def start(tournament):
 
 def test_a_start_pins_each_teams_latest_ready_submission():
     teams = make_teams(3)
-    give_agent(teams[0])
-    give_agent(teams[1], state="rejected")
-    give_agent(teams[2], state="checking")
+    add_agent(teams[0])
+    add_agent(teams[1], state="rejected")
+    add_agent(teams[2], state="checking")
     tournament = start(draft(teams))
-    give_agent(teams[0])
+    add_agent(teams[0])
     pinned = [entry.agent.version for entry in tournament.entries.order_by("team_id")]
     assert pinned == [2, 1, 1]
 
@@ -51,14 +57,14 @@ def test_a_submission_after_the_deadline_does_not_take_part():
     for team in (early, both):
         team.agents.update(uploaded_at=close - timedelta(minutes=1))
     late.agents.update(uploaded_at=close + timedelta(minutes=1))
-    give_agent(both)
+    add_agent(both)
     plan = plan_of(draft([early, late, both], submissions_close_at=close))
     assert [(agent.team, agent.version) for agent in plan.agents] == [(early, 1), (both, 1)]
 
 
 def test_by_default_only_teams_with_members_enter(bobs_team, eves_team):
     for team in (bobs_team, eves_team):
-        give_agent(team)
+        add_agent(team)
     make_teams(1)
     assert {agent.team for agent in plan_of(draft()).agents} == {bobs_team, eves_team}
 
@@ -109,7 +115,7 @@ def test_a_tournament_starts_once():
 def test_starting_a_concurrently_edited_draft_fails_and_writes_nothing():
     tournament = draft(make_teams(2))
     type(tournament).objects.update(length=80)
-    with pytest.raises(ChangedMeanwhile):
+    with pytest.raises(ConcurrentChange):
         start(tournament)
     assert not Job.objects.exists()
     assert not Entry.objects.exists()
@@ -142,7 +148,7 @@ def test_a_tournament_with_too_many_jobs_cannot_start(monkeypatch):
     ],
 )
 def test_the_size_error_suggests_what_would_fit(teams: int, rounds: int, advice: str):
-    message = errors.too_many(teams, rounds)
+    message = errors.round_robin_size_error(teams, rounds)
     assert advice in message if advice else message == ""
 
 
@@ -179,19 +185,19 @@ def test_an_estimate_grows_with_the_jobs_and_shrinks_with_the_workers():
 
 
 def test_the_initial_estimate_uses_the_durations_of_earlier_matches():
-    before = estimate.before_start(jobs=10, length=100)
+    before = estimate.estimate_duration(jobs=10, length=100)
     tournament = make_tournament(state=TournamentState.FINISHED)
-    finish(enter(tournament, make_teams(2))[0])
+    finish_job(enter_teams(tournament, make_teams(2))[0])
     Match.objects.update(seconds=4.0, moves=40)
-    after = estimate.before_start(jobs=10, length=100)
+    after = estimate.estimate_duration(jobs=10, length=100)
     assert after.seconds > 10 * before.seconds
-    assert after.seconds * estimate.workers() == pytest.approx(10 * (0.3 + 3 * 100 * 0.1))
+    assert after.seconds * estimate.parallel_jobs() == pytest.approx(10 * (0.3 + 3 * 100 * 0.1))
 
 
 def test_the_remaining_time_is_unknown_until_a_job_is_done():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    jobs = enter(tournament, make_teams(3))
-    assert estimate.remaining(tournament, open_jobs=3, done=0) is None
-    finish(jobs[0])
-    found = estimate.remaining(tournament, open_jobs=2, done=1)
-    assert found.seconds == pytest.approx(2 * 2.0 / min(2, estimate.workers()))
+    jobs = enter_teams(tournament, make_teams(3))
+    assert estimate.estimate_remaining(tournament, open_jobs=3, done=0) is None
+    finish_job(jobs[0])
+    found = estimate.estimate_remaining(tournament, open_jobs=2, done=1)
+    assert found.seconds == pytest.approx(2 * 2.0 / min(2, estimate.parallel_jobs()))

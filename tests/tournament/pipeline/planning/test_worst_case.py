@@ -37,7 +37,7 @@ def test_a_tournament_without_pairings_takes_no_time():
     [(0, "0.0"), (3.05, "3.0"), (12.4, "12"), (1349, "1\u202f300"), (999, "1\u202f000")],
 )
 def test_hours_are_rounded_to_two_significant_figures(hours, words):
-    assert WorstCase(jobs=1, hours=hours).words == words
+    assert WorstCase(jobs=1, hours=hours).hours_text == words
 
 
 def test_the_form_script_uses_the_same_constants():

@@ -9,10 +9,15 @@ from django.utils import timezone
 from django.utils.html import escape
 
 from tests.tournament.factories import make_teams
-from tests.tournament.pipeline.submissions.uploads import READY, checked, ready_agent, uploaded
+from tests.tournament.pipeline.submissions.uploads import (
+    READY,
+    complete_check,
+    ready_agent,
+    upload_agent,
+)
 from tournament.domain.agents.models import Agent, Choice
 from tournament.domain.agents.selectors import playing_agent, ready_agents
-from tournament.domain.tournaments.entrants import Reason, awaited, places_of
+from tournament.domain.tournaments.entrants import NotPlayingReason, awaited_agents, entrants_of
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
 
@@ -48,8 +53,8 @@ def draft(team, **fields):
 
 
 def plays_in(cup, team):
-    (entrant,) = places_of(cup, team)
-    return entrant.agent and entrant.agent.version, entrant.why
+    (entrant,) = entrants_of(cup, team)
+    return entrant.agent and entrant.agent.version, entrant.explanation
 
 
 def set_deadline(cup, ago):
@@ -65,7 +70,7 @@ def test_the_newest_ready_version_plays_until_the_team_chooses_another(owls, mem
     assert "v2 is now your active submission" in choose(member, owls, 2)
     assert playing_agent(owls).version == 2
     assert [agent.version for agent in ready_agents()] == [2]
-    assert plays_in(cup, owls) == (2, f"v3 {Reason.NOT_CHOSEN}")
+    assert plays_in(cup, owls) == (2, f"v3 {NotPlayingReason.NOT_CHOSEN}")
 
 
 def test_use_latest_activates_the_newest_version(owls, member):
@@ -80,33 +85,33 @@ def test_use_latest_activates_the_newest_version(owls, member):
 def test_an_upload_after_the_choice_plays_as_soon_as_it_is_ready(owls, member, bob):
     choose(member, owls, 1)
     assert "will become active instead" in member.get("/my-team/").text
-    fourth = uploaded(owls, bob)
+    fourth = upload_agent(owls, bob)
     assert "v1 stays active until" in member.get("/my-team/").text
-    checked(fourth, READY)
+    complete_check(fourth, READY)
     assert playing_agent(owls) == fourth
 
 
 def test_the_chosen_version_stays_active_when_a_later_one_is_rejected(owls, member, bob):
     choose(member, owls, 1)
-    checked(uploaded(owls, bob), REJECTED)
+    complete_check(upload_agent(owls, bob), REJECTED)
     assert playing_agent(owls).version == 1
 
 
 def test_a_version_being_checked_at_the_time_of_a_choice_stays_inactive(owls, member, bob):
-    fourth = uploaded(owls, bob)
+    fourth = upload_agent(owls, bob)
     choose(member, owls, 2)
     cup = draft(owls)
-    assert awaited(cup) == []
-    assert plays_in(cup, owls) == (2, f"v4 {Reason.NOT_CHOSEN}")
-    checked(fourth, READY)
+    assert awaited_agents(cup) == []
+    assert plays_in(cup, owls) == (2, f"v4 {NotPlayingReason.NOT_CHOSEN}")
+    complete_check(fourth, READY)
     assert playing_agent(owls).version == 2
 
 
 def test_a_start_waits_for_a_version_that_was_uploaded_after_the_choice(owls, member, bob):
     choose(member, owls, 2)
-    fourth = uploaded(owls, bob)
+    fourth = upload_agent(owls, bob)
     cup = draft(owls)
-    assert awaited(cup) == [fourth]
+    assert awaited_agents(cup) == [fourth]
     assert plays_in(cup, owls) == (2, "v4 is being checked")
 
 
@@ -117,7 +122,7 @@ def test_a_choice_after_the_deadline_does_not_count(owls, member, bob):
     cup = set_deadline(draft(owls), 3600)
     choose(member, owls, 2)
     ready_agent(owls, bob)
-    assert plays_in(cup, owls) == (1, f"v4 {Reason.LATE}")
+    assert plays_in(cup, owls) == (1, f"v4 {NotPlayingReason.LATE}")
 
 
 def test_a_started_tournament_keeps_its_versions(owls, member):
@@ -129,11 +134,11 @@ def test_a_started_tournament_keeps_its_versions(owls, member):
 def test_a_native_only_choice_is_skipped_with_the_reason(owls, member):
     Agent.objects.filter(version=1).update(native_only=True)
     choose(member, owls, 1)
-    assert plays_in(draft(owls), owls) == (3, f"v1 {Reason.NATIVE}")
+    assert plays_in(draft(owls), owls) == (3, f"v1 {NotPlayingReason.NATIVE}")
 
 
 def test_a_version_that_is_not_ready_cannot_be_chosen(owls, member, bob):
-    checked(uploaded(owls, bob), REJECTED)
+    complete_check(upload_agent(owls, bob), REJECTED)
     assert "v4 cannot be made active" in choose(member, owls, 4)
     assert playing_agent(owls).version == 3
 
@@ -151,7 +156,10 @@ def test_every_page_shows_the_chosen_version_as_active(owls, member, client_of, 
     assert "<strong>v2 is your active submission</strong>" in member.get("/my-team/").text
     public = member.get(owls.get_absolute_url()).text
     assert '<span class="tile-number">v2</span>' in public
-    assert escape(f"v3 {Reason.NOT_CHOSEN}") in client_of(ada).get(cup.get_absolute_url()).text
+    assert (
+        escape(f"v3 {NotPlayingReason.NOT_CHOSEN}")
+        in client_of(ada).get(cup.get_absolute_url()).text
+    )
 
 
 @pytest.mark.parametrize("all_ready", [True, False])
@@ -164,14 +172,14 @@ def test_a_team_sees_which_version_was_on_time(owls, member, bob, all_ready):
     page = " ".join(member.get("/my-team/status/").text.split())
     assert "data-active" in page
     assert "<strong>Cup</strong>: submissions closed on" in page
-    assert f"UTC; v3 will play (v4 {Reason.LATE})." in page
+    assert f"UTC; v3 will play (v4 {NotPlayingReason.LATE})." in page
 
 
 def test_a_late_team_sees_that_it_will_not_take_part(bobs_team, bob, member):
     set_deadline(draft(bobs_team), 3600)
     ready_agent(bobs_team, bob)
     page = member.get("/my-team/status/").text
-    assert f"will not take part (v1 {Reason.LATE})." in page
+    assert f"will not take part (v1 {NotPlayingReason.LATE})." in page
 
 
 def test_a_team_sees_its_submission_deadline(bobs_team, bob, member):
@@ -179,7 +187,7 @@ def test_a_team_sees_its_submission_deadline(bobs_team, bob, member):
     page = member.get("/my-team/").text
     assert "Submissions close on" in page
     assert "in 59 min" in page or "in 60 min" in page, "the countdown includes the last minute"
-    uploaded(bobs_team, bob)
+    upload_agent(bobs_team, bob)
     assert "v1 will play if it passes its check" in member.get("/my-team/").text
 
 

@@ -12,16 +12,21 @@ from django.utils import timezone
 from PIL import Image
 
 import pacman_engine.check
-from pacman_engine.trial_text import again
+from pacman_engine.trial_text import rerun_arguments
 from tests.tournament.factories import make_tournament
-from tests.tournament.pipeline.submissions.uploads import READY, SOURCE, checked, uploaded
-from tests.tournament.web.agents.pages import Page
-from tests.tournament.web.layouts.boards import added
+from tests.tournament.pipeline.submissions.uploads import (
+    READY,
+    SOURCE,
+    complete_check,
+    upload_agent,
+)
+from tests.tournament.web.agents.pages import HtmlChecker
+from tests.tournament.web.layouts.boards import make_layout
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check
 from tournament.pipeline.submissions import checks
-from tournament.pipeline.submissions.checks import KIND, check_again, decide
+from tournament.pipeline.submissions.checks import KIND, apply_verdict, retry_check
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image")]
 CRASHING = SOURCE.replace(b"return random", b"print('<b>bold</b>')\n        return 1 / 0 + random")
@@ -29,7 +34,7 @@ CRASHING = SOURCE.replace(b"return random", b"print('<b>bold</b>')\n        retu
 
 @pytest.fixture
 def agent(bob: User, bobs_team: Any) -> Agent:
-    return uploaded(bobs_team, bob)
+    return upload_agent(bobs_team, bob)
 
 
 def patch_check(monkeypatch: pytest.MonkeyPatch, check_agent: Callable[..., Any]) -> None:
@@ -59,7 +64,7 @@ def test_a_valid_agent_passes_all_steps_and_gets_a_gif(
 def test_a_crashing_agent_is_rejected_with_the_line_of_its_own_file(
     bob: User, bobs_team: Any, client_of: Any
 ) -> None:
-    agent = uploaded(bobs_team, bob, CRASHING)
+    agent = upload_agent(bobs_team, bob, CRASHING)
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "rejected"
@@ -97,7 +102,7 @@ def test_the_team_page_updates_live_until_the_check_ends(
     page = client.get("/my-team/").text
     assert all(f'data-live="{path}"' in page for path in parts)
     assert all("data-live" in client.get(path).text for path in parts)
-    checked(agent, READY)
+    complete_check(agent, READY)
     assert "data-live" not in client.get("/my-team/").text
     assert all("data-live" not in client.get(path).text for path in parts)
 
@@ -115,7 +120,7 @@ def test_a_check_whose_worker_was_killed_is_run_again_and_decided_once(
     killed = work.claim(Check, agent.check_row.pk)
     assert killed is not None
     Check.objects.update(lease_until=killed.started_at)
-    assert [row.pk for row in work.expired(Check)] == [killed.pk]
+    assert [row.pk for row in work.abandoned_rows(Check)] == [killed.pk]
     for _ in range(3):
         work.run(KIND, killed.pk)
     check = Check.objects.get()
@@ -129,7 +134,7 @@ def test_a_long_check_renews_its_lease(agent: Agent, monkeypatch: pytest.MonkeyP
     def slow_check(archive: Any, *, on_step: Any, **options: Any) -> dict[str, Any]:
         Check.objects.update(lease_until=timezone.now())
         on_step({"verdict": "undecided", "steps": []})
-        left.extend(work.expired(Check))
+        left.extend(work.abandoned_rows(Check))
         return READY
 
     patch_check(monkeypatch, slow_check)
@@ -142,7 +147,7 @@ def test_checks_use_the_layouts_of_upcoming_and_running_tournaments(
     agent: Agent, monkeypatch: pytest.MonkeyPatch, settings: Any
 ) -> None:
     settings.WHOLE_MATCHES = True
-    added("Course board")
+    make_layout("Course board")
     make_tournament("Over", state="cancelled", layouts=["citadel"])
     make_tournament("Now", state="running", layouts=["harbour"])
     make_tournament("Soon", state="draft", layouts=["harbour", "gone", "Course board"])
@@ -157,7 +162,7 @@ def test_checks_use_the_layouts_of_upcoming_and_running_tournaments(
     assert given == ["Course board", "harbour"]
     matches = Agent.objects.get().trial.report["matches"]
     assert [match["board"] for match in matches] == given * 2
-    assert again(matches[0], "mine")[5:7] == ["--layout", "Course board.lay"]
+    assert rerun_arguments(matches[0], "mine")[5:7] == ["--layout", "Course board.lay"]
 
 
 def test_a_worker_that_lost_its_lease_changes_nothing(
@@ -170,7 +175,7 @@ def test_a_worker_that_lost_its_lease_changes_nothing(
         other = work.claim(Check, agent.check_row.pk)
         assert other is not None
         work.finish(other, report=READY)
-        decide(agent=Agent.objects.get(), verdict="ready")
+        apply_verdict(agent=Agent.objects.get(), verdict="ready")
         on_step(rejected)
         return rejected
 
@@ -202,17 +207,17 @@ def test_a_server_error_is_tried_three_times_and_can_then_be_retried(
 
 
 def test_a_finished_check_is_not_run_again(agent: Agent, client_of: Any, bob: User) -> None:
-    checked(agent, READY)
+    complete_check(agent, READY)
     page = client_of(bob).post(f"/agents/{agent.pk}/again/", follow=True).text
     assert "only if it failed because of a server error" in page
     with pytest.raises(checks.Refusal):
-        check_again(agent=agent)
+        retry_check(agent=agent)
 
 
 def test_a_verdict_is_given_once(agent: Agent) -> None:
-    checked(agent, READY)
+    complete_check(agent, READY)
     with pytest.raises(ValueError, match="cannot go from ready to rejected"):
-        decide(agent=agent, verdict="rejected")
+        apply_verdict(agent=agent, verdict="rejected")
 
 
 def test_a_gif_rendering_error_does_not_fail_the_check(
@@ -260,7 +265,7 @@ def test_any_agent_output_can_be_stored_and_displayed_safely(
 def test_upload_warnings_stay_in_the_report(
     bob: User, bobs_team: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    agent = uploaded(bobs_team, bob, SOURCE + b"\ndef helper():\n    return 1\n")
+    agent = upload_agent(bobs_team, bob, SOURCE + b"\ndef helper():\n    return 1\n")
     Check.objects.update(report={"warnings": ["a note"]})
     patch_check(monkeypatch, lambda *args, **kwargs: {**READY, "warnings": ["a slow move"]})
     work.run(KIND, agent.check_row.pk)
@@ -275,13 +280,13 @@ def test_the_report_plots_the_time_of_every_move(agent: Agent, client_of: Any, b
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert page.count('class="plot time-plot"') == 1
     assert "reference seconds" in page
-    assert Page(page).faults == []
+    assert HtmlChecker(page).faults == []
 
 
 def test_a_native_only_agent_is_rejected_if_the_site_is_sandbox_only(
     bob: User, bobs_team: Any, client_of: Any
 ) -> None:
-    agent = uploaded(bobs_team, bob, b"import scipy\nscipy.e\n" + SOURCE)
+    agent = upload_agent(bobs_team, bob, b"import scipy\nscipy.e\n" + SOURCE)
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert (agent.state, agent.native_only) == ("rejected", True)
@@ -297,7 +302,9 @@ def test_a_trusted_server_checks_a_native_only_agent_natively(
     bob: User, bobs_team: Any, client_of: Any, settings: Any
 ) -> None:
     settings.NATIVE_TRUSTED = True
-    agent = uploaded(bobs_team, bob, b"import sqlite3, curses.ascii\nsqlite3, curses\n" + SOURCE)
+    agent = upload_agent(
+        bobs_team, bob, b"import sqlite3, curses.ascii\nsqlite3, curses\n" + SOURCE
+    )
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert (agent.state, agent.native_only) == ("ready", True)

@@ -10,10 +10,10 @@ import pytest
 from pacman_engine import numpy_image
 from pacman_engine.numpy_image import Phase, Standing
 from pacman_engine.runtime import current_image
-from pymw_bridge.interpreter.build_status import Announced
+from pymw_bridge.interpreter.build_status import SharedBuild
 from pymw_bridge.interpreter.images import ImageStore
 from tests.tournament.factories import make_tournament
-from tests.tournament.pipeline.submissions.uploads import SOURCE, uploaded, zipped
+from tests.tournament.pipeline.submissions.uploads import SOURCE, upload_agent, zipped
 from tournament.core.background import work
 from tournament.core.sandbox_backends import current_image_or_none, missing_numpy
 from tournament.domain.accounts.models import User
@@ -39,10 +39,10 @@ def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any
     def set_phase(phase: Phase, text: str = "") -> None:
         image = current_image() if phase == Phase.READY else None
         monkeypatch.setattr(numpy_image, "find", lambda: image)
-        work = Announced(tmp_path, "numpy", f"{phase} {text}")
-        work._say(Standing(phase, text))
+        work = SharedBuild(tmp_path, "numpy", f"{phase} {text}")
+        work._write(Standing(phase, text))
         monkeypatch.setattr(work, "_is_locked", lambda: phase == Phase.BUILDING)
-        monkeypatch.setattr(numpy_image, "_work", lambda: work)
+        monkeypatch.setattr(numpy_image, "_shared_build", lambda: work)
 
     set_phase(Phase.BUILDING, STEP)
     return set_phase
@@ -52,7 +52,7 @@ def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any
 def test_an_upload_that_imports_numpy_waits_for_the_build(
     numpy: Any, bobs_team: Any, bob: User, client_of: Any
 ) -> None:
-    agent = uploaded(bobs_team, bob, IMPORTS_NUMPY)
+    agent = upload_agent(bobs_team, bob, IMPORTS_NUMPY)
     for _ in range(2 * work.MAX_ATTEMPTS):
         work.run(KIND, agent.check_row.pk)
     agent.check_row.refresh_from_db()
@@ -71,10 +71,10 @@ def test_only_an_upload_that_imports_numpy_triggers_the_build(
     numpy: Any, bobs_team: Any, eves_team: Any, bob: User, eve: User, anonymous: Any
 ) -> None:
     numpy(Phase.MISSING)
-    work.run(KIND, uploaded(eves_team, eve).check_row.pk)
+    work.run(KIND, upload_agent(eves_team, eve).check_row.pk)
     assert "first submission that uses numpy" in anonymous.get("/get-started/").text
     assert numpy_image.standing().phase == Phase.MISSING
-    agent = uploaded(bobs_team, bob, IMPORTS_NUMPY)
+    agent = upload_agent(bobs_team, bob, IMPORTS_NUMPY)
     work.run(KIND, agent.check_row.pk)
     assert numpy_image.standing().phase == Phase.WANTED
     agent.check_row.refresh_from_db()
@@ -88,7 +88,7 @@ def test_a_check_does_not_wait_if_numpy_is_unused_or_its_build_failed(
     numpy: Any, bobs_team: Any, bob: User, phase: Phase, source: bytes
 ) -> None:
     numpy(phase, "PyPI cannot be reached.")
-    agent = uploaded(bobs_team, bob, source)
+    agent = upload_agent(bobs_team, bob, source)
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
@@ -100,7 +100,7 @@ def test_agents_that_were_checked_with_numpy_do_not_start_without_it(
 ) -> None:
     numpy(Phase.READY)
     for team, user, source in ((bobs_team, bob, IMPORTS_NUMPY), (eves_team, eve, SOURCE)):
-        work.run(KIND, uploaded(team, user, source).check_row.pk)
+        work.run(KIND, upload_agent(team, user, source).check_row.pk)
     draft = make_tournament("Cup", state="draft")
     assert plan_of(draft).problem == ""
     numpy(Phase.MISSING)  # as after an upgrade of the site
@@ -135,7 +135,7 @@ def test_a_tournament_uses_the_plain_image_if_no_agent_needs_numpy(
     bobs_team: Any, eves_team: Any, bob: User, eve: User, files: dict[str, bytes], uses: bool,
 ) -> None:  # fmt: skip
     numpy(Phase.READY)
-    work.run(KIND, uploaded(bobs_team, bob).check_row.pk)
+    work.run(KIND, upload_agent(bobs_team, bob).check_row.pk)
     data = zipped({"myTeam.py": SOURCE, **files})
     other = upload(team=eves_team, user=eve, filename="team.zip", data=data)
     work.run(KIND, other.check_row.pk)
@@ -151,7 +151,7 @@ def test_a_team_is_checked_in_the_image_that_it_will_play_in(
 ) -> None:
     broken = ImageStore(tmp_path).add(b"\0asm", "another recipe")
     monkeypatch.setattr(numpy_image, "find", lambda: broken)
-    agent = uploaded(bobs_team, bob)
+    agent = upload_agent(bobs_team, bob)
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"

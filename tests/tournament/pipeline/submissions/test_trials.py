@@ -10,16 +10,16 @@ import pytest
 from django.utils import timezone
 
 import pacman_engine.trial
-from pacman_engine.trial_text import title
+from pacman_engine.trial_text import match_title
 from tests.tournament.factories import make_tournament
-from tests.tournament.pipeline.submissions.uploads import checked, ready_agent, uploaded
-from tests.tournament.web.agents.pages import Page
+from tests.tournament.pipeline.submissions.uploads import complete_check, ready_agent, upload_agent
+from tests.tournament.web.agents.pages import HtmlChecker
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team, Trial
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.submissions import checks, trials
-from tournament.pipeline.submissions.trials import KIND, due, queue
+from tournament.pipeline.submissions.trials import KIND, queue, startable_trials
 
 pytestmark = pytest.mark.django_db
 CRASHES_LATE = b"""\
@@ -71,7 +71,7 @@ def played(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
     def play(match: dict[str, Any], archive: Any, **options: Any) -> dict[str, Any]:
         options["watch"](0.5)
-        found.append(title(match))
+        found.append(match_title(match))
         return {**match, "state": "played", "end": "length", "moves": 1200, "score": 5}
 
     monkeypatch.setattr(pacman_engine.trial, "play", play)
@@ -94,7 +94,7 @@ def crashed(match: dict[str, Any]) -> dict[str, Any]:
 def test_a_late_crash_is_reported_and_the_version_stays_ready(
     bobs_team: Team, bob: User, client_of: Any, runtime_image: Any
 ) -> None:
-    agent = uploaded(bobs_team, bob, CRASHES_LATE)
+    agent = upload_agent(bobs_team, bob, CRASHES_LATE)
     work.run(checks.KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
@@ -105,7 +105,7 @@ def test_a_late_crash_is_reported_and_the_version_stays_ready(
     assert "Trial matches run when the server is idle. 1 of 4 played" in page
     assert FAULT_HEADING.search(page)
     assert "pacman-engine play --red myteam --blue baseline --layout citadel --seed 1" in page
-    assert Page(page).faults == []
+    assert HtmlChecker(page).faults == []
     assert Agent.objects.get().state == "ready"
 
 
@@ -130,7 +130,7 @@ def test_matches_are_played_in_sequence_and_once_each(
         page = client.get(path).text
         assert "found no problems" in page
         assert "data-live" not in page
-        assert Page(page).faults == []
+        assert HtmlChecker(page).faults == []
 
 
 def test_a_killed_worker_loses_only_its_current_match(trial: Trial, played: list[str]) -> None:
@@ -145,8 +145,8 @@ def test_a_killed_worker_loses_only_its_current_match(trial: Trial, played: list
 
 
 def start_check(eves_team: Team, eve: User) -> Callable[[], object]:
-    agent = uploaded(eves_team, eve)
-    return lambda: checked(agent, {"verdict": "rejected"})
+    agent = upload_agent(eves_team, eve)
+    return lambda: complete_check(agent, {"verdict": "rejected"})
 
 
 def start_tournament(eves_team: Team, eve: User) -> Callable[[], object]:
@@ -169,7 +169,7 @@ def test_checks_and_tournaments_have_priority_over_trials(
     bob: User,
 ) -> None:
     end = begin(eves_team, eve)
-    assert not due(Trial.objects.all()).exists()
+    assert not startable_trials(Trial.objects.all()).exists()
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert (played, trial.state, trial.attempt) == ([], "queued", 0)
@@ -177,7 +177,7 @@ def test_checks_and_tournaments_have_priority_over_trials(
         f"Waiting for {words} to finish." in client_of(bob).get(f"/agents/{trial.agent_id}/").text
     )
     end()
-    assert due(Trial.objects.all()).exists()
+    assert startable_trials(Trial.objects.all()).exists()
     work.run(KIND, trial.pk)
     assert len(played) == 1
 
@@ -186,7 +186,7 @@ def test_a_new_check_preempts_a_running_trial_match(
     trial: Trial, eves_team: Team, eve: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def play(match: Any, archive: Any, *, watch: Any, **options: Any) -> None:
-        uploaded(eves_team, eve)
+        upload_agent(eves_team, eve)
         watch(0.5)
         pytest.fail("the match went on")
 
@@ -202,7 +202,7 @@ def test_only_one_trial_runs_at_a_time(
     other = ready_agent(eves_team, eve)
     queue(agent=other)
     assert work.claim(Trial, trial.pk)
-    assert not due(Trial.objects.filter(state="queued")).exists()
+    assert not startable_trials(Trial.objects.filter(state="queued")).exists()
     work.run(KIND, other.trial.pk)
     assert played == []
 
@@ -211,7 +211,7 @@ def test_a_newer_ready_version_ends_the_trial_of_the_older_one(
     trial: Trial, played: list[str], bobs_team: Team, bob: User, client_of: Any
 ) -> None:
     work.run(KIND, trial.pk)
-    checked(uploaded(bobs_team, bob), {"verdict": "rejected"})
+    complete_check(upload_agent(bobs_team, bob), {"verdict": "rejected"})
     work.run(KIND, trial.pk)
     assert len(played) == 2, "a rejected version takes nobody's place"
     ready_agent(bobs_team, bob)
@@ -271,7 +271,7 @@ def test_a_rejected_version_gets_no_trial(
     bobs_team: Team, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("pacman_engine.check.check_agent", lambda *a, **b: {"verdict": "rejected"})
-    work.run(checks.KIND, uploaded(bobs_team, bob).check_row.pk)
+    work.run(checks.KIND, upload_agent(bobs_team, bob).check_row.pk)
     assert Check.objects.get().state == "done"
     assert not Trial.objects.exists()
 
@@ -292,6 +292,6 @@ def test_trials_can_be_disabled(
     bobs_team: Team, bob: User, settings: Any, runtime_image: Any
 ) -> None:
     settings.WHOLE_MATCHES = False
-    agent = uploaded(bobs_team, bob)
+    agent = upload_agent(bobs_team, bob)
     work.run(checks.KIND, agent.check_row.pk)
     assert not Trial.objects.exists()

@@ -18,10 +18,10 @@ from django.utils.html import escape
 from tests.tournament.pipeline.submissions.uploads import (
     READY,
     SOURCE,
-    checked,
-    form,
+    complete_check,
     ready_agent,
-    uploaded,
+    upload_agent,
+    upload_form,
     zipped,
 )
 from tournament.core.background import work
@@ -30,7 +30,7 @@ from tournament.core.files import store
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check
 from tournament.pipeline.submissions import uploads
-from tournament.pipeline.submissions.uploads import WAIT_FOR_CHECK, check_quota, shown_filename
+from tournament.pipeline.submissions.uploads import WAIT_FOR_CHECK, check_quota, display_filename
 from tournament.web.agents.views.uploads import NO_TEAM
 
 pytestmark = pytest.mark.django_db
@@ -44,7 +44,7 @@ def client(client_of: Any, bob: User, bobs_team: Any) -> Any:
 def test_an_upload_becomes_the_next_version_and_its_check_is_queued(
     client: Any, bob: User, bobs_team: Any
 ) -> None:
-    response = client.post("/my-team/upload/", form())
+    response = client.post("/my-team/upload/", upload_form())
     agent = Agent.objects.get()
     assert response.url == f"/agents/{agent.pk}/"
     assert (agent.version, agent.state, agent.uploaded_by) == (1, "checking", bob)
@@ -58,14 +58,14 @@ def test_the_check_is_woken_after_the_commit(
     woken: list[tuple[str, int]] = []
     monkeypatch.setattr(work, "wake", lambda kind, pk: woken.append((kind, pk)))
     with django_capture_on_commit_callbacks(execute=True):
-        client.post("/my-team/upload/", form())
+        client.post("/my-team/upload/", upload_form())
         assert woken == []
     assert woken == [("checks", Check.objects.get().pk)]
 
 
 def test_every_version_is_kept_with_its_own_content(bob: User, bobs_team: Any) -> None:
     first = ready_agent(bobs_team, bob)
-    second = checked(uploaded(bobs_team, bob, SOURCE + b"# better\n"), READY)
+    second = complete_check(upload_agent(bobs_team, bob, SOURCE + b"# better\n"), READY)
     assert [first.version, second.version] == [1, 2]
     for agent, expected in ((first, SOURCE), (second, SOURCE + b"# better\n")):
         content = zipfile.ZipFile(io.BytesIO(store.get(agent.sha256))).read("myTeam.py")
@@ -81,9 +81,11 @@ def test_the_source_is_downloaded_as_a_zip(client: Any, bob: User, bobs_team: An
 
 
 def test_a_json_upload_request_gets_a_json_response(client: Any) -> None:
-    bad = client.post("/my-team/upload/", form(b"", "x.py"), headers={"Accept": "application/json"})
+    bad = client.post(
+        "/my-team/upload/", upload_form(b"", "x.py"), headers={"Accept": "application/json"}
+    )
     assert (bad.status_code, "is empty" in bad.json()["error"]) == (422, True)
-    good = client.post("/my-team/upload/", form(), headers={"Accept": "application/json"})
+    good = client.post("/my-team/upload/", upload_form(), headers={"Accept": "application/json"})
     assert good.status_code == 201
     assert good.json() == {"location": f"/agents/{Agent.objects.get().pk}/"}
 
@@ -105,7 +107,7 @@ def test_a_json_upload_request_gets_a_json_response(client: Any) -> None:
 def test_a_bad_upload_is_rejected_with_a_reason_and_not_stored(
     client: Any, data: bytes, name: str, words: str
 ) -> None:
-    response = client.post("/my-team/upload/", form(data, name))
+    response = client.post("/my-team/upload/", upload_form(data, name))
     assert response.status_code == 422
     assert words in response.content.decode()
     assert not Agent.objects.exists()
@@ -115,25 +117,29 @@ SEVERAL = zipped({"a/myTeam.py": SOURCE, "b/myTeam.py": SOURCE, "readme.txt": b"
 
 
 def test_the_user_chooses_the_main_file_if_there_are_several(client: Any) -> None:
-    asked = client.post("/my-team/upload/", form(SEVERAL, "t.zip"))
+    asked = client.post("/my-team/upload/", upload_form(SEVERAL, "t.zip"))
     assert asked.status_code == 422
     assert '<option value="b/myTeam.py">b/myTeam.py</option>' in asked.text
-    agent = client.post("/my-team/upload/", form(SEVERAL, "t.zip", main="b/myTeam.py"), follow=True)
+    agent = client.post(
+        "/my-team/upload/", upload_form(SEVERAL, "t.zip", main="b/myTeam.py"), follow=True
+    )
     assert re.search(r"Main file: <[^>]*>b/myTeam.py<", agent.text)
 
 
 def test_a_json_response_lists_the_candidate_main_files(client: Any) -> None:
     json = {"Accept": "application/json"}
-    asked = client.post("/my-team/upload/", form(SEVERAL, "t.zip"), headers=json).json()
+    asked = client.post("/my-team/upload/", upload_form(SEVERAL, "t.zip"), headers=json).json()
     assert asked["choices"] == ["a/myTeam.py", "b/myTeam.py"]
-    gone = client.post("/my-team/upload/", form(SEVERAL, "t.zip", main="c.py"), headers=json).json()
+    gone = client.post(
+        "/my-team/upload/", upload_form(SEVERAL, "t.zip", main="c.py"), headers=json
+    ).json()
     assert "no file named 'c.py'" in gone["error"]
     assert gone["choices"] == ["a/myTeam.py", "b/myTeam.py"]
 
 
 def test_the_report_lists_ignored_files(client: Any) -> None:
     data = zipped({"myTeam.py": SOURCE, "Report.docx": b"PK\3\4"})
-    report = client.post("/my-team/upload/", form(data, "t.zip"), follow=True)
+    report = client.post("/my-team/upload/", upload_form(data, "t.zip"), follow=True)
     (warning,) = Agent.objects.get().check_row.report["warnings"]
     assert "Report.docx" in warning
     assert escape(warning) in report.text
@@ -142,14 +148,14 @@ def test_the_report_lists_ignored_files(client: Any) -> None:
 def test_many_imported_python_2_files_do_not_fill_the_report(client: Any) -> None:
     source = SOURCE + b"".join(b"\nimport old%d" % n for n in range(9))
     data = zipped({"myTeam.py": source, **{f"old{n}.py": b"print 'x'" for n in range(9)}})
-    client.post("/my-team/upload/", form(data, "t.zip"))
+    client.post("/my-team/upload/", upload_form(data, "t.zip"))
     warnings = Check.objects.get().report["warnings"]
     assert len(warnings) == 6
     assert warnings[-1].startswith("4 more notes")
 
 
 def test_an_upload_without_consent_is_rejected(client: Any) -> None:
-    response = client.post("/my-team/upload/", {**form(), "consent": ""})
+    response = client.post("/my-team/upload/", {**upload_form(), "consent": ""})
     assert response.status_code == 422
     assert response.context["upload"].has_error("consent", "required")
     assert "allow the site to run your code" in response.text
@@ -175,10 +181,10 @@ def test_a_missing_file_is_reported(client: Any) -> None:
 
 def test_a_file_over_the_size_limit_is_rejected(client: Any, settings: Any) -> None:
     settings.UPLOAD_MAX_BYTES = 100_000
-    response = client.post("/my-team/upload/", form(b"#" * 100_001))
+    response = client.post("/my-team/upload/", upload_form(b"#" * 100_001))
     assert response.status_code == 422
     assert "larger than 0.1 MB" in response.content.decode()
-    assert client.post("/my-team/upload/", form(SOURCE + b"#" * 90_000)).status_code == 302
+    assert client.post("/my-team/upload/", upload_form(SOURCE + b"#" * 90_000)).status_code == 302
 
 
 def test_uploads_per_hour_are_limited(bob: User, bobs_team: Any, settings: Any) -> None:
@@ -188,9 +194,9 @@ def test_uploads_per_hour_are_limited(bob: User, bobs_team: Any, settings: Any) 
         clock.shift(timedelta(minutes=20))
         ready_agent(bobs_team, bob)
         with pytest.raises(Refusal, match="again in 41 min"):
-            uploaded(bobs_team, bob)
+            upload_agent(bobs_team, bob)
         clock.shift(timedelta(minutes=40, seconds=1))
-        assert uploaded(bobs_team, bob).version == 3
+        assert upload_agent(bobs_team, bob).version == 3
 
 
 def test_each_team_has_its_own_quota(
@@ -202,12 +208,12 @@ def test_each_team_has_its_own_quota(
 
 
 def test_a_team_has_one_check_at_a_time(client: Any, bob: User, bobs_team: Any) -> None:
-    agent = uploaded(bobs_team, bob)
-    response = client.post("/my-team/upload/", form())
+    agent = upload_agent(bobs_team, bob)
+    response = client.post("/my-team/upload/", upload_form())
     assert response.status_code == 422
     assert WAIT_FOR_CHECK in response.content.decode()
-    checked(agent, READY)
-    assert client.post("/my-team/upload/", form()).status_code == 302
+    complete_check(agent, READY)
+    assert client.post("/my-team/upload/", upload_form()).status_code == 302
 
 
 def test_two_uploads_at_the_same_moment_leave_one_check(
@@ -217,32 +223,32 @@ def test_two_uploads_at_the_same_moment_leave_one_check(
 
     def overtaken(*args: Any) -> Any:
         monkeypatch.setattr(uploads, "read_upload", real)
-        uploaded(bobs_team, bob)
+        upload_agent(bobs_team, bob)
         return real(*args)
 
     monkeypatch.setattr(uploads, "read_upload", overtaken)
     with pytest.raises(Refusal, match="still being checked"):
-        uploaded(bobs_team, bob)
+        upload_agent(bobs_team, bob)
     assert [agent.version for agent in Agent.objects.all()] == [1]
 
 
 def test_a_server_error_in_a_check_does_not_block_the_next_upload(
     bob: User, bobs_team: Any
 ) -> None:
-    check = work.claim(Check, uploaded(bobs_team, bob).check_row.pk)
+    check = work.claim(Check, upload_agent(bobs_team, bob).check_row.pk)
     assert check is not None
-    work.fail(check, "the disk is full", for_good=True)
-    assert uploaded(bobs_team, bob).version == 2
+    work.fail(check, "the disk is full", permanent=True)
+    assert upload_agent(bobs_team, bob).version == 2
 
 
 def test_a_user_without_a_team_is_asked_to_create_one(client_of: Any, vic: User) -> None:
-    response = client_of(vic).post("/my-team/upload/", form(), follow=True)
+    response = client_of(vic).post("/my-team/upload/", upload_form(), follow=True)
     assert NO_TEAM in response.content.decode()
 
 
 def test_a_json_upload_without_a_team_gets_an_error(client_of: Any, vic: User) -> None:
     headers = {"Accept": "application/json"}
-    response = client_of(vic).post("/my-team/upload/", form(), headers=headers)
+    response = client_of(vic).post("/my-team/upload/", upload_form(), headers=headers)
     assert response.status_code == 422
     assert NO_TEAM in response.json()["error"]
 
@@ -252,12 +258,12 @@ def test_a_form_rendered_for_another_user_is_rejected(
 ) -> None:
     page = client_of(eve).get("/my-team/").text
     [sender] = re.findall(r'name="sender" value="([^"]+)"', page)
-    response = client.post("/my-team/upload/", form(sender=sender))
+    response = client.post("/my-team/upload/", upload_form(sender=sender))
     assert response.status_code == 422
     assert "signed in as bob, in the team Night Owls." in response.text
     assert not Agent.objects.exists()
     [sender] = re.findall(r'name="sender" value="([^"]+)"', response.text)
-    assert client.post("/my-team/upload/", form(sender=sender)).status_code == 302
+    assert client.post("/my-team/upload/", upload_form(sender=sender)).status_code == 302
 
 
 def test_uploading_two_files_is_rejected_with_advice(client: Any) -> None:
@@ -268,7 +274,7 @@ def test_uploading_two_files_is_rejected_with_advice(client: Any) -> None:
 
 
 def test_a_signed_out_user_learns_that_nothing_was_saved(bobs_team: Any) -> None:
-    response = Client().post("/my-team/upload/", form(), follow=True)
+    response = Client().post("/my-team/upload/", upload_form(), follow=True)
     assert response.redirect_chain[-1][0] == "/accounts/sign-in/?next=/my-team/"
     assert "signed out, so nothing was saved" in response.text
 
@@ -276,7 +282,7 @@ def test_a_signed_out_user_learns_that_nothing_was_saved(bobs_team: Any) -> None
 def test_an_expired_form_links_back_to_the_team_page(bob: User, bobs_team: Any) -> None:
     browser = Client(enforce_csrf_checks=True)
     browser.force_login(bob)
-    response = browser.post("/my-team/upload/", form(csrfmiddlewaretoken="x" * 32))
+    response = browser.post("/my-team/upload/", upload_form(csrfmiddlewaretoken="x" * 32))
     assert response.status_code == 403
     assert "form has expired" in response.text
     assert 'href="/my-team/">Back to My team' in response.text
@@ -293,4 +299,4 @@ def test_an_expired_form_links_back_to_the_team_page(bob: User, bobs_team: Any) 
     ],
 )
 def test_a_displayed_file_name_is_sanitised(name: str, shown: str) -> None:
-    assert shown_filename(name) == shown
+    assert display_filename(name) == shown

@@ -36,25 +36,25 @@ def zipped(files: dict[str, bytes]) -> bytes:
     return buffer.getvalue()
 
 
-def form(data: bytes = SOURCE, name: str = "myTeam.py", **more: Any) -> dict[str, Any]:
+def upload_form(data: bytes = SOURCE, name: str = "myTeam.py", **more: Any) -> dict[str, Any]:
     """Return the POST data of the upload form."""
     return {"file": SimpleUploadedFile(name, data), "consent": "on", **more}
 
 
-def uploaded(team: Team, user: User, data: bytes = SOURCE) -> Agent:
+def upload_agent(team: Team, user: User, data: bytes = SOURCE) -> Agent:
     """Upload a submission and return it, with its check still queued."""
     return upload(team=team, user=user, filename="myTeam.py", data=data)
 
 
-def checked(agent: Agent, report: dict[str, Any]) -> Agent:
+def complete_check(agent: Agent, report: dict[str, Any]) -> Agent:
     """Finish the submission's check with `report`, and return the submission."""
     check = work.claim(Check, agent.check_row.pk)
     assert check is not None
     work.finish(check, report=report)
-    checks.decide(agent=agent, verdict=report["verdict"])
+    checks.apply_verdict(agent=agent, verdict=report["verdict"])
     return agent
 
 
 def ready_agent(team: Team, user: User) -> Agent:
     """Upload a submission, mark its check as passed, and return the submission."""
-    return checked(uploaded(team, user), READY)
+    return complete_check(upload_agent(team, user), READY)

@@ -15,8 +15,8 @@ from django.db import transaction
 from django.utils import timezone
 
 from tests.conftest import PASSWORD
-from tests.tournament.factories import enter, finish, make_teams, make_tournament
-from tests.tournament.pipeline.real_tournament import started
+from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
+from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.pipeline.submissions.uploads import ready_agent
 from tournament.classroom.teams import membership
 from tournament.domain.agents.models import Invitation, Membership
@@ -65,7 +65,7 @@ def test_everybody_is_listed_with_their_team(owls, eve, client_of, ada):
 def test_a_tournament_export_lists_the_rank_of_each_person(owls, eves_team, eve, client_of, ada):
     ready_agent(eves_team, eve)
     cup = make_tournament(state=TournamentState.RUNNING)
-    finish(enter(cup, [owls, eves_team])[0])
+    finish_job(enter_teams(cup, [owls, eves_team])[0])
     url = f"{cup.get_absolute_url()}people.csv"
     rows = table(client_of(ada).get(url))
     assert {row["user"] for row in rows} == {"bob", "vic", "eve"}
@@ -77,7 +77,7 @@ def test_results_stay_with_the_people_who_were_members_at_the_start(
     owls, eves_team, bob, vic, eve, make_user, client_of, ada
 ):
     ready_agent(eves_team, eve)
-    cup = started([owls, eves_team])
+    cup = started_tournament([owls, eves_team])
     membership.leave(user=bob)
     membership.leave(user=eve)
     membership.join(team=eves_team, user=bob)
@@ -95,7 +95,7 @@ def test_the_migration_infers_the_participants_of_old_entries(
     owls, eves_team, bob, vic, eve, make_user
 ):
     ready_agent(eves_team, eve)
-    cup = started([owls, eves_team])
+    cup = started_tournament([owls, eves_team])
     new = make_user("new")
     membership.leave(user=bob)  # he has uploaded a submission
     membership.leave(user=vic)  # she has not, but she accepted an invitation
@@ -113,7 +113,7 @@ def test_the_migration_infers_the_participants_of_old_entries(
 
 def test_only_instructors_can_download_the_people_export(owls, client_of, bob, anonymous):
     cup = make_tournament(state=TournamentState.RUNNING)
-    finish(enter(cup, [owls, *make_teams(1)])[0])
+    finish_job(enter_teams(cup, [owls, *make_teams(1)])[0])
     url = f"{cup.get_absolute_url()}people."
     for form in ("csv", "json"):
         assert client_of(bob).get(url + form).status_code == 403

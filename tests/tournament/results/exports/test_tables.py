@@ -18,7 +18,13 @@ from django.urls import reverse
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.tournament.factories import enter, finish, make_teams, make_tournament, season
+from tests.tournament.factories import (
+    enter_teams,
+    finish_job,
+    make_played_tournament,
+    make_teams,
+    make_tournament,
+)
 from tournament.core.database.transactions import snapshot
 from tournament.core.files import downloads
 from tournament.core.http.concurrency import Slots
@@ -26,7 +32,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.exports import tables
-from tournament.results.exports.tables import as_csv, harmless
+from tournament.results.exports.tables import as_csv, escape_formula
 
 pytestmark = pytest.mark.database
 
@@ -36,21 +42,21 @@ FORMULAS = ["=1+1", "+1", "-1", "@SUM(A1)", "\tx", "\rx", "=cmd|' /C calc'!A0"]
 
 @pytest.mark.parametrize("text", FORMULAS)
 def test_a_formula_is_escaped(text):
-    assert harmless(text) == f"'{text}"
+    assert escape_formula(text) == f"'{text}"
 
 
 @pytest.mark.slow
 @given(st.text())
 def test_escaping_leaves_no_formula_and_changes_nothing_else(text):
-    assert not harmless(text).startswith(("=", "+", "-", "@", "\t", "\r"))
-    assert harmless(text) in (text, f"'{text}")
+    assert not escape_formula(text).startswith(("=", "+", "-", "@", "\t", "\r"))
+    assert escape_formula(text) in (text, f"'{text}")
 
 
 @given(st.lists(st.text(st.characters(exclude_categories=["Cs"])), min_size=1, max_size=4))
 def test_any_text_round_trips_through_csv(names):
     text = "".join(as_csv([{"team": name, "score": -3} for name in names])).removeprefix("\ufeff")
     rows = list(csv.DictReader(io.StringIO(text, newline="")))
-    assert [row["team"] for row in rows] == [harmless(name) for name in names]
+    assert [row["team"] for row in rows] == [escape_formula(name) for name in names]
     assert {row["score"] for row in rows} == {"-3"}
 
 
@@ -69,7 +75,7 @@ def fetch(client, tournament, table, form):
 @pytest.mark.parametrize("name", FORMULAS[:4])
 def test_a_team_name_that_looks_like_a_formula_is_escaped_in_every_export(name, anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
-    job = finish(enter(tournament, make_teams(2))[0])
+    job = finish_job(enter_teams(tournament, make_teams(2))[0])
     job.first.team.name = name
     job.first.team.save()
     for table in TABLES:
@@ -82,7 +88,7 @@ def test_a_team_name_that_looks_like_a_formula_is_escaped_in_every_export(name, 
 @pytest.mark.django_db
 @pytest.mark.parametrize("table", TABLES)
 def test_csv_and_json_contain_the_same_rows(table, anonymous):
-    tournament = season(4)
+    tournament = make_played_tournament(4)
     rows = json.loads(fetch(anonymous, tournament, table, "json"))[table]
     text = fetch(anonymous, tournament, table, "csv").decode("utf-8-sig")
     lines = list(csv.DictReader(io.StringIO(text, newline="")))
@@ -113,7 +119,7 @@ def cells(workbook):
 @pytest.mark.django_db
 @pytest.mark.parametrize("table", TABLES)
 def test_a_workbook_contains_the_same_rows_with_typed_numbers(table, anonymous):
-    tournament = season(4)
+    tournament = make_played_tournament(4)
     Team.objects.filter(pk=tournament.entries.first().team_id).update(name="=1+1 <b>&\x01 Žoë")
     rows = json.loads(fetch(anonymous, tournament, table, "json"))[table]
     head, *found = cells(fetch(anonymous, tournament, table, "xlsx"))
@@ -127,7 +133,7 @@ def test_a_workbook_contains_the_same_rows_with_typed_numbers(table, anonymous):
 @pytest.mark.parametrize("table", TABLES)
 def test_the_queries_of_an_export_do_not_grow(table, anonymous, django_assert_max_num_queries):
     for size, name in ((3, "small"), (20, "large")):
-        tournament = season(size, name=name)
+        tournament = make_played_tournament(size, name=name)
         with django_assert_max_num_queries(8):
             fetch(anonymous, tournament, table, "json")
 
@@ -135,7 +141,7 @@ def test_the_queries_of_an_export_do_not_grow(table, anonymous, django_assert_ma
 @pytest.mark.django_db
 @pytest.mark.parametrize("path", ["secrets.csv", "jobs.xml", "jobs"])
 def test_there_are_no_other_exports(path, anonymous):
-    tournament = season(2)
+    tournament = make_played_tournament(2)
     assert anonymous.get(f"{tournament.get_absolute_url()}{path}").status_code in (301, 404)
 
 
@@ -148,23 +154,23 @@ def test_a_draft_has_no_export(anonymous, client_of, bob):
 
 @pytest.mark.django_db
 def test_a_csv_file_starts_with_a_byte_order_mark(anonymous):
-    content = fetch(anonymous, season(2), "standings", "csv")
+    content = fetch(anonymous, make_played_tournament(2), "standings", "csv")
     assert content.startswith(codecs.BOM_UTF8 + b"rank,team,")
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("table", ["jobs", "matches"])
 def test_an_export_is_the_same_for_any_batch_size(table, anonymous, monkeypatch):
-    tournament = season(5)
+    tournament = make_played_tournament(5)
     whole = fetch(anonymous, tournament, table, "json")
     for size in (1, 3, 10):
-        monkeypatch.setattr(tables, "PIECE", size)
+        monkeypatch.setattr(tables, "BATCH_SIZE", size)
         assert fetch(anonymous, tournament, table, "json") == whole
 
 
 @pytest.mark.django_db
 def test_too_many_concurrent_downloads_get_a_503(anonymous, monkeypatch):
-    url = f"{season(2).get_absolute_url()}matches.csv"
+    url = f"{make_played_tournament(2).get_absolute_url()}matches.csv"
     one = Slots(1)
     monkeypatch.setattr(downloads, "slots", lambda kind: one)
     slow = anonymous.get(url)
@@ -178,7 +184,7 @@ def test_too_many_concurrent_downloads_get_a_503(anonymous, monkeypatch):
 
 @pytest.mark.usefixtures("database_file")
 def test_a_snapshot_is_consistent_and_does_not_block_writers():
-    tournament = season(2)
+    tournament = make_played_tournament(2)
     with snapshot():
         before = Tournament.objects.get().name
         with ThreadPoolExecutor(1) as other:

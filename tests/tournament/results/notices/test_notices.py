@@ -7,9 +7,16 @@ import pytest
 from django.core.mail.backends.locmem import EmailBackend
 from django.utils import timezone
 
-from tests.tournament.factories import give_agent, make_teams
-from tests.tournament.pipeline.real_tournament import LAYOUTS, started
-from tests.tournament.simulated_term import DAY, HOUR, play_jobs, play_out, tick, told
+from tests.tournament.factories import add_agent, make_teams
+from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournament
+from tests.tournament.simulated_term import (
+    DAY,
+    HOUR,
+    notifications_of,
+    play_jobs,
+    play_to_completion,
+    tick,
+)
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
@@ -35,8 +42,8 @@ def student(clock, client_of, bob):
 
 @pytest.fixture
 def mail(student, rivals):
-    started(rivals)
-    play_out()
+    started_tournament(rivals)
+    play_to_completion()
     return NoticeMail.objects.get()
 
 
@@ -47,14 +54,16 @@ def send():
 
 @pytest.mark.database
 def test_a_team_is_notified_of_its_rank_and_the_reason(student, rivals, bob, eve, mailoutbox):
-    started([*rivals, *make_teams(2)])
+    started_tournament([*rivals, *make_teams(2)])
     play_jobs(4, crashes=rivals[:1])
-    assert (told(bob), told(eve)) == ([ERROR], [])
-    play_out(crashes=rivals[:1])
-    assert told(bob)[1:] == [
+    assert (notifications_of(bob), notifications_of(eve)) == ([ERROR], [])
+    play_to_completion(crashes=rivals[:1])
+    assert notifications_of(bob)[1:] == [
         "Your team finished 4th of 4. The same error cost you 9 matches (late.py line 35)."
     ]
-    assert told(eve) == ["Your team finished 1st of 4. Pairings: 3 won, 0 drawn, 0 lost."]
+    assert notifications_of(eve) == [
+        "Your team finished 1st of 4. Pairings: 3 won, 0 drawn, 0 lost."
+    ]
     send()
     assert [one.subject for one in mailoutbox] == [
         "Tiny cup: Submission v1 keeps forfeiting matches",
@@ -65,38 +74,40 @@ def test_a_team_is_notified_of_its_rank_and_the_reason(student, rivals, bob, eve
     assert student.get(link).status_code == 200
     page = student.get("/").text
     assert "Mark as read" in page
-    assert (told(bob)[1] in page, ERROR in page) == (True, False)
+    assert (notifications_of(bob)[1] in page, ERROR in page) == (True, False)
     assert "Mark as read" not in student.post("/my-team/notices/read/", follow=True).text
 
 
 def test_a_repeated_error_is_notified_once_per_error_and_version(rivals, bob):
     for name, line in (("a", 35), ("b", 35), ("c", 36), ("new", 35)):
         if name == "new":
-            give_agent(rivals[0])
-        started(rivals, name=name)
+            add_agent(rivals[0])
+        started_tournament(rivals, name=name)
         play_jobs(crashes=rivals[:1], line=line)
-    assert told(bob) == [ERROR, ERROR.replace("35", "36"), ERROR.replace("v1", "v2")]
+    assert notifications_of(bob) == [ERROR, ERROR.replace("35", "36"), ERROR.replace("v1", "v2")]
 
 
 @pytest.mark.parametrize(("rank", "stays_read"), [("2nd", True), ("1st", False)])
 def test_a_notification_in_the_old_wording_becomes_unread_only_if_the_result_changed(
     rivals: list[Team], bob: User, rank: str, stays_read: bool
 ) -> None:
-    tournament = started(rivals)
-    play_out(crashes=rivals[:1])
+    tournament = started_tournament(rivals)
+    play_to_completion(crashes=rivals[:1])
     stored = bob.notices.filter(key__startswith="place-")
     old = f"{rank} of 2. 3 matches were lost by one error, late.py line 35."
     stored.update(sentence=old, is_read=True)
-    with controls.changing(tournament):
+    with controls.locked_tournament(tournament):
         pass
     assert stored.get().is_read == stays_read
 
 
 def test_a_former_member_is_notified_of_the_rank_but_not_of_errors(rivals, bob):
-    started(rivals)
+    started_tournament(rivals)
     Membership.objects.filter(user=bob).delete()
-    play_out(crashes=rivals[:1])
-    assert told(bob) == ["Your team finished 2nd of 2. Pairings: 0 won, 0 drawn, 1 lost."]
+    play_to_completion(crashes=rivals[:1])
+    assert notifications_of(bob) == [
+        "Your team finished 2nd of 2. Pairings: 0 won, 0 drawn, 1 lost."
+    ]
 
 
 @pytest.mark.parametrize(
@@ -115,7 +126,9 @@ def test_an_email_waits_for_the_mail_server_and_for_public_results(mail, mailout
         send()
     clock.shift(HOUR)
     for shown_until, mails in ((HIDDEN, 0), (None, 1)):
-        controls.show(tournament=mail.notice.tournament, actor=None, shown_until=shown_until)
+        controls.set_visibility(
+            tournament=mail.notice.tournament, actor=None, shown_until=shown_until
+        )
         send()
         assert len(mailoutbox) == mails
 
@@ -140,8 +153,8 @@ def test_a_subscriber_is_reminded_of_a_deadline_once(student, rivals, clock, mai
 
 def test_deleting_a_person_clears_their_data_from_notifications_and_reasons(mail, rivals, bob, eve):
     cup = mail.notice.tournament
-    controls.drop(job=cup.jobs.get(), actor=None, reason="Wrong board")
+    controls.annul_job(job=cup.jobs.get(), actor=None, reason="Wrong board")
     extend(tournament=cup, team=rivals[0], until=None, reason="had flu", actor=None)
     delete_person(user=bob)
-    left = str([told(eve), *cup.extensions.values(), *cup.events.values()])
-    assert (told(bob), "Night Owls" in left, "flu" in left) == ([], False, False)
+    left = str([notifications_of(eve), *cup.extensions.values(), *cup.events.values()])
+    assert (notifications_of(bob), "Night Owls" in left, "flu" in left) == ([], False, False)

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from tests.tournament.results.ratings import simulation
 from tournament.results.ratings.bradley_terry import PRIOR, Fit, Strength, chances
 from tournament.results.ratings.rank_ranges import bands, matches_to_decide, ranges
-from tournament.results.ratings.scale import on_scale
+from tournament.results.ratings.scale import fit_to_scale
 
 
 def test_known_results_give_known_strengths_even_for_a_winless_team():
@@ -44,23 +44,29 @@ def test_the_fit_reproduces_each_teams_score_for_any_results(sums):
         more = wins + draws / 2 - (wins + draws + losses) * chances(apart, fit.drawing)[0]
         surprise[one], surprise[other] = surprise[one] + more, surprise[other] - more
     assert all(abs(left) < 0.05 for left in surprise.values())
-    scaled = on_scale(sums, range(4), [6], {})
+    scaled = fit_to_scale(sums, range(4), [6], {})
     assert all(isfinite(mean) and 0 < error < 6 for mean, error in scaled.strengths.values())
 
 
 def test_only_draws_give_equal_strengths():
     found = Fit({(1, 2): (0, 30, 0), (3, 4): (0, 3, 0)}).strengths
-    assert found[1].beats(found[2]) == found[1].beats(found[3]) == pytest.approx(0.5)
+    assert (
+        found[1].probability_stronger_than(found[2])
+        == found[1].probability_stronger_than(found[3])
+        == pytest.approx(0.5)
+    )
 
 
 def test_teams_that_never_met_are_not_significantly_different():
-    found = on_scale({(1, 2): (600, 200, 200), (3, 4): (400, 200, 400)}, range(5), (), {}).strengths
-    assert not found[1].surely_beats(found[3])
+    found = fit_to_scale(
+        {(1, 2): (600, 200, 200), (3, 4): (400, 200, 400)}, range(5), (), {}
+    ).strengths
+    assert not found[1].is_significantly_stronger_than(found[3])
 
 
 def test_baselines_keep_their_fixed_strengths():
-    sums, _, field = simulation.term(random.Random(2), 6, 1, baselines={-1: 0.0})
-    found = on_scale(sums, field, [-1], {-1: Strength(1.25, 0.2)})
+    sums, _, field = simulation.simulate_term(random.Random(2), 6, 1, baselines={-1: 0.0})
+    found = fit_to_scale(sums, field, [-1], {-1: Strength(1.25, 0.2)})
     assert found.strengths[-1].mean == pytest.approx(1.25)
     assert found.link > 0
 

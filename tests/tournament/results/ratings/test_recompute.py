@@ -5,20 +5,20 @@ import re
 import pytest
 from django.core.management import call_command
 
-from tests.tournament.factories import give_agent, make_teams
-from tests.tournament.pipeline.real_tournament import started
-from tests.tournament.simulated_term import HOUR, baselines, play_out, rate
-from tournament.classroom.disputes.services import rule
+from tests.tournament.factories import add_agent, make_teams
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import HOUR, make_baselines, play_to_completion, update_ratings
+from tournament.classroom.disputes.services import apply_ruling
 from tournament.core.background import work
 from tournament.domain.agents.models import Check
 from tournament.domain.tournaments.models import HIDDEN, Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.submissions.activation import choose
-from tournament.pipeline.submissions.checks import decide
+from tournament.pipeline.submissions.checks import apply_verdict
 from tournament.results.ratings import queue
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.ratings.models import Refresh, TeamRating, TournamentRating, VersionRating
-from tournament.results.ratings.selectors import NO_VERSION, NOT_PLAYED, TAKEN_OUT
+from tournament.results.ratings.selectors import NO_VERSION, NOT_PLAYED, REMOVED
 
 pytestmark = pytest.mark.usefixtures("rivals")
 
@@ -26,9 +26,9 @@ pytestmark = pytest.mark.usefixtures("rivals")
 def play_and_rate(teams, **how):
     """Play and rate a tournament of `teams`, and return it. By default, the older team wins."""
     fields = {name: how.pop(name) for name in ("counts", "rounds", "course") if name in how}
-    cup = started(teams, name=f"Night {Tournament.objects.count()}", **fields)
-    play_out(**how)
-    rate()
+    cup = started_tournament(teams, name=f"Night {Tournament.objects.count()}", **fields)
+    play_to_completion(**how)
+    update_ratings()
     return cup
 
 
@@ -45,10 +45,10 @@ def text(client, address):
 
 
 def upload(team):
-    agent = give_agent(team, state="checking")
+    agent = add_agent(team, state="checking")
     Check.objects.create(agent=agent, state="done")
-    decide(agent=agent, verdict="ready")
-    rate()
+    apply_verdict(agent=agent, verdict="ready")
+    update_ratings()
     return agent
 
 
@@ -71,7 +71,7 @@ def test_a_fixed_version_starts_provisional_and_recovers_in_one_tournament(rival
         r"v2 \+\d+: 99% chance that it is stronger than v1 .* has no forfeits.*36 forfeits", page
     )
     choose(agent=owls.agents.get(version=1), user=bob)
-    rate()
+    update_ratings()
     assert (rating(owls).version, rating(owls).matches, rating(owls).worst) == (1, 36, 5)
 
 
@@ -83,46 +83,46 @@ def test_hidden_requeued_and_removed_results_do_not_affect_ratings(rivals):
     second = play_and_rate(field, upset=True)
     both = leaderboard_ratings()
     assert both != alone
-    controls.show(tournament=second, actor=None, shown_until=HIDDEN)
-    rate()
+    controls.set_visibility(tournament=second, actor=None, shown_until=HIDDEN)
+    update_ratings()
     assert leaderboard_ratings() == alone
-    controls.show(tournament=second, actor=None)
+    controls.set_visibility(tournament=second, actor=None)
     controls.requeue(job=second.jobs.first(), actor=None)
-    rate()
+    update_ratings()
     assert leaderboard_ratings() == alone
-    play_out(upset=True)
+    play_to_completion(upset=True)
     play_and_rate(field, counts=False)
     assert leaderboard_ratings() == both
-    controls.take_out(entry=second.entries.last(), state="disqualified", reason="", actor=None)
-    rate()
+    controls.remove_entry(entry=second.entries.last(), state="disqualified", reason="", actor=None)
+    update_ratings()
     assert sorted(rating(team).matches for team in field) == [6, 9, 9]
 
 
 def test_identical_matches_count_once_and_rulings_are_applied(rivals):
     first = play_and_rate(rivals)
-    started(rivals)
-    play_out()
+    started_tournament(rivals)
+    play_to_completion()
     for match in Match.objects.filter(job__tournament=first):
         Match.objects.filter(number=match.number).update(fingerprint=match.fingerprint)
-    rate()
+    update_ratings()
     assert rating(rivals[0]).matches == 3
     before = rating(rivals[0]).mean
     for number, ruling in ((1, "annulled"), (2, "draw")):
         for match in Match.objects.filter(number=number):
-            rule(match=match, ruling=ruling, reason="So", actor=None)
-    rate()
+            apply_ruling(match=match, ruling=ruling, reason="So", actor=None)
+    update_ratings()
     assert rating(rivals[0]).matches == 2
     assert rating(rivals[0]).mean < before
 
 
 def test_a_baseline_anchors_the_rating_scale_across_courses(rivals, robotics):
-    (baseline,) = baselines(1)
+    (baseline,) = make_baselines(1)
     baseline.agents.update(sha256="cd" * 32)
     play_and_rate([*rivals, baseline])
     play_and_rate([*rivals, baseline], upset=True, rounds=2)
     assert (rating(baseline).points, rating(baseline).places) == (2000, "")
     rivals[1].agents.update(sha256="ef" * 32)
-    heir, newcomer = *baselines(1), *make_teams(1)
+    heir, newcomer = *make_baselines(1), *make_teams(1)
     heir.agents.update(sha256="ef" * 32)
     robotics.teams.add(heir, newcomer)
     play_and_rate([heir, newcomer], course=robotics)
@@ -131,13 +131,13 @@ def test_a_baseline_anchors_the_rating_scale_across_courses(rivals, robotics):
 
 def test_the_leaderboard_explains_every_unrated_team(rivals, make_team, make_user, anonymous):
     make_team("Idle", make_user("ida"))
-    give_agent(make_team("Late", make_user("lea")))
+    add_agent(make_team("Late", make_user("lea")))
     cup = play_and_rate(rivals)
-    controls.take_out(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
-    rate()
+    controls.remove_entry(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
+    update_ratings()
     page = text(anonymous, "/leaderboard/")
     assert "Night Owls No rated matches Not rated" in page
-    for expected in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{TAKEN_OUT}: Early Birds"):
+    for expected in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{REMOVED}: Early Birds"):
         assert expected in page
     assert "once at least two" in text(anonymous, "/leaderboard/compare/")
 
@@ -168,11 +168,11 @@ def test_every_page_with_an_interval_mentions_the_layouts(rivals, bob, client_of
 
 def test_one_worker_rates_a_course_at_a_time_and_lost_work_is_redone(rivals, clock):
     play_and_rate(rivals)
-    started(rivals)
-    play_out()
+    started_tournament(rivals)
+    play_to_completion()
     lost = work.claim(Refresh, Refresh.objects.get(state="queued").pk)
     clock.shift(HOUR / 3600)
-    queue.after_lineup(rivals[0].agents.get())
+    queue.enqueue_for_version(rivals[0].agents.get())
     work.run(queue.KIND, Refresh.objects.latest("pk").pk)
     assert rating(rivals[0]).matches == 3
     clock.shift(HOUR)
@@ -188,5 +188,5 @@ def test_migrate_computes_missing_ratings(rivals):
         model.objects.all().delete()
     Match.objects.update(fingerprint="")
     call_command("migrate", verbosity=0)
-    rate()
+    update_ratings()
     assert leaderboard_ratings() == before

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from tournament.results.standings.points import Played, Tally, tally_of
+from tournament.results.standings.points import JobResult, Tally, tally_of
 
 
-def tallies(keys: Iterable[int], jobs: Iterable[Played]) -> dict[int, Tally]:
+def tallies(keys: Iterable[int], jobs: Iterable[JobResult]) -> dict[int, Tally]:
     """Return the tally of each team in `keys`. Jobs that involve any other team are ignored."""
     table = {key: Tally() for key in keys}
     for job in jobs:

@@ -8,11 +8,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.tournament.results.standings.reference import tallies
-from tournament.results.standings.points import Place, Played, Tally, rank
+from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank
 
 jobs = st.lists(
     st.builds(
-        Played,
+        JobResult,
         first=st.integers(0, 4),
         second=st.integers(5, 9),
         outcome=st.sampled_from(["first", "second", "draw", "void"]),
@@ -25,23 +25,23 @@ jobs = st.lists(
 
 
 def places(table):
-    return [Place(key=key, tally=tally, name=f"team {key}") for key, tally in table.items()]
+    return [RankedTeam(key=key, tally=tally, name=f"team {key}") for key, tally in table.items()]
 
 
 def test_a_win_is_three_points_and_a_draw_one():
-    table = tallies([1, 2, 3], [Played(1, 2, "first", 5), Played(2, 3, "draw", 0)])
+    table = tallies([1, 2, 3], [JobResult(1, 2, "first", 5), JobResult(2, 3, "draw", 0)])
     assert [table[key].points for key in (1, 2, 3)] == [3, 1, 1]
     assert [table[key].lost for key in (1, 2, 3)] == [0, 1, 0]
 
 
 def test_a_void_job_is_worth_nothing_to_both():
-    table = tallies([1, 2], [Played(1, 2, "void", 0)])
+    table = tallies([1, 2], [JobResult(1, 2, "void", 0)])
     assert table[1] == table[2] == Tally(jobs=1, void=1)
     assert table[1].points == table[1].lost == 0
 
 
 def test_jobs_with_a_team_outside_the_table_do_not_count():
-    table = tallies([1, 2], [Played(1, 9, "first", 5), Played(2, 1, "first", 3)])
+    table = tallies([1, 2], [JobResult(1, 9, "first", 5), JobResult(2, 1, "first", 3)])
     assert table[1].jobs == 1
     assert table[1].points == 0
     assert table[2].points == 3
@@ -49,10 +49,10 @@ def test_jobs_with_a_team_outside_the_table_do_not_count():
 
 def test_ties_are_broken_by_wins_then_score_then_matches_won():
     lines = [
-        Place(key=1, tally=Tally(jobs=3, drawn=3, score=9), name="three draws"),
-        Place(key=2, tally=Tally(jobs=3, won=1, score=1), name="one win"),
-        Place(key=3, tally=Tally(jobs=3, won=1, score=2), name="one higher win"),
-        Place(key=4, tally=Tally(jobs=3, won=1, score=2, matches_won=4), name="more matches"),
+        RankedTeam(key=1, tally=Tally(jobs=3, drawn=3, score=9), name="three draws"),
+        RankedTeam(key=2, tally=Tally(jobs=3, won=1, score=1), name="one win"),
+        RankedTeam(key=3, tally=Tally(jobs=3, won=1, score=2), name="one higher win"),
+        RankedTeam(key=4, tally=Tally(jobs=3, won=1, score=2, matches_won=4), name="more matches"),
     ]
     assert [line.key for line in rank(lines)] == [4, 3, 2, 1]
     assert [line.rank for line in rank(lines)] == [1, 2, 3, 4]
@@ -60,18 +60,18 @@ def test_ties_are_broken_by_wins_then_score_then_matches_won():
 
 def test_fully_tied_teams_share_a_rank_and_are_sorted_by_name():
     lines = [
-        Place(key=1, tally=Tally(jobs=1), name="zoe"),
-        Place(key=2, tally=Tally(jobs=1), name="Abe"),
-        Place(key=3, tally=Tally(jobs=1, drawn=1), name="mid"),
+        RankedTeam(key=1, tally=Tally(jobs=1), name="zoe"),
+        RankedTeam(key=2, tally=Tally(jobs=1), name="Abe"),
+        RankedTeam(key=3, tally=Tally(jobs=1, drawn=1), name="mid"),
     ]
     ordered = rank(lines)
     assert [(line.name, line.rank) for line in ordered] == [("mid", 1), ("Abe", 2), ("zoe", 2)]
 
 
 def test_by_average_a_short_strong_season_beats_a_long_mediocre_one():
-    short = Place(key=1, tally=Tally(jobs=2, won=2), name="short")
-    long = Place(key=2, tally=Tally(jobs=20, won=9), name="long")
-    absent = Place(key=3, tally=Tally(), name="absent")
+    short = RankedTeam(key=1, tally=Tally(jobs=2, won=2), name="short")
+    long = RankedTeam(key=2, tally=Tally(jobs=20, won=9), name="long")
+    absent = RankedTeam(key=3, tally=Tally(), name="absent")
     assert [line.name for line in rank([long, short, absent], by_average=True)] == [
         "short",
         "long",

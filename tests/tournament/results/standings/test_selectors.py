@@ -5,23 +5,23 @@ from __future__ import annotations
 import pytest
 
 from tests.tournament.factories import (
+    add_agent,
     add_gifs,
-    enter,
-    finish,
-    give_agent,
-    keep,
+    enter_teams,
+    finish_job,
+    make_played_tournament,
     make_teams,
     make_tournament,
-    season,
+    store_totals,
 )
 from tests.tournament.results.standings.reference import tallies
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import EntryState, JobState, JobWinner, TournamentState
 from tournament.results.ratings.leaderboard import leaderboard
-from tournament.results.standings.points import Played
+from tournament.results.standings.points import JobResult
 from tournament.results.standings.selectors import entries_of, head_to_head, history, standings
 from tournament.results.standings.statistics import Statistics, statistics
-from tournament.web.standings.cross_table import BLOCK, blocks, cross_table
+from tournament.web.standings.cross_table import BLOCK_SIZE, blocks, cross_table
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
@@ -37,9 +37,9 @@ def cells(tournament):
 
 
 def test_standings_match_the_reference_implementation():
-    tournament = season(6, rounds=2)
+    tournament = make_played_tournament(6, rounds=2)
     played = [
-        Played(j.first_id, j.second_id, j.outcome, j.score, j.first_wins, j.second_wins)
+        JobResult(j.first_id, j.second_id, j.outcome, j.score, j.first_wins, j.second_wins)
         for j in tournament.jobs.all()
     ]
     keys = list(tournament.entries.values_list("pk", flat=True))
@@ -48,7 +48,7 @@ def test_standings_match_the_reference_implementation():
 
 def test_teams_without_a_counted_job_are_listed_with_zeros():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    enter(tournament, make_teams(3))
+    enter_teams(tournament, make_teams(3))
     assert [(line.rank, line.tally.jobs) for line in standings(tournament)] == [(1, 0)] * 3
 
 
@@ -56,8 +56,8 @@ def test_teams_without_a_counted_job_are_listed_with_zeros():
 def test_jobs_against_a_removed_team_do_not_count(state):
     tournament = make_tournament(state=TournamentState.RUNNING)
     teams = make_teams(3)
-    for job in enter(tournament, teams):
-        finish(job, JobWinner.FIRST)
+    for job in enter_teams(tournament, teams):
+        finish_job(job, JobWinner.FIRST)
     out = tournament.entries.get(team=teams[0])
     out.state = state
     out.save()
@@ -70,21 +70,21 @@ def test_jobs_against_a_removed_team_do_not_count(state):
 @pytest.mark.parametrize("state", [s for s in JobState if s != JobState.DONE])
 def test_only_done_jobs_count(state):
     tournament = make_tournament(state=TournamentState.RUNNING)
-    enter(tournament, make_teams(2))
+    enter_teams(tournament, make_teams(2))
     Job.objects.update(state=state, lease_until=tournament.started_at)
     assert [line.tally.points for line in standings(tournament)] == [0, 0]
 
 
 def test_the_standings_count_each_teams_own_faults():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    job = enter(tournament, make_teams(2))[0]
-    finish(job, JobWinner.SECOND, faults=["crash", "move_time"])
+    job = enter_teams(tournament, make_teams(2))[0]
+    finish_job(job, JobWinner.SECOND, faults=["crash", "move_time"])
     faults = {line.entry.pk: line.faults for line in standings(tournament)}
     assert faults == {job.first_id: 2, job.second_id: 0}
 
 
 def test_mirrored_cells_show_opposite_results():
-    tournament = season(5, rounds=3)
+    tournament = make_played_tournament(5, rounds=3)
     table = cells(tournament)
     mirrored = {"win": "loss", "loss": "win", "draw": "draw"}
     for (row, column), cell in table.items():
@@ -99,7 +99,7 @@ def test_mirrored_cells_show_opposite_results():
 
 def test_a_cell_shows_the_state_of_a_job_that_is_not_done_and_no_result():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    job = enter(tournament, make_teams(2))[0]
+    job = enter_teams(tournament, make_teams(2))[0]
     Job.objects.update(state=JobState.UNDECIDED)
     cell = cells(tournament)[job.first_id, job.second_id]
     assert (cell.result, cell.state, cell.job) == ("", "undecided", job)
@@ -107,12 +107,12 @@ def test_a_cell_shows_the_state_of_a_job_that_is_not_done_and_no_result():
 
 def test_a_void_job_is_shown_as_void():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    job = finish(enter(tournament, make_teams(2))[0], JobWinner.VOID)
+    job = finish_job(enter_teams(tournament, make_teams(2))[0], JobWinner.VOID)
     assert cells(tournament)[job.first_id, job.second_id].result == "void"
 
 
 def test_the_blocks_of_the_cross_table_cover_every_pair_once():
-    tournament = season(BLOCK + 3)
+    tournament = make_played_tournament(BLOCK_SIZE + 3)
     lines = standings(tournament)
     seen = []
     for row_block, *_ in blocks(len(lines)):
@@ -121,12 +121,15 @@ def test_the_blocks_of_the_cross_table_cover_every_pair_once():
             for row in table.rows:
                 pairs = zip(table.columns, row.cells, strict=True)
                 seen += [(row.line.entry.pk, c.entry.pk) for c, cell in pairs if cell and cell.job]
-    assert len(seen) == len(set(seen)) == (BLOCK + 3) * (BLOCK + 2)
-    assert [(first, last) for _, first, last in blocks(len(lines))] == [(1, BLOCK), (BLOCK + 1, 19)]
+    assert len(seen) == len(set(seen)) == (BLOCK_SIZE + 3) * (BLOCK_SIZE + 2)
+    assert [(first, last) for _, first, last in blocks(len(lines))] == [
+        (1, BLOCK_SIZE),
+        (BLOCK_SIZE + 1, 19),
+    ]
 
 
 def test_the_leaderboard_counts_finished_tournaments_that_count():
-    first = season(3, name="one")
+    first = make_played_tournament(3, name="one")
     team = first.entries.first().team
     for name, state, counts in (
         ("two", TournamentState.FINISHED, True),
@@ -135,8 +138,8 @@ def test_the_leaderboard_counts_finished_tournaments_that_count():
         ("five", TournamentState.CANCELLED, True),
     ):
         tournament = make_tournament(name, state=state, counts=counts)
-        finish(enter(tournament, [team, *make_teams(1)])[0], JobWinner.FIRST)
-        keep(tournament)
+        finish_job(enter_teams(tournament, [team, *make_teams(1)])[0], JobWinner.FIRST)
+        store_totals(tournament)
     line = next(line for line in leaderboard() if line.team == team)
     assert (line.tournaments, line.tally.jobs) == (2, 3)
     assert len(leaderboard()) == 4
@@ -146,9 +149,9 @@ def test_the_leaderboard_counts_finished_tournaments_that_count():
 def test_head_to_head_adds_up_both_sides_of_a_pair():
     tournament = make_tournament(state=TournamentState.FINISHED, rounds=2)
     ours, theirs = make_teams(2)
-    for job in enter(tournament, [ours, theirs]):
-        finish(job, JobWinner.FIRST, score=5)
-    keep(tournament)
+    for job in enter_teams(tournament, [ours, theirs]):
+        finish_job(job, JobWinner.FIRST, score=5)
+    store_totals(tournament)
     (line,) = head_to_head(ours)
     assert line.team == theirs
     assert (line.tally.jobs, line.tally.won, line.tally.lost, line.tally.score) == (2, 1, 1, 0)
@@ -158,8 +161,8 @@ def test_the_history_has_the_teams_rank_in_each_tournament():
     team = make_teams(1)[0]
     for name, outcome in (("lost", JobWinner.SECOND), ("won", JobWinner.FIRST)):
         tournament = make_tournament(name, state=TournamentState.FINISHED)
-        finish(enter(tournament, [team, *make_teams(1)])[0], outcome)
-        keep(tournament)
+        finish_job(enter_teams(tournament, [team, *make_teams(1)])[0], outcome)
+        store_totals(tournament)
     make_tournament("still a draft")
     assert [(s.entry.tournament.name, s.rank, s.teams) for s in history(entries_of(team))] == [
         ("won", 1, 2),
@@ -169,10 +172,10 @@ def test_the_history_has_the_teams_rank_in_each_tournament():
 
 def test_statistics_add_up_over_sides_ends_faults_and_layouts():
     tournament = make_tournament(state=TournamentState.RUNNING)
-    jobs = enter(tournament, make_teams(3))
-    finish(jobs[0], JobWinner.FIRST, score=6, faults=["crash"])
-    finish(jobs[1], JobWinner.SECOND, score=-3)
-    finish(jobs[2], JobWinner.DRAW, score=0)
+    jobs = enter_teams(tournament, make_teams(3))
+    finish_job(jobs[0], JobWinner.FIRST, score=6, faults=["crash"])
+    finish_job(jobs[1], JobWinner.SECOND, score=-3)
+    finish_job(jobs[2], JobWinner.DRAW, score=0)
     found = statistics(tournament)
     total = found.total
     assert (total.matches, total.moves) == (9, 360)
@@ -191,7 +194,7 @@ def test_statistics_without_matches_are_zero():
 @pytest.mark.parametrize("state", [TournamentState.FINISHED, TournamentState.RUNNING])
 def test_the_queries_do_not_grow_with_the_teams(state, django_assert_max_num_queries):
     for size, name in ((3, "small"), (20, "large")):
-        tournament = season(size, name=name, state=state)
+        tournament = make_played_tournament(size, name=name, state=state)
         add_gifs(tournament)
         with django_assert_max_num_queries(4):
             lines = standings(tournament)
@@ -209,6 +212,6 @@ def test_the_queries_do_not_grow_with_the_teams(state, django_assert_max_num_que
 
 
 def test_a_later_version_does_not_change_what_a_tournament_shows():
-    tournament = season(2)
-    give_agent(tournament.entries.first().team)
+    tournament = make_played_tournament(2)
+    add_agent(tournament.entries.first().team)
     assert {line.entry.agent.version for line in standings(tournament)} == {1}

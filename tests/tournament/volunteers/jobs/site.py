@@ -10,7 +10,7 @@ from pymw_bridge.boinc.rows import AppFile, AppVersion
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
-from tests.pymw_bridge.boinc.in_process_server import Desk
+from tests.pymw_bridge.boinc.in_process_server import InProcessServer
 from tests.pymw_bridge.boinc.scripted import LINUX, ScriptedHost
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments import master_lease
@@ -23,10 +23,10 @@ from tournament.volunteers.jobs.official import official_interface
 from tournament.volunteers.models import Device
 from tournament.volunteers.services.people import volunteer_of
 
-PATIENCE = 90.0
+STEP_TIMEOUT = 90.0
 
 
-class SiteProject(Desk):
+class SiteProject(InProcessServer):
     """The project that a `ScriptedHost` connects to, backed by the site's store and settings."""
 
     clock = staticmethod(time.time)
@@ -61,14 +61,14 @@ class DrivenMaster:
     """A site master that makes progress only while a test calls `until()`."""
 
     def __init__(self, name: str = "boinc") -> None:
-        owner = master_lease.take(interface=name, workers=1)
+        owner = master_lease.acquire(interface=name, workers=1)
         self._checker = Validator()
         if name == "official":
             interface = official_interface(workers=1, nice=0, checker=self._checker)
-            self._look = interface._inner[0].look
+            self._poll = interface._inner[0].look
         else:
             interface = volunteer_interface(name, workers=1, checker=self._checker)
-            self._look = interface.look
+            self._poll = interface.look
         self._pymw = Master(interface, remember=0)
         self.dispatcher = Dispatcher(
             pymw=self._pymw,
@@ -81,18 +81,18 @@ class DrivenMaster:
 
     def until(self, condition: Callable[[], bool], *hosts: ScriptedHost) -> None:
         """Step the master and `hosts` until `condition()` is true."""
-        end = time.monotonic() + PATIENCE
+        end = time.monotonic() + STEP_TIMEOUT
         while not condition():
             assert time.monotonic() < end, "it never came to that"
             self.dispatcher.step()
             for host in hosts:
                 host.step()
-            self._look()
-            self.dispatcher.rest(0.05)
+            self._poll()
+            self.dispatcher.wait(0.05)
 
     def leave(self) -> None:
         """Shut down the master without cancelling the work that hosts are computing."""
         self.dispatcher.abandon()
         self._pymw.leave()
         self._checker.close()
-        master_lease.leave(self._owner)
+        master_lease.release(self._owner)

@@ -6,7 +6,11 @@ import pytest
 from django.db import transaction
 
 from tests.tournament.pipeline.dispatch import faulty_workers
-from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
 from tests.tournament.volunteers.jobs.site import DrivenMaster
 from tournament.classroom.teams.membership import join
 from tournament.domain.accounts.models import Role, User
@@ -57,7 +61,7 @@ def trusted(host):
 
 
 def test_volunteers_produce_the_same_results_as_the_server(project, master):
-    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     hosts = [project.host("vera"), trusted(project.host("viktor"))]
     master.until(finished(cup), *hosts)
     theirs = digests()
@@ -65,7 +69,7 @@ def test_volunteers_produce_the_same_results_as_the_server(project, master):
     master.leave()
     for job in Job.objects.all():
         controls.requeue(job=job, actor=instructor())
-    play()
+    run_master()
     assert digests() == theirs
     assert [job.hosts for job in Job.objects.all()] == [[]]
     assert AuditEvent.objects.filter(sentence__contains="identical matches").exists()
@@ -73,7 +77,7 @@ def test_volunteers_produce_the_same_results_as_the_server(project, master):
 
 @pytest.mark.slow
 def test_two_newcomers_are_confirmed_by_the_server(project, master):
-    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     newcomers = [project.host("vera"), project.host("viktor")]
     master.until(finished(cup), *newcomers)
     server = Host.objects.get(user=None)
@@ -83,7 +87,7 @@ def test_two_newcomers_are_confirmed_by_the_server(project, master):
 
 @pytest.mark.slow
 def test_an_agent_fault_must_be_confirmed_by_the_server(project, master):
-    cup = started(enter_agents("baseline", "crasher"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "crasher"), computed_by="volunteers")
     hosts = [project.host("vera"), project.host("viktor")]
     master.until(finished(cup), *hosts)
     (job,) = Job.objects.all()
@@ -91,7 +95,7 @@ def test_an_agent_fault_must_be_confirmed_by_the_server(project, master):
 
 
 def test_a_host_that_forges_a_result_is_distrusted_and_ignored(project, master):
-    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     liar = project.host("mallory", entry=f"{faulty_workers.__name__}:swapped_winner")
     hosts = [liar, project.host("vera"), project.host("viktor")]
     master.until(lambda: liar.computed, liar)
@@ -106,7 +110,7 @@ def test_a_host_that_forges_a_result_is_distrusted_and_ignored(project, master):
 @pytest.mark.slow
 def test_a_job_computed_only_by_a_distrusted_host_is_rerun(project, master):
     """The host's results needed no second result, so distrusting the host requeues its jobs."""
-    cup = started(enter_agents("baseline", "greedy"), computed_by="trusted")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="trusted")
     host = trusted(project.host("vera"))
     Host.objects.filter(pk=host.hostid).update(consecutive_valid=10**6)
     master.until(finished(cup), host)
@@ -128,7 +132,7 @@ def test_a_job_computed_only_by_a_distrusted_host_is_rerun(project, master):
 def test_server_only_and_unsupported_jobs_are_not_sent_to_hosts(project, master, computed_by):
     if computed_by == "volunteers":
         deprecate(number=100)
-    cup = started(enter_agents("baseline", "greedy"), computed_by=computed_by)
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by=computed_by)
     host = project.host("vera")
     master.until(finished(cup), host)
     assert not Workunit.objects.exists()
@@ -138,7 +142,7 @@ def test_server_only_and_unsupported_jobs_are_not_sent_to_hosts(project, master,
 @pytest.mark.slow
 def test_the_server_plays_a_job_that_no_host_takes_in_time(project, settings):
     settings.VOLUNTEER_PATIENCE = 0.1
-    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     master = DrivenMaster("fallback")
     try:
         master.until(finished(cup))
@@ -149,7 +153,7 @@ def test_the_server_plays_a_job_that_no_host_takes_in_time(project, settings):
 
 @pytest.mark.slow
 def test_until_submissions_close_only_trusted_hosts_compute(project, master):
-    started(enter_agents("baseline", "greedy"), computed_by="deadline")
+    started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="deadline")
     stranger, friend = project.host("vera"), trusted(project.host("viktor"))
     master.until(lambda: Workunit.objects.exists(), stranger)
     master.until(lambda: friend.computed, stranger, friend)
@@ -157,8 +161,8 @@ def test_until_submissions_close_only_trusted_hosts_compute(project, master):
 
 
 def test_a_volunteer_gets_no_job_of_their_own_team(project, master):
-    teams = enter_agents("baseline", "greedy")
-    started(teams, computed_by="volunteers")
+    teams = make_builtin_teams("baseline", "greedy")
+    started_tournament(teams, computed_by="volunteers")
     player, other = project.host("vera"), project.host("viktor")
     user = User.objects.get(username="vera")
     Membership.objects.create(team=teams[0], user=user)
@@ -169,8 +173,8 @@ def test_a_volunteer_gets_no_job_of_their_own_team(project, master):
 
 @pytest.mark.slow
 def test_joining_a_team_withdraws_its_job_from_the_users_host(project, master):
-    teams = enter_agents("baseline", "greedy")
-    cup = started(teams, computed_by="trusted")
+    teams = make_builtin_teams("baseline", "greedy")
+    cup = started_tournament(teams, computed_by="trusted")
     player, other = (trusted(project.host(name)) for name in ("vera", "viktor"))
     Host.objects.filter(pk__in=[player.hostid, other.hostid]).update(consecutive_valid=10**6)
     player.slow = 10**6
@@ -183,17 +187,17 @@ def test_joining_a_team_withdraws_its_job_from_the_users_host(project, master):
 
 
 def test_a_former_member_gets_no_job_of_an_agent_they_uploaded(project, master):
-    teams = enter_agents("baseline", "greedy")
+    teams = make_builtin_teams("baseline", "greedy")
     author, other = project.host("vera"), project.host("viktor")
     teams[0].agents.update(uploaded_by=User.objects.get(username="vera"))
-    started(teams, computed_by="volunteers")
+    started_tournament(teams, computed_by="volunteers")
     master.until(lambda: other.computed, author, other)
     assert author.computed == []
 
 
 @pytest.mark.slow
 def test_a_new_master_reattaches_to_running_workunits(project, master):
-    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     hosts = [project.host("vera", slow=3), project.host("viktor", slow=3)]
     in_progress = Result.objects.filter(server_state=ServerState.IN_PROGRESS)
     master.until(lambda: in_progress.count() == 2, *hosts)
@@ -208,7 +212,7 @@ def test_a_new_master_reattaches_to_running_workunits(project, master):
 
 
 def test_a_cancelled_tournament_stops_its_hosts(project, master):
-    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     host = project.host("vera", slow=10**6)
     master.until(lambda: host.jobs, host)
     controls.cancel(tournament=cup, actor=instructor())
@@ -217,7 +221,7 @@ def test_a_cancelled_tournament_stops_its_hosts(project, master):
 
 
 def test_a_job_cancelled_while_no_master_ran_is_not_sent(project, master):
-    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     master.until(Result.objects.filter(server_state=ServerState.UNSENT).exists)
     master.leave()
     controls.cancel(tournament=cup, actor=instructor())
@@ -231,8 +235,8 @@ def test_a_job_cancelled_while_no_master_ran_is_not_sent(project, master):
 
 
 def test_a_user_who_joins_a_team_during_job_submission_gets_none_of_its_jobs(project, monkeypatch):
-    teams = enter_agents("baseline", "greedy")
-    started(teams, computed_by="volunteers")
+    teams = make_builtin_teams("baseline", "greedy")
+    started_tournament(teams, computed_by="volunteers")
     player, other = (project.host(name, slow=10**6) for name in ("vera", "viktor"))
     terms_of, joined = interface.terms_of, []
 

@@ -22,10 +22,14 @@ from pacman_engine.teams.runners.output import OutputByCall
 from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.codec import ResultDocument
-from tests.tournament.pipeline.real_tournament import enter_agents, started
+from tests.tournament.pipeline.real_tournament import make_builtin_teams, started_tournament
 from tournament.domain.tournaments.models import Job
 from tournament.pipeline.dispatch.validate import Validator
-from tournament.volunteers.jobs.output_check import MOST_BYTES, _as_played, finding_of
+from tournament.volunteers.jobs.output_check import (
+    MAX_OUTPUT_BYTES,
+    _without_hint,
+    validate_output_file,
+)
 from tournament.volunteers.jobs.validator import MatchJudge
 
 
@@ -64,7 +68,7 @@ def examine(played: Any, tmp_path: Path) -> Callable[..., Any]:
         result = copy.deepcopy(honest)
         change(result)
         (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=True, value=result)))
-        return finding_of(spec, tmp_path / "output")
+        return validate_output_file(spec, tmp_path / "output")
 
     return look
 
@@ -92,9 +96,11 @@ def test_wall_clock_time_does_not_affect_the_digest(examine):
 def test_the_wording_of_hints_does_not_affect_the_digest():
     fault = {"kind": "crash", "message": "IndexError", "hint": "Look at the list."}
     log = {"stdout": "", "fault": fault}
-    assert _as_played(log) == _as_played({**log, "fault": {**fault, "hint": "Test it first."}})
-    assert _as_played(log) != _as_played({**log, "fault": {**fault, "message": "KeyError"}})
-    assert _as_played({**log, "fault": None})["fault"] is None
+    assert _without_hint(log) == _without_hint(
+        {**log, "fault": {**fault, "hint": "Test it first."}}
+    )
+    assert _without_hint(log) != _without_hint({**log, "fault": {**fault, "message": "KeyError"}})
+    assert _without_hint({**log, "fault": None})["fault"] is None
 
 
 @pytest.mark.parametrize(
@@ -149,19 +155,19 @@ def test_an_impossible_result_is_forged(examine, forge):
 )
 def test_a_malformed_output_is_rejected(played, tmp_path, data):
     (tmp_path / "output").write_bytes(data)
-    found = finding_of(played[0], tmp_path / "output")
+    found = validate_output_file(played[0], tmp_path / "output")
     assert found.problem
     assert not found.digest
 
 
 def test_a_local_read_error_is_not_blamed_on_the_host(played, tmp_path):
     with pytest.raises(OSError, match="nowhere"):
-        finding_of(played[0], tmp_path / "nowhere")
+        validate_output_file(played[0], tmp_path / "nowhere")
 
 
 @pytest.mark.django_db
 def test_a_result_for_an_earlier_generation_of_a_job_is_valid(checker, played, tmp_path):
-    started(enter_agents("baseline", "greedy"))
+    started_tournament(make_builtin_teams("baseline", "greedy"))
     job = Job.objects.get()
     Job.objects.filter(pk=job.pk).update(spec=played[0], generation=1)
     (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=True, value=played[1])))
@@ -172,7 +178,7 @@ def test_a_result_for_an_earlier_generation_of_a_job_is_valid(checker, played, t
 
 @pytest.mark.django_db
 def test_a_crashed_validation_does_not_mark_the_result_as_forged(played, tmp_path):
-    started(enter_agents("baseline", "greedy"))
+    started_tournament(make_builtin_teams("baseline", "greedy"))
     job = Job.objects.get()
     (tmp_path / "output").write_bytes(b"")
     judge = MatchJudge(SimpleNamespace(run=lambda check, *work: _died()))
@@ -205,20 +211,20 @@ def test_the_maximum_agent_output_fits_into_a_valid_result(examine):
     assert examine(chatty).digest
     # The evidence and the match each store the fuel of every move. This short job has few moves, so
     # the maximum size of those lists is added.
-    assert len(json.dumps([calls] * 6, separators=(",", ":"))) + 6 * fuel < 0.95 * MOST_BYTES
+    assert len(json.dumps([calls] * 6, separators=(",", ":"))) + 6 * fuel < 0.95 * MAX_OUTPUT_BYTES
 
 
 def test_an_error_reported_by_a_host_is_passed_on(played, tmp_path):
     error = {"type": "JobError", "message": "The disk is full.", "traceback": ""}
     (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=False, error=error)))
-    found = finding_of(played[0], tmp_path / "output")
+    found = validate_output_file(played[0], tmp_path / "output")
     assert found.problem.endswith(": JobError: The disk is full.")
     assert not found.forged
 
 
 @pytest.mark.django_db
 def test_each_output_is_validated_against_its_own_job(checker, played, tmp_path):
-    started(enter_agents("baseline", "greedy"))
+    started_tournament(make_builtin_teams("baseline", "greedy"))
     job = Job.objects.get()
     Job.objects.filter(pk=job.pk).update(spec=played[0])
     (tmp_path / "good").write_bytes(pack_output(ResultDocument(ok=True, value=played[1])))

@@ -11,7 +11,7 @@ import pytest
 from benchmarks.load import played
 from benchmarks.load.site import Generator, MeasuredSite
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.migrated_db import give_tables
+from tests.migrated_db import copy_migrated_db
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("load")]
 
@@ -27,7 +27,7 @@ def job():
 def loaded(tmp_path_factory, job):
     """Run a closed-loop and an open-loop load, and yield the site and the measurements of both."""
     folder = tmp_path_factory.mktemp("load")
-    give_tables(folder / "var")
+    copy_migrated_db(folder / "var")
     with MeasuredSite(folder) as site:
         hosts = site.add_hosts(HOSTS)
         site.add_workunits(WORKUNITS)

@@ -4,20 +4,29 @@ from __future__ import annotations
 
 import pytest
 
-from benchmarks.load.client import Attached, BadReply, Held, Output, SimulatedClient, trusted_key
+from benchmarks.load.client import (
+    AssignedJob,
+    AttachedHost,
+    BadReply,
+    Output,
+    SimulatedClient,
+    trusted_key,
+)
 from benchmarks.load.samples import Kind, Sample, Samples, percentile
 from pymw_bridge.boinc.protocol import read_request
 from pymw_bridge.boinc.protocol.upload import HeaderReader, Upload
 
 OUTPUT = Output.of(b"what a worker computed")
-JOB = Held("pacman_0_1", "/boinc/file_upload_handler/pacman_0_1/token")
+JOB = AssignedJob("pacman_0_1", "/boinc/file_upload_handler/pacman_0_1/token")
 ACK = b"<scheduler_reply>\n<result_ack><name>%s</name></result_ack>\n%s</scheduler_reply>"
 SENT = b"<upload_url>http://127.0.0.1/boinc/file_upload_handler/pacman_7_0/t</upload_url>\n"
 
 
 @pytest.fixture
 def client():
-    return SimulatedClient(Attached(7, "ab" * 20), "http://127.0.0.1:8000/boinc/scheduler", OUTPUT)
+    return SimulatedClient(
+        AttachedHost(7, "ab" * 20), "http://127.0.0.1:8000/boinc/scheduler", OUTPUT
+    )
 
 
 def body(request):
@@ -27,7 +36,7 @@ def body(request):
 
 
 def test_a_request_reports_held_results_and_asks_for_work(client):
-    client.held = [JOB]
+    client.jobs = [JOB]
     request = read_request(body(client.scheduler_request(wanted=3)))
     assert (request.hostid, request.authenticator) == (7, "ab" * 20)
     assert (request.wants_work, request.cpu_req_instances) == (True, 3)
@@ -56,22 +65,24 @@ def test_an_upload_carries_the_output(client):
 
 
 def test_a_client_holds_what_it_was_sent(client):
-    client.held = [JOB]
-    assert client.answered(ACK % (JOB.name.encode(), SENT)) == (1, 1)
-    assert client.held == [Held("pacman_7_0", "/boinc/file_upload_handler/pacman_7_0/t")]
+    client.jobs = [JOB]
+    assert client.handle_reply(ACK % (JOB.name.encode(), SENT)) == (1, 1)
+    assert client.jobs == [AssignedJob("pacman_7_0", "/boinc/file_upload_handler/pacman_7_0/t")]
 
 
 @pytest.mark.parametrize("reply", [b"<scheduler_reply>\n</scheduler_reply>", b"", ACK[:40]])
 def test_a_reply_without_an_acknowledgement_is_a_failure(client, reply):
-    client.held = [JOB]
+    client.jobs = [JOB]
     with pytest.raises(BadReply):
-        client.answered(reply)
-    assert client.held == [JOB]
+        client.handle_reply(reply)
+    assert client.jobs == [JOB]
 
 
 def test_a_rejected_upload_is_a_failure():
     with pytest.raises(BadReply):
-        SimulatedClient.uploaded(b"<data_server_reply><status>1</status></data_server_reply>")
+        SimulatedClient.check_upload_reply(
+            b"<data_server_reply><status>1</status></data_server_reply>"
+        )
 
 
 def test_rates_are_reported_per_window_and_latencies_per_kind():
@@ -79,7 +90,7 @@ def test_rates_are_reported_per_window_and_latencies_per_kind():
     samples.add(Sample(Kind.SCHEDULER, 10.0, 10.5, reported=0, sent=4))
     samples.add(Sample(Kind.UPLOAD, 11.0, 11.25))
     samples.add(Sample(Kind.SCHEDULER, 12.0, 12.1, reported=4, sent=2))
-    figures = samples.figures(windows=3)
+    figures = samples.summary(windows=3)
     assert figures["sent"] == [4.0, 0.0, 2.0]
     assert figures["reported"] == [0.0, 0.0, 4.0]
     assert figures["latency"]["upload"] == {"median": 250.0, "p99": 250.0, "most": 250.0}

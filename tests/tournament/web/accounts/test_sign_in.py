@@ -76,7 +76,7 @@ def test_failures_from_another_ip_address_do_not_lock_a_user_out(
 def test_trying_many_usernames_from_one_ip_address_is_throttled(
     anonymous: Client, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(throttle, "SIGN_IN_PLACE", throttle.Limit("place", 3))
+    monkeypatch.setattr(throttle, "SIGN_IN_PER_IP", throttle.Limit("place", 3))
     for name in ("a", "b", "c"):
         sign_in(anonymous, name, "wrong")
     assert is_throttled(sign_in(anonymous))
@@ -101,9 +101,9 @@ def test_throttle_counters_store_only_hashes(anonymous: Client, bob: User) -> No
 def test_the_forwarded_address_is_used_only_behind_a_trusted_proxy(rf: Any, settings: Any) -> None:
     request = rf.get("/", HTTP_X_FORWARDED_FOR="6.6.6.6, 192.0.2.1", REMOTE_ADDR="127.0.0.1")
     settings.SECURE_PROXY_SSL_HEADER = None
-    assert throttle.place(request) == "127.0.0.1"
+    assert throttle.client_address(request) == "127.0.0.1"
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
-    assert throttle.place(request) == "192.0.2.1"
+    assert throttle.client_address(request) == "192.0.2.1"
 
 
 @pytest.mark.parametrize(
@@ -118,7 +118,7 @@ def test_the_forwarded_address_is_used_only_behind_a_trusted_proxy(rf: Any, sett
     ],
 )
 def test_ipv6_addresses_are_throttled_by_network_prefix(rf: Any, address: str, place: str) -> None:
-    assert throttle.place(rf.get("/", REMOTE_ADDR=address)) == place
+    assert throttle.client_address(rf.get("/", REMOTE_ADDR=address)) == place
 
 
 def test_signing_out_needs_a_post(client_of: Any, bob: User) -> None:
@@ -153,7 +153,7 @@ def test_the_reset_page_does_not_reveal_who_has_an_account(anonymous: Client, bo
 def test_reset_mails_to_one_address_are_limited(anonymous: Client, bob: User) -> None:
     for _ in range(5):
         anonymous.post("/accounts/reset/", {"email": "bob@uni.example"})
-    assert len(mail.outbox) == throttle.RESET_ADDRESS.tries
+    assert len(mail.outbox) == throttle.RESET_PER_EMAIL.tries
 
 
 def test_a_new_email_needs_the_password_and_must_be_unused(

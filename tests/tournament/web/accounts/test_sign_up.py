@@ -11,7 +11,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tournament.domain.accounts.models import Role, User
-from tournament.domain.accounts.names import MAX_USERNAME, all_seen, clean_title, clean_username
+from tournament.domain.accounts.names import (
+    MAX_USERNAME_LENGTH,
+    clean_title,
+    clean_username,
+    is_all_visible,
+)
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 VALID_FORM = {"username": "zoe", "email": "zoe@uni.example", "password": "correct horse battery"}
@@ -114,17 +119,17 @@ def test_clean_username_is_idempotent(text: str) -> None:
         return
     assert clean_username(name) == name
     assert name.isascii()
-    assert len(name) <= MAX_USERNAME
+    assert len(name) <= MAX_USERNAME_LENGTH
 
 
 @given(st.text(max_size=60))
 def test_clean_title_is_idempotent_and_returns_only_visible_characters(text: str) -> None:
     try:
-        name = clean_title(text, longest=40)
+        name = clean_title(text, max_length=40)
     except ValidationError:
         return
-    assert clean_title(name, longest=40) == name
-    assert all_seen(name)
+    assert clean_title(name, max_length=40) == name
+    assert is_all_visible(name)
     assert 1 <= len(name) <= 40
 
 

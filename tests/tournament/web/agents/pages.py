@@ -10,7 +10,7 @@ VOID = {"meta", "link", "input", "img", "br", "hr", "source", "use", "path", "ci
 LABELLED = {"input", "select", "textarea", "progress"}
 
 
-class Page(HTMLParser):
+class HtmlChecker(HTMLParser):
     """An HTML parser that lists a page's problems in `faults`."""
 
     def __init__(self, text: str) -> None:
@@ -24,26 +24,26 @@ class Page(HTMLParser):
         self.references: list[str] = []
         self.feed(text)
         self.close()
-        self._judge()
+        self._check_document()
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         values = dict(attrs)
         if len(values) != len(attrs):
             self.faults.append(f"<{tag}> has an attribute twice: {attrs}")
-        self._look_at(tag, values)
+        self._check_tag(tag, values)
         if tag not in VOID:
             self.open.append(tag)
 
     def handle_startendtag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        self._look_at(tag, dict(attrs))
+        self._check_tag(tag, dict(attrs))
 
-    def _look_at(self, tag: str, values: dict[str, str | None]) -> None:
-        self._forbid(tag, values)
-        self._note(tag, values)
+    def _check_tag(self, tag: str, values: dict[str, str | None]) -> None:
+        self._check_forbidden_markup(tag, values)
+        self._record_tag(tag, values)
         for name in ("aria-describedby", "aria-labelledby"):
             self.references += (values.get(name) or "").split()
 
-    def _forbid(self, tag: str, values: dict[str, str | None]) -> None:
+    def _check_forbidden_markup(self, tag: str, values: dict[str, str | None]) -> None:
         inline = [name for name in values if name == "style" or name.startswith("on")]
         self.faults += [f"<{tag}> has {name}, which the policy forbids" for name in inline]
         for name in ("src", "href", "action"):
@@ -54,7 +54,7 @@ class Page(HTMLParser):
         if tag == "img" and "alt" not in values:
             self.faults.append("an image has no alternative text")
 
-    def _note(self, tag: str, values: dict[str, str | None]) -> None:
+    def _record_tag(self, tag: str, values: dict[str, str | None]) -> None:
         if identity := values.get("id"):
             self.ids.append(identity)
         if tag in {"h1", "h2", "h3", "h4"}:
@@ -73,7 +73,7 @@ class Page(HTMLParser):
             while self.open.pop() != tag:
                 pass
 
-    def _judge(self) -> None:
+    def _check_document(self) -> None:
         self.faults += [f"<{tag}> is not closed" for tag in self.open]
         self.faults += [f"id {i} twice" for i in set(self.ids) if self.ids.count(i) > 1]
         if self.headings.count(1) != 1 or self.headings[:1] != [1]:

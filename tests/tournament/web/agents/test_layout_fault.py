@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from tests.tournament.pipeline.submissions.uploads import READY, checked, uploaded
+from tests.tournament.pipeline.submissions.uploads import READY, complete_check, upload_agent
 
 FAULT = {"kind": "crash", "move": 8, "message": "Positions not in grid", "traceback": []}
 
 
 def test_the_report_and_the_team_page_show_the_layout_failure(bob, bobs_team, client_of):
-    agent = checked(uploaded(bobs_team, bob), {**READY, "layout_fault": FAULT})
+    agent = complete_check(upload_agent(bobs_team, bob), {**READY, "layout_fault": FAULT})
     client = client_of(bob)
     report = client.get(agent.get_absolute_url()).text
     assert FAULT["message"] in report

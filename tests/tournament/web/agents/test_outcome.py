@@ -7,16 +7,22 @@ import re
 
 import pytest
 
-from tests.tournament.factories import enter, finish, keep, make_teams, make_tournament
+from tests.tournament.factories import (
+    enter_teams,
+    finish_job,
+    make_teams,
+    make_tournament,
+    store_totals,
+)
 from tests.tournament.pipeline.submissions.test_trials import CRASH, crashed
 from tests.tournament.pipeline.submissions.uploads import ready_agent
-from tests.tournament.web.agents.pages import Page
+from tests.tournament.web.agents.pages import HtmlChecker
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.submissions.trials import queue
-from tournament.results.agent_status import failing
+from tournament.results.agent_status import failing_ids
 
 pytestmark = pytest.mark.django_db
 READY = re.compile(r">\s*Ready\b")
@@ -41,12 +47,12 @@ def play(bobs_team, agent):
 
     def play(faults, *, state=TournamentState.FINISHED):
         tournament = make_tournament("Spring cup", state=state)
-        jobs = enter(tournament, [bobs_team, *make_teams(len(faults))])
+        jobs = enter_teams(tournament, [bobs_team, *make_teams(len(faults))])
         own = [job for job in jobs if bobs_team in (job.first.team, job.second.team)]
         for job, fault in zip(own, faults, strict=True):
-            finish(job, "second" if job.first.team == bobs_team else "first")
+            finish_job(job, "second" if job.first.team == bobs_team else "first")
             lose(job, bobs_team, fault)
-        keep(tournament)
+        store_totals(tournament)
         return tournament
 
     return play
@@ -78,7 +84,7 @@ def test_my_team_shows_the_rank_and_the_error_that_lost_matches_first(play, clie
     assert f'href="/matches/{last.pk}/#move=236"' in page
     assert '/play/?file=myTeam.py&amp;line=38">Fix line 38' in page
     assert page.index("3rd") < page.index('id="status"') < page.index("data-upload")
-    assert Page(page).faults == []
+    assert HtmlChecker(page).faults == []
 
 
 def test_errors_are_listed_most_frequent_first(play, client_of, bob):
@@ -129,11 +135,11 @@ def test_crashes_in_trial_matches_are_reported_once_with_a_replay_link(agent, cl
 def test_faults_in_annulled_jobs_are_not_counted(play, agent, client_of, bob):
     tournament = play([at_line(38)])
     Job.objects.update(annulled="The power failed.")
-    keep(tournament)
+    store_totals(tournament)
     text = plain_text(client_of(bob).get("/my-team/").text)
     assert "cost you" not in text
     assert "The power failed. Not counted" in text
-    assert failing([agent]) == set()
+    assert failing_ids([agent]) == set()
 
 
 def test_different_illegal_actions_count_as_the_same_error(play, client_of, bob):
@@ -145,4 +151,4 @@ def test_different_illegal_actions_count_as_the_same_error(play, client_of, bob)
 
 def test_one_forfeit_in_many_matches_does_not_mark_a_submission_as_failing(play, agent):
     play([at_line(38), None, None, None])
-    assert failing([agent]) == set()
+    assert failing_ids([agent]) == set()

@@ -11,8 +11,13 @@ from django.contrib.staticfiles import finders
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from tests.tournament.pipeline.submissions.uploads import READY, checked, ready_agent, uploaded
-from tests.tournament.web.agents.pages import Page
+from tests.tournament.pipeline.submissions.uploads import (
+    READY,
+    complete_check,
+    ready_agent,
+    upload_agent,
+)
+from tests.tournament.web.agents.pages import HtmlChecker
 from tournament.classroom.teams.invitations import invite
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
@@ -52,8 +57,8 @@ def names(bob: User, eve: User, vic: User, ada: User, bobs_team: Any, eves_team:
     invite(team=bobs_team, by=bob, who="vic")
     return {
         "ready": ready_agent(bobs_team, bob).pk,
-        "faulty": checked(uploaded(bobs_team, bob), FAULTY).pk,
-        "waiting": uploaded(bobs_team, bob).pk,
+        "faulty": complete_check(upload_agent(bobs_team, bob), FAULTY).pk,
+        "waiting": upload_agent(bobs_team, bob).pk,
         "foreign": ready_agent(eves_team, eve).pk,
         "invitation": "/" + mailed.link.split("/", 3)[3],
     }
@@ -74,7 +79,7 @@ def test_every_page_is_valid_html_without_inline_code(
     name: str | None, path: str, names: Any, browse: Any
 ) -> None:
     response = browse(name).get(path.format(**names))
-    assert Page(response.text).faults == []
+    assert HtmlChecker(response.text).faults == []
     assert "default-src 'self'" in response["Content-Security-Policy"]
     assert "unsafe" not in response["Content-Security-Policy"]
     assert len(response.content) < 60_000
@@ -82,7 +87,7 @@ def test_every_page_is_valid_html_without_inline_code(
 
 def test_the_html_checker_detects_problems() -> None:
     bad = '<h1>a</h1><h3 style="x">b</h2><input id="q"><img><script>1</script><a href="//x">'
-    faults = " / ".join(Page(bad).faults)
+    faults = " / ".join(HtmlChecker(bad).faults)
     for text in ("style", "</h2>", "no label", "no alternative", "script", "leaves", "left out"):
         assert text in faults
 

@@ -14,7 +14,7 @@ from pacman_engine.trial import new_trial
 from tests.pacman_engine.playback import matches
 from tests.tournament.pipeline.submissions.uploads import ready_agent
 from tournament.domain.agents.models import Agent, Trial
-from tournament.pipeline.submissions.trials import _keep
+from tournament.pipeline.submissions.trials import _store_match_files
 
 pytestmark = pytest.mark.django_db
 
@@ -27,7 +27,7 @@ def with_first_match(agent: Agent, walk: str, **log: Any) -> Agent:
     `agent`.
     """
     report = new_trial()
-    kept = _keep(matches.match({0: walk}), {Side.RED: {**TeamLog().document(), **log}})
+    kept = _store_match_files(matches.match({0: walk}), {Side.RED: {**TeamLog().document(), **log}})
     report["matches"][0] |= {"state": "played", "end": "length", "moves": 12, "score": 0, **kept}
     Trial.objects.create(agent=agent, report=report)
     return agent

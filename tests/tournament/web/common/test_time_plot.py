@@ -7,7 +7,14 @@ import pytest
 from pacman_engine.fuel import fuel_document
 from pacman_engine.teams.limits import TimeLimits
 from tournament.web.common import time_plot as time_use
-from tournament.web.common.time_plot import HEIGHT, WIDTH, TimeUse, percent, short, time_plot
+from tournament.web.common.time_plot import (
+    HEIGHT,
+    WIDTH,
+    TimeUse,
+    format_percent,
+    format_seconds,
+    time_plot,
+)
 
 SECOND = 10**10
 LIMITS = TimeLimits().document()
@@ -63,7 +70,7 @@ def test_dots_stay_inside_the_plot_and_are_limited_in_number(moves):
     for one in plot.agents:
         dots = [dot.split("h")[0].split() for dot in one.path.split("M")[1:]]
         assert all(0 <= float(x) <= WIDTH and 0 <= float(y) <= HEIGHT for x, y in dots)
-        assert len(dots) <= time_use.MOST_DOTS
+        assert len(dots) <= time_use.MAX_DOTS
 
 
 def test_thinning_never_loses_the_slowest_move():
@@ -80,7 +87,7 @@ def test_thinning_never_loses_the_slowest_move():
      (900, "900 s"), (3, "3 s")],
 )  # fmt: skip
 def test_seconds_have_a_fitting_unit(seconds, words):
-    assert short(seconds) == words
+    assert format_seconds(seconds) == words
 
 
 @pytest.mark.parametrize(
@@ -88,7 +95,7 @@ def test_seconds_have_a_fitting_unit(seconds, words):
     [(0, "0.0%"), (0.0004, "< 0.1%"), (0.0123, "1.2%"), (0.5, "50%"), (1, "100%")],
 )
 def test_shares_are_formatted_as_percentages(share, words):
-    assert percent(share) == words
+    assert format_percent(share) == words
 
 
 def test_limit_labels_are_listed_above_the_plot():

@@ -10,8 +10,8 @@ from django.template.loader import render_to_string
 
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode, format_hint
 from tournament.web.guide import loader
-from tournament.web.guide.hint_links import FAULTS, OLD_WORDING, PLACES, place_of
-from tournament.web.guide.links import address
+from tournament.web.guide.hint_links import COMMON_ERRORS, LINKS_BY_CODE, OLD_WORDING, guide_link
+from tournament.web.guide.links import site_url
 
 # Hints without a code, as they appear in reports that earlier releases stored.
 OLD_HINTS = {
@@ -90,35 +90,39 @@ OLD_WARNING = (
 
 
 def test_every_code_has_a_section_of_the_guide() -> None:
-    assert set(PLACES) == set(HintCode)
+    assert set(LINKS_BY_CODE) == set(HintCode)
 
 
-@pytest.mark.parametrize("place", sorted({*PLACES.values(), *OLD_WORDING, FAULTS}))
+@pytest.mark.parametrize("place", sorted({*LINKS_BY_CODE.values(), *OLD_WORDING, COMMON_ERRORS}))
 def test_every_link_target_exists(place: str) -> None:
     page, _, anchor = place.partition(".md#")
-    assert anchor in [section.anchor for section in loader.text(page).sections]
+    assert anchor in [section.anchor for section in loader.load_page(page).sections]
 
 
 def test_the_code_chooses_the_link_whatever_the_wording() -> None:
     text = f"{OLD_HINTS[HintCode.EMPTY_LIST]} {OLD_WARNING} [empty-list]"
     for code in HintCode:
-        assert place_of(format_hint(Hint(code, text))) == (text, address(PLACES[code]), code)
+        assert guide_link(format_hint(Hint(code, text))) == (
+            text,
+            site_url(LINKS_BY_CODE[code]),
+            code,
+        )
 
 
 @pytest.mark.parametrize("code", OLD_HINTS)
 def test_an_old_hint_leads_to_the_same_section_as_its_code(code: HintCode) -> None:
-    assert place_of(OLD_HINTS[code]) == (OLD_HINTS[code], address(PLACES[code]), None)
+    assert guide_link(OLD_HINTS[code]) == (OLD_HINTS[code], site_url(LINKS_BY_CODE[code]), None)
 
 
 @pytest.mark.parametrize("hint", ["Words of a version long gone.", "Do this. [no-such-code]"])
 def test_an_unknown_hint_leads_to_the_common_errors(hint: str) -> None:
-    assert place_of(hint) == (hint, address(FAULTS), None)
+    assert guide_link(hint) == (hint, site_url(COMMON_ERRORS), None)
 
 
 @pytest.mark.parametrize("hint", ["Check <a> first. [empty-list]", "The list can be empty: <a>"])
 def test_pages_show_a_hint_with_its_link_and_without_its_code(hint: str) -> None:
     html = render_to_string("components/hint.html", {"hint": hint})
-    assert f'href="{address(PLACES[HintCode.EMPTY_LIST])}"' in html
+    assert f'href="{site_url(LINKS_BY_CODE[HintCode.EMPTY_LIST])}"' in html
     assert "&lt;a&gt;" in html
     assert "[empty-list]" not in html
 
@@ -126,7 +130,7 @@ def test_pages_show_a_hint_with_its_link_and_without_its_code(hint: str) -> None
 @pytest.mark.parametrize("warning", ["It writes weights.json. [files-not-saved]", OLD_WARNING])
 def test_the_warning_about_written_files_links_to_training(warning: str) -> None:
     html = render_to_string("components/warning_text.html", {"warning": warning})
-    assert f'href="{address(PLACES[HintCode.FILES_NOT_SAVED])}"' in html
+    assert f'href="{site_url(LINKS_BY_CODE[HintCode.FILES_NOT_SAVED])}"' in html
     assert "weights.json" in html
     assert "[files-not-saved]" not in html
 
@@ -143,4 +147,7 @@ def test_templates_link_only_to_existing_guide_sections() -> None:
     links = re.findall(r"\{% url 'guide:text' '(\w+)' %\}#([\w-]+)", templates)
     assert len(links) > 10
     for name, anchor in links:
-        assert anchor in [section.anchor for section in loader.text(name).sections], (name, anchor)
+        assert anchor in [section.anchor for section in loader.load_page(name).sections], (
+            name,
+            anchor,
+        )

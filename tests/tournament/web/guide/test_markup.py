@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from tournament.web.guide.links import anchors
-from tournament.web.guide.markup import read
+from tournament.web.guide.markup import parse_page
 
 
 def render(markdown: str) -> str:
-    return "".join(section.html for section in read(f"# Title\n\n{markdown}").sections)
+    return "".join(section.html for section in parse_page(f"# Title\n\n{markdown}").sections)
 
 
 def test_anchors_match_githubs() -> None:

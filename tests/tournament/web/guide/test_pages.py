@@ -10,7 +10,7 @@ import pytest
 from django.contrib.staticfiles import finders
 from django.test import Client
 
-from tests.tournament.web.agents.pages import Page
+from tests.tournament.web.agents.pages import HtmlChecker
 from tournament.web.guide import loader
 from tournament.web.guide.contents import FOLDER, NAMES
 
@@ -35,7 +35,7 @@ def test_the_guide_includes_every_documentation_file() -> None:
 
 @pytest.mark.parametrize("address", PAGES)
 def test_guide_pages_are_valid_html(address: str) -> None:
-    faults = Page(page(address)).faults
+    faults = HtmlChecker(page(address)).faults
     assert [fault for fault in faults if not fault.startswith("<a> leaves the site")] == []
 
 

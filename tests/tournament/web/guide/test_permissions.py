@@ -4,18 +4,25 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.permission_matrix import Stop, to, unwalked, walk
+from tests.tournament.permission_matrix import (
+    Endpoint,
+    access_violations,
+    allow,
+    uncovered_patterns,
+)
 from tournament.domain.permissions import Audience
 
 pytestmark = pytest.mark.django_db
 
-WALK = [Stop(address, to(*Audience)) for address in ("/guide/", "/guide/search/", "/guide/api/")]
+WALK = [
+    Endpoint(address, allow(*Audience)) for address in ("/guide/", "/guide/search/", "/guide/api/")
+]
 
 
 @pytest.mark.parametrize("audience", list(Audience))
 def test_permission_matrix(audience, people, bobs_team):
-    assert walk(WALK, {}, audience, people[audience]) == []
+    assert access_violations(WALK, {}, audience, people[audience]) == []
 
 
 def test_the_permission_matrix_covers_every_url():
-    assert unwalked(WALK, "guide") == []
+    assert uncovered_patterns(WALK, "guide") == []

@@ -13,5 +13,5 @@ YARD = """\
 %%%%%%%%%%"""
 
 
-def added(name="Old yard", text=YARD):
+def make_layout(name="Old yard", text=YARD):
     return add_layout(name=name, layout=Layout.parse(text), actor=None)

@@ -11,8 +11,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from pacman_engine.layout import Layout, layout_names, load_layout
-from tests.tournament.factories import give_agent, make_tournament
-from tests.tournament.web.layouts.boards import YARD, added
+from tests.tournament.factories import add_agent, make_tournament
+from tests.tournament.web.layouts.boards import YARD, make_layout
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning.start import start_tournament
@@ -75,7 +75,7 @@ def test_an_unfair_layout_is_added_with_a_warning(client_of, ada):
     ],
 )
 def test_an_invalid_layout_is_rejected_with_a_message(client_of, ada, data, sentence):
-    added(text=YARD.replace("%  .  .  %", "%        %"))
+    make_layout(text=YARD.replace("%  .  .  %", "%        %"))
     response = client_of(ada).post(ADD, {"name": "Yard", "text": YARD, **data})
     assert response.status_code == 400
     assert sentence in response.content.decode()
@@ -95,8 +95,8 @@ def test_a_layout_is_previewed_while_it_is_edited(client_of, ada):
 
 
 def test_students_can_download_the_course_layouts(anonymous):
-    added()
-    added("Später", YARD.replace(".", "o", 1))
+    make_layout()
+    make_layout("Später", YARD.replace(".", "o", 1))
     page = anonymous.get("/layouts/").content.decode()
     assert re.findall(r'href="(/layouts/[^"]+\.lay)"', page) == [
         "/layouts/Old%20yard.lay",
@@ -113,9 +113,9 @@ def test_students_can_download_the_course_layouts(anonymous):
 def test_a_tournament_is_played_on_the_layouts_of_the_course(
     client_of, ada, bobs_team, eves_team, runtime_image
 ):
-    added()
+    make_layout()
     for team in (bobs_team, eves_team):
-        give_agent(team)
+        add_agent(team)
     url = reverse("tournaments:create")
     assert "Old yard (10\N{MULTIPLICATION SIGN}5)" in client_of(ada).get(url).content.decode()
     tournament = make_tournament(layouts=["Old yard", "meadow"])
@@ -126,7 +126,7 @@ def test_a_tournament_is_played_on_the_layouts_of_the_course(
 
 
 def test_a_layout_in_use_can_be_retired_but_not_removed(client_of, ada, anonymous):
-    row, browser = added(), client_of(ada)
+    row, browser = make_layout(), client_of(ada)
     tournament = make_tournament(layouts=["Old yard", "meadow"])
     for action in ("remove", "retire"):
         browser.post(f"/layouts/{row.pk}/{action}/")
@@ -142,19 +142,19 @@ def test_a_layout_in_use_can_be_retired_but_not_removed(client_of, ada, anonymou
 
 
 def test_an_unused_layout_can_be_removed(client_of, ada):
-    client_of(ada).post(f"/layouts/{added().pk}/remove/")
+    client_of(ada).post(f"/layouts/{make_layout().pk}/remove/")
     assert not CourseLayout.objects.exists()
 
 
 def test_only_instructors_see_which_draft_tournaments_use_a_layout(client_of, ada, anonymous):
-    added()
+    make_layout()
     make_tournament("Secret cup", layouts=["Old yard", "meadow"])
     assert "Secret cup" in client_of(ada).get("/layouts/").content.decode()
     assert "Secret cup" not in anonymous.get("/layouts/").content.decode()
 
 
 def test_all_layouts_are_preselected_for_a_new_tournament(client_of, ada):
-    added()
+    make_layout()
     page = client_of(ada).get(reverse("tournaments:create")).content.decode()
     boxes = re.findall(r'name="layouts" value="([^"]+)"[^>]* checked', page)
     assert boxes == ["Old yard", *layout_names()]

@@ -4,30 +4,40 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.permission_matrix import A, I, M, S, Stop, to, trespass, unwalked, walk
-from tests.tournament.web.layouts.boards import added
+from tests.tournament.permission_matrix import (
+    A,
+    Endpoint,
+    I,
+    M,
+    S,
+    access_violations,
+    allow,
+    cross_course_violations,
+    uncovered_patterns,
+)
+from tests.tournament.web.layouts.boards import make_layout
 from tournament.domain.permissions import Audience
 
 pytestmark = pytest.mark.django_db
 
 WALK = [
-    Stop("/layouts/", to(A, S, M, I)),
-    Stop("/layouts/all.zip", to(A, S, M, I)),
-    Stop("/layouts/Old yard.lay", to(A, S, M, I)),
-    Stop("/layouts/new/", to(I)),
-    Stop("/layouts/look/", to(I), "post"),
-    Stop("/layouts/{pk}/remove/", to(I), "post"),
+    Endpoint("/layouts/", allow(A, S, M, I)),
+    Endpoint("/layouts/all.zip", allow(A, S, M, I)),
+    Endpoint("/layouts/Old yard.lay", allow(A, S, M, I)),
+    Endpoint("/layouts/new/", allow(I)),
+    Endpoint("/layouts/look/", allow(I), "post"),
+    Endpoint("/layouts/{pk}/remove/", allow(I), "post"),
 ]
 
 
 @pytest.mark.parametrize("audience", list(Audience))
 def test_permission_matrix(audience, people, bobs_team):
-    assert walk(WALK, {"pk": added().pk}, audience, people[audience]) == []
+    assert access_violations(WALK, {"pk": make_layout().pk}, audience, people[audience]) == []
 
 
 def test_the_owner_of_another_course_has_no_access(robotics, ida, client_of):
-    assert trespass(WALK, {"pk": added().pk}, client_of(ida)) == []
+    assert cross_course_violations(WALK, {"pk": make_layout().pk}, client_of(ida)) == []
 
 
 def test_the_permission_matrix_covers_every_url():
-    assert unwalked(WALK, "layouts", pk=1) == []
+    assert uncovered_patterns(WALK, "layouts", pk=1) == []

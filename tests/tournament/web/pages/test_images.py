@@ -9,9 +9,9 @@ import re
 import pytest
 
 from pymw_bridge.interpreter.images import ImageStore
-from pymw_bridge.interpreter.labels import labelled
+from pymw_bridge.interpreter.labels import with_label
 from tests.tournament.factories import make_tournament
-from tests.tournament.web.agents.pages import Page
+from tests.tournament.web.agents.pages import HtmlChecker
 from tournament.processes.checks import check_images
 from tournament.web.pages import images
 
@@ -57,7 +57,7 @@ def test_only_existing_images_are_served(anonymous, store, settings, name):
 
 def test_the_page_shows_the_commands_and_links_to_the_image(anonymous, store):
     html = anonymous.get("/runtime/").text
-    assert Page(html).faults == []
+    assert HtmlChecker(html).faults == []
     assert f'value="{sha256_of(CONTENT)}"' in html
     assert f'href="/images/{sha256_of(CONTENT)}.wasm"' in html
     assert f"--image {sha256_of(CONTENT)[:12]}*.wasm" in html
@@ -72,7 +72,7 @@ def test_an_older_image_is_offered_while_a_tournament_is_pinned_to_it(anonymous,
 
 
 def test_the_page_shows_each_images_engine_version(anonymous, store, monkeypatch):
-    current = store.keep(labelled(CONTENT, "pacman_engine 7"))
+    current = store.keep(with_label(CONTENT, "pacman_engine 7"))
     monkeypatch.setattr(images, "current_image_or_none", lambda: current)
     make_tournament("Last year", state="finished", image=sha256_of(OLD))
     html = re.sub(r"<[^>]+>", "", anonymous.get("/runtime/").text)

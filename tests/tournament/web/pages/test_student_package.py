@@ -17,18 +17,18 @@ pytestmark = pytest.mark.django_db
 def wheel(anonymous, settings):
     """The response from the wheel URL in the `pip install` command on the *Get started* page."""
     settings.SITE_URL = "https://contest.example"
-    student_package.packed.cache_clear()
+    student_package.wheel_bytes.cache_clear()
     page = anonymous.get("/get-started/").content.decode()
     urls = set(re.findall(r"pip install (\S+\.whl)", page))
     assert len(urls) == 1
     yield anonymous.get(urls.pop().removeprefix(settings.SITE_URL))
-    student_package.packed.cache_clear()
+    student_package.wheel_bytes.cache_clear()
 
 
 def test_the_wheel_contains_the_engine_the_sandbox_and_the_command(wheel):
     with zipfile.ZipFile(io.BytesIO(b"".join(wheel.streaming_content))) as archive:
         names = set(archive.namelist())
-        scripts = archive.read(f"{student_package.INFORMATION}/entry_points.txt").decode()
+        scripts = archive.read(f"{student_package.DIST_INFO}/entry_points.txt").decode()
     assert {"pacman_engine/layouts/nightgarden.lay", "pymw_bridge/interpreter/wasm.py"} < names
     assert "pacman-engine = " in scripts
     assert student_package.WHEEL in wheel["Content-Disposition"]

@@ -14,7 +14,7 @@ from pacman_engine.layout import load_layout
 from pacman_engine.practice import practise
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
-from tests.tournament.factories import enter, finish, give_agent, make_tournament
+from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Tournament
@@ -36,9 +36,9 @@ def replay():
 def match(replay, bobs_team, eves_team):
     """A match of a finished tournament, in which Bob's team played red."""
     for team, archive in zip((bobs_team, eves_team), TEAMS, strict=True):
-        give_agent(team)
+        add_agent(team)
         team.agents.update(sha256=store.put(archive.to_zip()))
-    job = finish(enter(make_tournament(state="running"), [bobs_team, eves_team])[0])
+    job = finish_job(enter_teams(make_tournament(state="running"), [bobs_team, eves_team])[0])
     Tournament.objects.update(state="finished")
     job.matches.update(replay_sha256=store.put(json.dumps(replay).encode()))
     return job.matches.first()
@@ -114,7 +114,10 @@ def test_verifying_an_old_match_uses_both_the_current_and_its_own_image(
 )
 def test_the_plan_explains_why_a_browser_cannot_rerun_a_match(replay, ada, change, reason):
     evidence = {**replay["evidence"], "runtime": replay["evidence"]["runtime"] | change}
-    assert reason in match_verification.plan({**replay, "evidence": evidence}, [], ada)["reason"]
+    assert (
+        reason
+        in match_verification.verification_plan({**replay, "evidence": evidence}, [], ada)["reason"]
+    )
 
 
 def test_the_csp_allows_wasm_only_where_needed_and_gives_guests_no_network(match, anonymous):

@@ -8,11 +8,11 @@ import pytest
 from django.urls import reverse
 
 from pacman_engine.match_log import TeamLog
-from pacman_engine.playback import as_json, film_of
+from pacman_engine.playback import as_json, build_playback
 from pacman_engine.replay import parse_replay
 from tests.pacman_engine.playback import matches
-from tests.tournament.factories import enter, finish, give_agent, make_tournament
-from tests.tournament.permission_matrix import A, I, M, O, S, Stop, T, to, walk
+from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
+from tests.tournament.permission_matrix import A, Endpoint, I, M, O, S, T, access_violations, allow
 from tournament.core.files import store
 from tournament.domain.permissions import Audience
 
@@ -30,8 +30,8 @@ def match(bobs_team, make_team):
     """The second match of a pairing, in which Bob's team played blue."""
     teams = [bobs_team, make_team("Larks")]
     for team in teams:
-        give_agent(team)
-    job = finish(enter(make_tournament(state="running"), teams)[0])
+        add_agent(team)
+    job = finish_job(enter_teams(make_tournament(state="running"), teams)[0])
     is_first = job.first.team == bobs_team
     logs = [
         store.put(json.dumps([log_with_output(w)] * 3).encode()) for w in ("of bob", "of larks")
@@ -46,24 +46,24 @@ def match(bobs_team, make_team):
 
 
 WALK = [
-    Stop("/matches/{match}/", to(A, S, M, I)),
-    Stop("/matches/{match}/film.json", to(A, S, M, I)),
-    Stop("/matches/{match}/replay.json", to(A, S, M, I)),
-    Stop("/matches/{match}/notes-blue.json", to(M, T, I)),
-    Stop("/matches/{match}/notes-red.json", to(T, I)),
-    Stop("/matches/{match}/picture/", to(I), "post"),
+    Endpoint("/matches/{match}/", allow(A, S, M, I)),
+    Endpoint("/matches/{match}/film.json", allow(A, S, M, I)),
+    Endpoint("/matches/{match}/replay.json", allow(A, S, M, I)),
+    Endpoint("/matches/{match}/notes-blue.json", allow(M, T, I)),
+    Endpoint("/matches/{match}/notes-red.json", allow(T, I)),
+    Endpoint("/matches/{match}/picture/", allow(I), "post"),
 ]
 
 
 @pytest.mark.parametrize("audience", list(Audience))
 def test_debug_logs_are_visible_only_to_their_team_and_staff(audience, match, people):
-    assert walk(WALK, {"match": match.pk}, audience, people[audience]) == []
+    assert access_violations(WALK, {"match": match.pk}, audience, people[audience]) == []
 
 
 def test_the_playback_matches_the_replay_and_supports_etags(match, anonymous):
     url = reverse("replays:film", args=[match.pk])
     response = anonymous.get(url)
-    assert response.content == as_json(film_of(parse_replay(store.get(match.replay_sha256))))
+    assert response.content == as_json(build_playback(parse_replay(store.get(match.replay_sha256))))
     again = anonymous.get(url, headers={"If-None-Match": response["ETag"]})
     assert (again.status_code, again.content) == (304, b"")
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from tests.tournament.web.test_advice import OF_THE_SERVER
+from tests.tournament.web.test_advice import SERVER_COMMAND_OR_SETTING
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import master_lease
 from tournament.web.stalls import report
@@ -22,11 +22,11 @@ def stalls(course: Course, clock: Any) -> Callable[[], list[Stall]]:
     """
 
     def find() -> list[Stall]:
-        found = report.of_course(course)
+        found = report.course_stalls(course)
         for stall in found:
             assert stall.advice
             assert stall.hint
-            assert not OF_THE_SERVER.search(stall.sentence + stall.advice)
+            assert not SERVER_COMMAND_OR_SETTING.search(stall.sentence + stall.advice)
         return found
 
     return find
@@ -37,11 +37,11 @@ class Master:
 
     def __init__(self, clock: Any) -> None:
         self._clock = clock
-        self.owner = master_lease.take(interface="multicore", workers=1)
+        self.owner = master_lease.acquire(interface="multicore", workers=1)
 
     def idle(self, **duration: float) -> None:
         self._clock.shift(timedelta(**duration))
-        master_lease.hold(self.owner)
+        master_lease.renew(self.owner)
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ import pytest
 from django.core.management import call_command
 from django.utils import timezone
 
-from tests.tournament.factories import enter, finish, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tournament.core.background import work
 from tournament.domain.agents.models import Check, Trial
 from tournament.domain.courses.enrolment import appoint
@@ -90,8 +90,8 @@ def test_work_that_is_retried_but_never_finishes_is_reported(stalls, clock):
 
 def test_work_counts_as_waiting_only_from_when_it_is_due(stalls, clock, master):
     tournament = make_tournament(state="running")
-    [job] = enter(tournament, make_teams(2))
-    Gif.objects.create(match=finish(job).matches.first())
+    [job] = enter_teams(tournament, make_teams(2))
+    Gif.objects.create(match=finish_job(job).matches.first())
     master.idle(minutes=5)
     record_sweep()
     assert stalls() == []
@@ -105,7 +105,7 @@ def test_work_counts_as_waiting_only_from_when_it_is_due(stalls, clock, master):
 def test_a_transient_error_gives_a_warning_with_the_reason(stalls, clock):
     [check] = uploads(1)
     clock.shift(60 * MINUTE)
-    work.rest(work.claim(Check, check.pk), "The disk is full.")
+    work.back_off(work.claim(Check, check.pk), "The disk is full.")
     [stall] = stalls()
     assert "The disk is full." in stall.sentence
     assert not stall.is_error
@@ -125,5 +125,5 @@ def test_an_email_that_is_backing_off_is_not_reported(stalls, clock, course, bob
 
 def test_the_front_page_does_not_hide_failed_work(client_of, ada):
     before = client_of(ada).get("/").context["needs"]
-    work.fail(work.claim(Check, uploads(1)[0].pk), "A bug.", for_good=True)
+    work.fail(work.claim(Check, uploads(1)[0].pk), "A bug.", permanent=True)
     assert len(client_of(ada).get("/").context["needs"]) == len(before) + 1

@@ -8,15 +8,15 @@ import pytest
 from django.utils import timezone
 
 from pacman_engine import ENGINE_VERSION
-from tests.tournament.factories import enter, finish, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tests.tournament.volunteers.project import (
-    give_result,
+    make_app_version,
     make_host,
+    make_result,
+    make_returned_result,
+    make_sent_result,
     make_volunteer,
     make_workunit,
-    publish,
-    send,
-    settle,
 )
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline.dispatch import claims
@@ -34,7 +34,7 @@ APP = APPS[ENGINE_VERSION]
 def hosts(settings, clock, bob, eve):
     """The hosts of two approved volunteers. Both hosts are online and untrusted."""
     settings.PYMW_INTERFACE = "boinc"
-    publish()
+    make_app_version()
     AppVersion.objects.update(app_name=APP)
     return [make_host(make_volunteer(user).user) for user in (bob, eve)]
 
@@ -42,7 +42,7 @@ def hosts(settings, clock, bob, eve):
 @pytest.fixture
 def cup(master):
     tournament = make_tournament(state="running")
-    enter(tournament, make_teams(3))
+    enter_teams(tournament, make_teams(3))
     claims.claim_jobs(owner=master.owner, limit=10)
     return tournament
 
@@ -92,20 +92,20 @@ def test_one_volunteer_is_not_enough_and_absent_hosts_matter_only_near_the_start
 
 def test_the_shortage_of_a_running_tournament_depends_on_its_workunits(cup, hosts, bob, eve):
     workunit = workunit_of(cup, excluded=[bob.pk, eve.pk])
-    give_result(workunit)
+    make_result(workunit)
     assert shortage_of(cup) == Shortage.CONFLICT_OF_INTEREST
     workunit.excluded = [eve.pk]
     workunit.save()
     assert shortage_of(cup) is None
-    settle(workunit, hosts[0], ValidateState.INCONCLUSIVE)
+    make_returned_result(workunit, hosts[0], ValidateState.INCONCLUSIVE)
     assert shortage_of(cup) == Shortage.NO_SECOND_OWNER
-    give_result(workunit, for_trusted=True)
+    make_result(workunit, for_trusted=True)
     assert shortage_of(cup) is None
 
 
 def test_moving_a_running_tournament_requeues_only_its_unfinished_jobs(stalls, cup, client_of, ada):
-    give_result(workunit_of(cup, reach=Reach.TRUSTED))
-    finish(cup.jobs.last())
+    make_result(workunit_of(cup, reach=Reach.TRUSTED))
+    finish_job(cup.jobs.last())
     [stall] = stalls()
     assert stall.is_error
     staff, action = client_of(ada), f"{cup.get_absolute_url()}play-on-server/"
@@ -135,7 +135,7 @@ def test_a_host_shortage_is_only_a_warning_with_server_fallback(stalls, cup, set
 
 
 def test_results_that_a_host_holds_without_progress_are_reported(stalls, cup, hosts, master):
-    send(workunit_of(cup), hosts[0], ago=0.0)
+    make_sent_result(workunit_of(cup), hosts[0], ago=0.0)
     master.idle(minutes=5)
     assert stalls() == []
     master.idle(minutes=6)

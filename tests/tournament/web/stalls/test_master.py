@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from tests.tournament.factories import enter, finish, make_teams, make_tournament
+from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.practice.models import Practice
 from tournament.domain.tournaments.models import HIDDEN
@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 def running(name="Cup", teams=3):
     tournament = make_tournament(name, state="running", length=1200)
-    enter(tournament, make_teams(teams))
+    enter_teams(tournament, make_teams(teams))
     return tournament
 
 
@@ -50,8 +50,8 @@ def practice():
 
 
 def dispute():
-    [job] = enter(make_tournament(state="finished"), make_teams(2))
-    Contest.objects.create(job=finish(job))
+    [job] = enter_teams(make_tournament(state="finished"), make_teams(2))
+    Contest.objects.create(job=finish_job(job))
 
 
 ALL_WORK = [running, claimed, scheduled, starting, publication, practice, dispute]
@@ -75,7 +75,7 @@ def test_work_that_a_running_master_does_not_do_is_reported(stalls, master, queu
     [stall] = stalls()
     assert stall.is_error
     assert "start the master" not in stall.advice
-    assert report.of_site() == [stall]
+    assert report.site_stalls() == [stall]
 
 
 def test_a_paused_tournament_is_not_reported_nor_is_one_that_was_just_resumed(stalls, master):
@@ -96,7 +96,7 @@ def test_work_behind_a_tournament_that_moves_is_not_reported(stalls, master):
         [job] = claims.claim_jobs(owner=master.owner, limit=1)
         master.idle(minutes=8)
         assert stalls() == []
-        finish(job)
+        finish_job(job)
 
 
 def test_a_tournament_that_later_ones_overtake_is_reported(stalls, master):
@@ -104,7 +104,7 @@ def test_a_tournament_that_later_ones_overtake_is_reported(stalls, master):
     claims.claim_jobs(owner=master.owner, limit=10)
     master.idle(minutes=11)
     running("Later cup")
-    finish(claims.claim_jobs(owner=master.owner, limit=10)[0])
+    finish_job(claims.claim_jobs(owner=master.owner, limit=10)[0])
     [stall] = stalls()
     assert "Stuck cup" in stall.sentence
 
@@ -114,7 +114,7 @@ def test_a_slow_job_is_reported_only_beyond_the_maximum_job_duration(stalls, mas
     [job] = claims.claim_jobs(owner=master.owner, limit=1)
     for hours, expected in ((1, 0), (4, 1)):
         master.idle(hours=hours)
-        claims.show_progress(owner=master.owner, progress={job.pk: hours / 10})
+        claims.save_progress(owner=master.owner, progress={job.pk: hours / 10})
         assert len(stalls()) == expected
 
 
@@ -141,5 +141,5 @@ def test_a_course_sees_only_its_own_tournaments(stalls, clock, robotics):
     make_tournament(state="running", course=robotics)
     clock.shift(timedelta(hours=1))
     assert stalls() == []
-    [stall] = report.of_site()
+    [stall] = report.site_stalls()
     assert robotics.name in stall.sentence

@@ -8,13 +8,13 @@ import pytest
 
 from tests.tournament.factories import (
     SHA,
+    add_agent,
     add_gifs,
-    enter,
-    finish,
-    give_agent,
+    enter_teams,
+    finish_job,
+    make_played_tournament,
     make_teams,
     make_tournament,
-    season,
 )
 from tournament.domain.tournaments.states import EntryState, JobWinner, TournamentState
 from tournament.pipeline import controls
@@ -30,8 +30,8 @@ def _cells(client):
 
 def _one_job(outcome, **result):
     tournament = make_tournament(state=TournamentState.RUNNING)
-    (job,) = enter(tournament, make_teams(2))
-    finish(job, outcome, **result)
+    (job,) = enter_teams(tournament, make_teams(2))
+    finish_job(job, outcome, **result)
     return tournament
 
 
@@ -59,7 +59,7 @@ def test_a_cell_hides_the_score_difference_if_it_broke_no_tie(outcome, wins, ano
 
 
 def test_gifs_are_not_loaded_with_the_page(anonymous):
-    tournament = season(5)
+    tournament = make_played_tournament(5)
     add_gifs(tournament)
     html = anonymous.get(PAGE).content.decode()
     assert html.count("data-film") == 5 * 4
@@ -70,13 +70,13 @@ def test_gifs_are_not_loaded_with_the_page(anonymous):
 
 
 def test_a_job_without_a_gif_has_no_preview(anonymous):
-    job = season(2).jobs.get()
+    job = make_played_tournament(2).jobs.get()
     assert "data-film" not in anonymous.get(PAGE).content.decode()
     assert anonymous.get(f"/jobs/{job.pk}/film/").status_code == 404
 
 
 def test_a_full_block_of_the_cross_table_stays_under_80_kb(anonymous):
-    add_gifs(season(16))
+    add_gifs(make_played_tournament(16))
     assert len(anonymous.get(PAGE).content) < 80_000
 
 
@@ -86,12 +86,12 @@ def _live(client, **headers):
 
 def test_the_cross_table_updates_while_the_tournament_runs(anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
-    job = enter(tournament, make_teams(2))[0]
+    job = enter_teams(tournament, make_teams(2))[0]
     assert 'data-live="/tournaments/spring-cup/live/cross-table/?rows=0' in str(
         anonymous.get(PAGE).content
     )
     assert "waiting to be played" in _live(anonymous).content.decode()
-    finish(job, JobWinner.FIRST)
+    finish_job(job, JobWinner.FIRST)
     assert "won, matches 2\N{EN DASH}1" in _live(anonymous).content.decode()
     controls.finish_if_complete(tournament=tournament)
     assert "data-live" not in _live(anonymous).content.decode()
@@ -101,9 +101,9 @@ def test_the_cross_table_updates_while_the_tournament_runs(anonymous):
 def test_an_unchanged_live_table_is_served_from_cache(
     part, client_of, bob, bobs_team, anonymous, django_assert_max_num_queries
 ):
-    give_agent(bobs_team)
+    add_agent(bobs_team)
     tournament = make_tournament(state=TournamentState.RUNNING)
-    jobs = enter(tournament, [bobs_team, *make_teams(2)])
+    jobs = enter_teams(tournament, [bobs_team, *make_teams(2)])
     url, browser = f"/tournaments/spring-cup/live/{part}/", client_of(bob)
     response = browser.get(url)
     with django_assert_max_num_queries(7):
@@ -113,17 +113,17 @@ def test_an_unchanged_live_table_is_served_from_cache(
         other = anonymous.get(url)
     assert 'class="is-own"' in response.content.decode()
     assert 'class="is-own"' not in other.content.decode()
-    finish(jobs[0])
+    finish_job(jobs[0])
     assert browser.get(url, headers={"if-none-match": response["ETag"]}).status_code == 200
 
 
 def test_a_withdrawal_updates_the_table_immediately(anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
-    for job in enter(tournament, make_teams(3)):
-        finish(job)
+    for job in enter_teams(tournament, make_teams(3)):
+        finish_job(job)
     before = _live(anonymous)
     entry = tournament.entries.first()
-    controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=None)
+    controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=None)
     after = _live(anonymous, **{"if-none-match": before["ETag"]}).content.decode()
     assert entry.team.name in before.content.decode()
     assert entry.team.name not in after

@@ -6,13 +6,20 @@ import re
 
 import pytest
 
-from tests.tournament.factories import enter, finish, keep, make_teams, make_tournament, season
-from tests.tournament.simulated_term import rate
+from tests.tournament.factories import (
+    enter_teams,
+    finish_job,
+    make_played_tournament,
+    make_teams,
+    make_tournament,
+    store_totals,
+)
+from tests.tournament.simulated_term import update_ratings
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.ratings.leaderboard import leaderboard
-from tournament.web.agents.views.team import SHOWN_SEASONS
+from tournament.web.agents.views.team import TOURNAMENTS_PER_PAGE
 
 pytestmark = pytest.mark.django_db
 PAGES = ["/leaderboard/", "/leaderboard/statistics/"]
@@ -26,7 +33,7 @@ def test_without_a_tournament_the_page_shows_an_empty_state(url, anonymous):
 
 
 def test_the_leaderboard_lists_every_team_and_highlights_the_users_own(anonymous, client_of, bob):
-    season(5)
+    make_played_tournament(5)
     Membership.objects.create(team=Team.objects.first(), user=bob)
     html = client_of(bob).get("/leaderboard/").content.decode()
     assert all(team.name in html for team in Team.objects.all())
@@ -35,7 +42,7 @@ def test_the_leaderboard_lists_every_team_and_highlights_the_users_own(anonymous
 
 
 def test_the_statistics_name_every_layout(anonymous):
-    season(3)
+    make_played_tournament(3)
     html = anonymous.get("/leaderboard/statistics/").content.decode()
     assert "one" in html
     assert "No matches were forfeited." in html
@@ -43,7 +50,7 @@ def test_the_statistics_name_every_layout(anonymous):
 
 def test_the_statistics_show_computing_times(anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
-    finish(enter(tournament, make_teams(2))[0])
+    finish_job(enter_teams(tournament, make_teams(2))[0])
     Match.objects.update(seconds=1.2504)
     Match.objects.filter(number=3).update(seconds=200)
     page = f"{tournament.get_absolute_url()}statistics/"
@@ -60,7 +67,7 @@ def test_the_query_count_does_not_grow_with_the_teams(
 ):
     counts = []
     for size, name in ((3, "small"), (20, "large")):
-        season(size, name=name)
+        make_played_tournament(size, name=name)
         with django_assert_max_num_queries(12) as queries:
             anonymous.get(url)
         counts.append(len(queries))
@@ -69,8 +76,8 @@ def test_the_query_count_does_not_grow_with_the_teams(
 
 @pytest.mark.parametrize("url", ["/", "/leaderboard/"])
 def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymous):
-    season(4)
-    rate()
+    make_played_tournament(4)
+    update_ratings()
     html = anonymous.get(url).content.decode()
     shown = re.findall(r'<strong>(\d+)</strong> <span class="soft small">± \d+', html)
     assert shown == [str(line.rating.points) for line in leaderboard()]
@@ -79,19 +86,19 @@ def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymou
 
 
 def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):
-    season(4)
+    make_played_tournament(4)
     shown = re.findall(r'([\d.]+)<span class="pick-more">score', anonymous.get(PAGES[0]).text)
     assert shown == [f"{line.tally.average:.2f}" for line in leaderboard()]
 
 
 def test_a_teams_tournament_history_is_paginated(anonymous):
-    team = season(2, name="first").entries.first().team
-    for number in range(SHOWN_SEASONS):
-        keep(_played(f"night {number}", team))
+    team = make_played_tournament(2, name="first").entries.first().team
+    for number in range(TOURNAMENTS_PER_PAGE):
+        store_totals(_played(f"night {number}", team))
     first, second = (
         anonymous.get(team.get_absolute_url(), {"page": page}).content.decode() for page in (1, 2)
     )
-    assert first.count("night ") == SHOWN_SEASONS
+    assert first.count("night ") == TOURNAMENTS_PER_PAGE
     assert ">first</a>" not in first
     assert ">first</a>" in second
     assert "Page 2 of 2" in second
@@ -99,5 +106,5 @@ def test_a_teams_tournament_history_is_paginated(anonymous):
 
 def _played(name, team):
     tournament = make_tournament(name, state=TournamentState.FINISHED)
-    enter(tournament, [team])
+    enter_teams(tournament, [team])
     return tournament

@@ -16,7 +16,7 @@ def version(mean, first, last):
 
 def test_an_extreme_outlier_does_not_squash_the_other_bars():
     field = [team(1), team(0), team(-1), team(-12)]
-    *others, crasher = map(Axis.of_a_field(field).interval, field)
+    *others, crasher = map(Axis.without_outliers(field).interval, field)
     assert all(bar.length > 20 for bar in others)
     assert crasher == (0, 0, 0)
 
@@ -27,7 +27,7 @@ def test_the_history_orders_boxes_by_rating_and_time_without_label_overlap():
     latest, before, first = plot.boxes
     assert (first.x.start, first.x.end, latest.x.end) == (0, before.x.start, 100)
     assert 0 < latest.y.end < latest.y.middle < first.y.middle < first.y.start < 100
-    assert [box.has_room for box in plot.boxes] == [True, False, True]
+    assert [box.show_label for box in plot.boxes] == [True, False, True]
     assert [name for _, name in plot.baselines] == ["At 2", "At 0.01"]
     assert [change.is_sure for change in plot.changes] == [False, True, False]
 

@@ -8,7 +8,7 @@ import pytest
 from django.urls import reverse
 
 from pacman_engine.layout import layout_names
-from tests.tournament.factories import enter, give_agent, make_teams, make_tournament
+from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
@@ -41,7 +41,7 @@ def form_data(**changes):
 
 def make_ready(*teams):
     for team in teams:
-        give_agent(team)
+        add_agent(team)
 
 
 def test_an_instructor_makes_a_draft_sees_its_plan_and_starts_it(
@@ -223,7 +223,7 @@ def test_the_paused_badge_shows_no_time(anonymous):
 
 
 def test_the_settings_show_fifty_teams_on_a_page(client_of, ada):
-    enter(make_tournament(state=TournamentState.RUNNING), make_teams(51))
+    enter_teams(make_tournament(state=TournamentState.RUNNING), make_teams(51))
     counts = [
         client_of(ada).get("/tournaments/spring-cup/settings/", {"page": n}).content.count(b"/out/")
         for n in (1, 2)

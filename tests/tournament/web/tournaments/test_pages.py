@@ -8,7 +8,7 @@ import re
 import pytest
 from django.urls import reverse
 
-from tests.tournament.factories import add_gifs, make_tournament, season
+from tests.tournament.factories import add_gifs, make_played_tournament, make_tournament
 from tournament.core.files import store
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
@@ -235,7 +235,7 @@ def test_unknown_tournaments_and_jobs_are_not_found(url, anonymous):
 def test_the_queries_of_a_page_do_not_grow_with_the_tournament(
     name, client_of, ada, django_assert_max_num_queries
 ):
-    small, large = season(3, name="small"), season(25, name="large")
+    small, large = make_played_tournament(3, name="small"), make_played_tournament(25, name="large")
     add_gifs(large)
     browser = client_of(ada)
     counts = []

@@ -4,8 +4,19 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.factories import finish
-from tests.tournament.permission_matrix import A, I, M, S, Stop, T, to, trespass, unwalked, walk
+from tests.tournament.factories import finish_job
+from tests.tournament.permission_matrix import (
+    A,
+    Endpoint,
+    I,
+    M,
+    S,
+    T,
+    access_violations,
+    allow,
+    cross_course_violations,
+    uncovered_patterns,
+)
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Audience
@@ -46,27 +57,30 @@ INSTRUCTOR_ACTIONS = (
     *("/matches/{match}/picture/", f"{TOURNAMENT}publish/"),
 )
 WALK = [
-    *(Stop(path, to(A, S, M, I)) for path in PUBLIC_PAGES),
-    *(Stop(path, to(I)) for path in INSTRUCTOR_PAGES),
-    *(Stop(TOURNAMENT + page, to(T, I)) for page in STAFF_PAGES),
-    *(Stop(path, to(I), "post") for path in INSTRUCTOR_ACTIONS),
-    *(Stop(f"{TOURNAMENT}{page}/", to(I)) for page in ("settings", "extensions", "grades")),
-    *(Stop(f"{TOURNAMENT}{act}/", to(I), "post") for act in ("results", "extensions/1/withdraw")),
-    *(Stop(f"/series/{page}/", to(I)) for page in ("new", "{series}", "{series}/edit")),
-    Stop("/series/{series}/end/", to(I), "post"),
-    Stop("/calendar.ics", to(A, S, M, I)),
-    *(Stop(f"/my-team/{page}/", to(S, M, I)) for page in ("notices", "grades")),
-    Stop("/my-team/notices/read/", to(S, M, I), "post"),
-    Stop("/unsubscribe/abc/", to(A, S, M, I), "post"),
-    Stop("/instructor/emails/", to(T, I)),
-    *(Stop(f"/instructor/emails/{act}/", to(T, I), "post") for act in ("send", "dismiss")),
-    Stop("/matches/{other}/contest/", to(M, I), "post"),
-    Stop("/matches/{match}/contest/live/", to(S, M, I)),
-    Stop("/matches/{match}/ruling/", to(I), "post"),
-    Stop("/instructor/grades/", to(T, I)),
-    *(Stop(GRADING + page, to(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
-    *(Stop(GRADING + act, to(I), "post") for act in ("edit/", "publish/", "remove/")),
-    Stop("/matches/{match}/notes-{side}.json", to(M, T, I)),
+    *(Endpoint(path, allow(A, S, M, I)) for path in PUBLIC_PAGES),
+    *(Endpoint(path, allow(I)) for path in INSTRUCTOR_PAGES),
+    *(Endpoint(TOURNAMENT + page, allow(T, I)) for page in STAFF_PAGES),
+    *(Endpoint(path, allow(I), "post") for path in INSTRUCTOR_ACTIONS),
+    *(Endpoint(f"{TOURNAMENT}{page}/", allow(I)) for page in ("settings", "extensions", "grades")),
+    *(
+        Endpoint(f"{TOURNAMENT}{act}/", allow(I), "post")
+        for act in ("results", "extensions/1/withdraw")
+    ),
+    *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}", "{series}/edit")),
+    Endpoint("/series/{series}/end/", allow(I), "post"),
+    Endpoint("/calendar.ics", allow(A, S, M, I)),
+    *(Endpoint(f"/my-team/{page}/", allow(S, M, I)) for page in ("notices", "grades")),
+    Endpoint("/my-team/notices/read/", allow(S, M, I), "post"),
+    Endpoint("/unsubscribe/abc/", allow(A, S, M, I), "post"),
+    Endpoint("/instructor/emails/", allow(T, I)),
+    *(Endpoint(f"/instructor/emails/{act}/", allow(T, I), "post") for act in ("send", "dismiss")),
+    Endpoint("/matches/{other}/contest/", allow(M, I), "post"),
+    Endpoint("/matches/{match}/contest/live/", allow(S, M, I)),
+    Endpoint("/matches/{match}/ruling/", allow(I), "post"),
+    Endpoint("/instructor/grades/", allow(T, I)),
+    *(Endpoint(GRADING + page, allow(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
+    *(Endpoint(GRADING + act, allow(I), "post") for act in ("edit/", "publish/", "remove/")),
+    Endpoint("/matches/{match}/notes-{side}.json", allow(M, T, I)),
 ]
 
 
@@ -83,7 +97,7 @@ def names(job, bobs_team):
         "job": job.pk,
         "match": match.pk,
         "side": side,
-        "other": finish(without_eve).matches.first().pk,
+        "other": finish_job(without_eve).matches.first().pk,
         "series": Series.objects.create(course=cup.course, at="02:00").pk,
         "grading": Grading.objects.create(tournament=cup, for_points=1).pk,
     }
@@ -91,11 +105,11 @@ def names(job, bobs_team):
 
 @pytest.mark.parametrize("audience", list(Audience))
 def test_permission_matrix(audience, names, people):
-    assert walk(WALK, names, audience, people[audience]) == []
+    assert access_violations(WALK, names, audience, people[audience]) == []
 
 
 def test_the_owner_of_another_course_has_no_access(names, robotics, ida, client_of):
-    assert trespass(WALK, names, client_of(ida)) == []
+    assert cross_course_violations(WALK, names, client_of(ida)) == []
 
 
 def test_the_permission_matrix_covers_every_url():
@@ -109,4 +123,4 @@ def test_the_permission_matrix_covers_every_url():
         "grading": 1,
     }
     apps = ("tournaments", "standings", "replays", "similarity", "series", "notices", "contests")
-    assert unwalked(WALK, *apps, "grades", **names) == []
+    assert uncovered_patterns(WALK, *apps, "grades", **names) == []

@@ -10,8 +10,16 @@ from django.db import transaction
 from django.utils import timezone
 
 from tests.tournament.factories import make_teams
-from tests.tournament.pipeline.real_tournament import started
-from tests.tournament.simulated_term import DAY, HOUR, play_jobs, play_out, rate, tick, told
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import (
+    DAY,
+    HOUR,
+    notifications_of,
+    play_jobs,
+    play_to_completion,
+    tick,
+    update_ratings,
+)
 from tournament.core.files import store
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
@@ -35,7 +43,7 @@ def fetch_text(client, address):
     return re.sub(r'csrfmiddlewaretoken" value="\w+', "", content.decode())
 
 
-def draw():
+def finish_gifs():
     for gif in Gif.objects.filter(sha256=""):
         name = store.put(f"{gif.pk} {gif.match.score}".encode())
         Gif.objects.filter(pk=gif.pk).update(
@@ -56,9 +64,9 @@ def test_no_student_page_depends_on_withheld_results(
     clock, rivals, client_of, ada, bob, system, results
 ):
     rounds = 3 if system == "swiss" else 1
-    started(rivals, name="Public")
-    play_out()
-    cup = started([*rivals, *make_teams(3)], system=system, rounds=rounds, group_size=3)
+    started_tournament(rivals, name="Public")
+    play_to_completion()
+    cup = started_tournament([*rivals, *make_teams(3)], system=system, rounds=rounds, group_size=3)
     staff, student, scenarios = client_of(ada), client_of(bob), []
     play_jobs(1)
     staff.post(f"{CUP}results/", {"results": results})
@@ -68,9 +76,9 @@ def test_no_student_page_depends_on_withheld_results(
         cache.clear()
         play_jobs(**how)
         live = [fetch_text(who, f"{CUP}live/standings/") for who in (staff, student)]
-        play_out(**how)
-        draw()
-        rate()
+        play_to_completion(**how)
+        finish_gifs()
+        update_ratings()
         scenarios.append(
             (live[0], {"live": live[1]} | {one: fetch_text(student, one) for one in PAGES})
         )
@@ -86,9 +94,9 @@ def test_no_student_page_depends_on_withheld_results(
 def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
     rivals, client_of, ada, bob, anonymous
 ):
-    started(rivals, shown_until=HIDDEN)
-    play_out()
-    draw()
+    started_tournament(rivals, shown_until=HIDDEN)
+    play_to_completion()
+    finish_gifs()
     gif = Gif.objects.get()
     job, match = gif.match.job.get_absolute_url(), gif.match.get_absolute_url()
     shown = [job, f"{job}live/", f"{job}film/", match, f"{match}replay.json"]
@@ -108,20 +116,20 @@ def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
 
 @pytest.mark.database
 def test_results_are_published_on_schedule_and_can_be_hidden_again(clock, rivals, bob, client_of):
-    cup = started(rivals, shown_until=HIDDEN, public_at=timezone.now() + DAY)
-    play_out()
-    assert leaderboard() == told(bob) == []
+    cup = started_tournament(rivals, shown_until=HIDDEN, public_at=timezone.now() + DAY)
+    play_to_completion()
+    assert leaderboard() == notifications_of(bob) == []
     clock.shift(DAY)
     tick()
     assert leaderboard()[0].team == rivals[0]
     assert "1st of 2" in client_of(bob).get("/my-team/notices/").text
-    controls.show(tournament=cup, actor=None, shown_until=HIDDEN)
+    controls.set_visibility(tournament=cup, actor=None, shown_until=HIDDEN)
     assert leaderboard() == []
     assert "1st of 2" not in client_of(bob).get("/my-team/notices/").text
 
 
 def test_an_invalid_form_does_not_publish_results(rivals, client_of, ada):
-    cup = started(rivals, shown_until=HIDDEN)
+    cup = started_tournament(rivals, shown_until=HIDDEN)
     for form in ({}, {"results": "hidden", "public_at": "2020-01-01T10:00"}):
         client_of(ada).post(f"{CUP}results/", form)
         tick()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.urls import reverse
 
-from tests.tournament.volunteers.busy_project import make_scene
+from tests.tournament.volunteers.busy_project import make_busy_project
 
 
 @pytest.fixture
@@ -14,7 +14,7 @@ def scene(ada, bob, eve, settings):
     volunteers.
     """
     settings.PYMW_INTERFACE = "fallback"
-    return make_scene()
+    return make_busy_project()
 
 
 @pytest.fixture

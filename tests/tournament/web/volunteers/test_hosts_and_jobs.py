@@ -9,16 +9,16 @@ from django.utils import timezone
 
 from pymw_bridge.boinc.states import ErrorMask
 from tests.tournament.volunteers.project import (
-    fail,
-    forget_workunits,
+    make_failed_result,
     make_host,
     make_volunteer,
     make_workunit,
+    purge_workunits,
 )
 from tournament.domain.tournaments.models import Job
 from tournament.pipeline.controls import requeue
 from tournament.volunteers.models import Result, Workunit
-from tournament.web.volunteers.status_text import trust_words
+from tournament.web.volunteers.status_text import explain_trust
 
 pytestmark = pytest.mark.django_db
 HOSTILE = "<script>alert(1)</script>\x1b[31m"
@@ -46,7 +46,7 @@ def test_the_owner_sees_why_a_result_was_rejected(scene, client_of, eve, address
 def test_the_stderr_of_a_failed_result_is_escaped(client_of, bob, address, text_of):
     make_volunteer(bob)
     host = make_host(bob)
-    fail(make_workunit(), host, stderr=HOSTILE, exit_status=1)
+    make_failed_result(make_workunit(), host, stderr=HOSTILE, exit_status=1)
     page = text_of(client_of(bob), address("host", host.pk))
     assert "<script>alert" not in page
     assert "\x1b" not in page
@@ -56,15 +56,15 @@ def test_the_stderr_of_a_failed_result_is_escaped(client_of, bob, address, text_
 def test_each_trust_level_is_explained(ada, bob, settings):
     settings.VOLUNTEER_RELIABLE_AFTER = 10
     host = make_host(bob)
-    words = trust_words(host, admitted=True)
+    words = explain_trust(host, admitted=True)
     assert "another volunteer's computer" in words
     host.trusted, host.consecutive_valid = True, 4
-    assert "10 valid results in a row (4 so far)" in trust_words(host, admitted=True)
+    assert "10 valid results in a row (4 so far)" in explain_trust(host, admitted=True)
     host.consecutive_valid = 10
-    assert "accepted immediately" in trust_words(host, admitted=True)
-    assert "approved its owner" in trust_words(host, admitted=False)
+    assert "accepted immediately" in explain_trust(host, admitted=True)
+    assert "approved its owner" in explain_trust(host, admitted=False)
     host.distrusted = "It lied."
-    assert trust_words(host, admitted=True).endswith("It lied.")
+    assert explain_trust(host, admitted=True).endswith("It lied.")
 
 
 def test_a_provisional_job_shows_that_it_needs_a_second_host(scene, anonymous, text_of):
@@ -107,7 +107,7 @@ def long_ago(scene):
     """The scene's finished job, after its BOINC workunits and results have been purged."""
     scene.done.hosts = [scene.lab.pk, scene.laptop.pk]
     scene.done.save()
-    forget_workunits()
+    purge_workunits()
     return scene.done
 
 
@@ -145,7 +145,7 @@ def test_a_job_still_names_the_server_after_results_are_purged(scene, long_ago, 
 
 def test_a_host_with_purged_results_is_not_shown_as_new(scene, client_of, bob, address, text_of):
     client = client_of(bob)
-    forget_workunits()
+    purge_workunits()
     assert "No recent results" in text_of(client, address("host", scene.laptop.pk))
     fresh = make_host(bob, "fresh")
     assert "not finished any jobs yet" in text_of(client, address("host", fresh.pk))
@@ -203,7 +203,7 @@ def test_attempts_of_an_earlier_generation_are_not_shown(scene, anonymous, text_
 
 
 def test_a_job_without_a_workunit_has_no_hosts_section(scene, anonymous, text_of):
-    forget_workunits()
+    purge_workunits()
     page = text_of(anonymous, scene.waiting.get_absolute_url())
     assert "This pairing is queued" in page
     assert HOSTS_HEADING not in page

@@ -6,18 +6,18 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from tests.tournament.factories import enter, make_teams, make_tournament
-from tests.tournament.volunteers.busy_project import person
+from tests.tournament.factories import enter_teams, make_teams, make_tournament
+from tests.tournament.volunteers.busy_project import get_or_create_user
 from tests.tournament.volunteers.project import (
-    fail,
-    forget_workunits,
+    make_failed_result,
     make_host,
+    make_returned_result,
+    make_sent_result,
     make_volunteer,
     make_workunit,
-    send,
-    settle,
+    purge_workunits,
 )
-from tests.tournament.web.agents.pages import Page
+from tests.tournament.web.agents.pages import HtmlChecker
 from tournament.domain.tournaments.states import TournamentState
 from tournament.volunteers.events import record
 from tournament.volunteers.states import ValidateState
@@ -32,7 +32,7 @@ def test_every_page_is_well_formed(name, who, scene, address, anonymous, client_
     people = {"ada": ada, "bob": bob, "vic": vic}
     response = (client_of(people[who]) if who else anonymous).get(address(name))
     if response.status_code == 200:
-        assert Page(response.content.decode()).faults == []
+        assert HtmlChecker(response.content.decode()).faults == []
     else:
         assert who != "ada"
 
@@ -41,27 +41,27 @@ def test_the_pages_of_hosts_and_jobs_are_well_formed(scene, client_of, ada, addr
     hosts = [address("host", one.pk) for one in (scene.lab, scene.laptop, scene.forger)]
     jobs = [scene.running, scene.waiting, scene.provisional, scene.faulty, scene.done, scene.lost]
     for path in [*hosts, address("host", scene.server.pk), *(j.get_absolute_url() for j in jobs)]:
-        assert Page(text_of(client_of(ada), path)).faults == [], path
+        assert HtmlChecker(text_of(client_of(ada), path)).faults == [], path
 
 
 @pytest.mark.parametrize("path", ["/volunteer/", "/volunteer/hosts/", "/volunteer/everybody/"])
 def test_the_pages_of_an_empty_project_are_well_formed(path, db, client_of, bob, text_of):
-    assert Page(text_of(client_of(bob), path)).faults == []
+    assert HtmlChecker(text_of(client_of(bob), path)).faults == []
 
 
-def more(scene):
+def add_more_rows(scene):
     """Add more rows of every kind that the volunteer pages list."""
     tournament = make_tournament("Second cup", state=TournamentState.RUNNING)
-    jobs = enter(tournament, make_teams(5, prefix="Dayshift"))
+    jobs = enter_teams(tournament, make_teams(5, prefix="Dayshift"))
     for number, job in enumerate(jobs):
-        owner = person(f"helper{number}")
+        owner = get_or_create_user(f"helper{number}")
         make_volunteer(owner, credit=1.0 + number, shows_name=True)
         helper = make_host(owner, f"box-{number}", valid=number)
         mine = make_host(scene.laptop.user, f"mine-{number}")
-        send(make_workunit(job), mine)
+        make_sent_result(make_workunit(job), mine)
         workunit = make_workunit(job)
-        settle(workunit, scene.laptop, ValidateState.INCONCLUSIVE)
-        fail(workunit, helper)
+        make_returned_result(workunit, scene.laptop, ValidateState.INCONCLUSIVE)
+        make_failed_result(workunit, helper)
         record(action="trust", sentence="Trusted.", actor=scene.ada.user, host=helper)
 
 
@@ -86,7 +86,7 @@ def test_the_query_count_does_not_grow_with_the_rows(
     client = client_of({"ada": ada, "bob": bob}[who])
     client.get(path)
     few = queries(client, path)
-    more(scene)
+    add_more_rows(scene)
     many = queries(client, path)
     assert len(many) == len(few) <= 20, many
 
@@ -103,15 +103,15 @@ def test_the_query_count_of_a_job_page_does_not_grow_with_the_hosts(
     job.former["hosts"] = [scene.lab.pk]
     job.save()
     if not kept:
-        forget_workunits(scene.agreed)
+        purge_workunits(scene.agreed)
     client.get(path)
     few = queries(client, path)
     for number in range(10):
-        host = make_host(person(f"helper{number}"), f"box-{number}")
+        host = make_host(get_or_create_user(f"helper{number}"), f"box-{number}")
         make_volunteer(host.user, shows_name=True)
         job.hosts.append(host.pk)
         job.former["hosts"].append(host.pk)
         if kept:
-            settle(scene.agreed, host)
+            make_returned_result(scene.agreed, host)
     job.save()
     assert len(queries(client, path)) == len(few) <= 20

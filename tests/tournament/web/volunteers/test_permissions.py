@@ -5,7 +5,17 @@ from __future__ import annotations
 import pytest
 
 from tests.tournament.factories import make_tournament
-from tests.tournament.permission_matrix import A, I, M, S, Stop, to, trespass, unwalked, walk
+from tests.tournament.permission_matrix import (
+    A,
+    Endpoint,
+    I,
+    M,
+    S,
+    access_violations,
+    allow,
+    cross_course_violations,
+    uncovered_patterns,
+)
 from tests.tournament.volunteers.project import (
     make_device,
     make_host,
@@ -19,31 +29,31 @@ HOST = "/volunteer/hosts/{host}/"
 STAFF = "/instructor/volunteers/"
 # The team member (`M`) is Bob, who owns the host and the key.
 WALK = [
-    Stop("/volunteer/", to(A, S, M, I)),
-    Stop("/volunteer/tab/", to(S, M, I), "post"),
-    Stop("/volunteer/keys/", to(S, M, I), "post"),
-    Stop("/volunteer/keys/{device}/revoke/", to(M), "post"),
-    Stop("/volunteer/password/", to(S, M, I), "post"),
-    Stop("/volunteer/name/", to(S, M, I), "post"),
-    Stop("/volunteer/everybody/", to(A, S, M, I)),
-    Stop("/volunteer/hosts/", to(S, M, I)),
-    Stop("/volunteer/hosts/live/", to(S, M, I)),
-    Stop(HOST, to(M, I)),
-    Stop(f"{HOST}live/", to(M, I)),
-    Stop(f"{HOST}trust/", to(I), "post"),
-    Stop(f"{HOST}untrust/", to(I), "post"),
-    Stop(f"{HOST}restore/", to(I), "post"),
-    Stop(f"{HOST}distrust/", to(I), "post"),
-    Stop(STAFF, to(I)),
-    Stop(f"{STAFF}hosts/", to(I)),
-    Stop(f"{STAFF}queue/", to(I)),
-    Stop(f"{STAFF}results/", to(I)),
-    Stop(f"{STAFF}log/", to(I)),
-    Stop(f"{STAFF}people/admit/", to(I), "post"),
-    Stop(f"{STAFF}people/{{volunteer}}/admit/", to(I), "post"),
-    Stop(f"{STAFF}people/{{volunteer}}/dismiss/", to(I), "post"),
-    Stop(f"{STAFF}workunits/{{workunit}}/abort/", to(I), "post"),
-    Stop(f"{STAFF}workunits/{{workunit}}/reissue/", to(I), "post"),
+    Endpoint("/volunteer/", allow(A, S, M, I)),
+    Endpoint("/volunteer/tab/", allow(S, M, I), "post"),
+    Endpoint("/volunteer/keys/", allow(S, M, I), "post"),
+    Endpoint("/volunteer/keys/{device}/revoke/", allow(M), "post"),
+    Endpoint("/volunteer/password/", allow(S, M, I), "post"),
+    Endpoint("/volunteer/name/", allow(S, M, I), "post"),
+    Endpoint("/volunteer/everybody/", allow(A, S, M, I)),
+    Endpoint("/volunteer/hosts/", allow(S, M, I)),
+    Endpoint("/volunteer/hosts/live/", allow(S, M, I)),
+    Endpoint(HOST, allow(M, I)),
+    Endpoint(f"{HOST}live/", allow(M, I)),
+    Endpoint(f"{HOST}trust/", allow(I), "post"),
+    Endpoint(f"{HOST}untrust/", allow(I), "post"),
+    Endpoint(f"{HOST}restore/", allow(I), "post"),
+    Endpoint(f"{HOST}distrust/", allow(I), "post"),
+    Endpoint(STAFF, allow(I)),
+    Endpoint(f"{STAFF}hosts/", allow(I)),
+    Endpoint(f"{STAFF}queue/", allow(I)),
+    Endpoint(f"{STAFF}results/", allow(I)),
+    Endpoint(f"{STAFF}log/", allow(I)),
+    Endpoint(f"{STAFF}people/admit/", allow(I), "post"),
+    Endpoint(f"{STAFF}people/{{volunteer}}/admit/", allow(I), "post"),
+    Endpoint(f"{STAFF}people/{{volunteer}}/dismiss/", allow(I), "post"),
+    Endpoint(f"{STAFF}workunits/{{workunit}}/abort/", allow(I), "post"),
+    Endpoint(f"{STAFF}workunits/{{workunit}}/reissue/", allow(I), "post"),
 ]
 
 
@@ -59,15 +69,15 @@ def numbers(bob):
 
 @pytest.mark.parametrize("audience", list(Audience))
 def test_permission_matrix(audience, numbers, people):
-    assert walk(WALK, numbers, audience, people[audience]) == []
+    assert access_violations(WALK, numbers, audience, people[audience]) == []
 
 
 def test_the_owner_of_another_course_has_no_access(numbers, robotics, ida, client_of):
-    assert trespass(WALK, numbers, client_of(ida)) == []
+    assert cross_course_violations(WALK, numbers, client_of(ida)) == []
 
 
 def test_the_permission_matrix_covers_every_url():
-    assert unwalked(WALK, "volunteers", volunteer=1, device=1, host=1, workunit=1) == []
+    assert uncovered_patterns(WALK, "volunteers", volunteer=1, device=1, host=1, workunit=1) == []
 
 
 def test_actions_reject_get_requests(numbers, people):

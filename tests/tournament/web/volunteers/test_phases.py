@@ -6,10 +6,10 @@ from itertools import product
 
 import pytest
 
-from tests.tournament.volunteers.project import give_result, make_workunit
+from tests.tournament.volunteers.project import make_result, make_workunit
 from tournament.volunteers.models import Result
 from tournament.volunteers.states import Outcome, ServerState, ValidateState
-from tournament.web.common.templatetags.components import LOOKS
+from tournament.web.common.templatetags.components import STATE_STYLES
 from tournament.web.volunteers.result_phases import Phase, in_phase, phase_of
 
 ALL_STATES = list(product(ServerState, Outcome, ValidateState))
@@ -26,7 +26,7 @@ def test_unknown_boinc_states_raise_an_error():
 
 @pytest.mark.parametrize("phase", Phase)
 def test_every_phase_has_a_label_and_an_icon_or_live_indicator(phase):
-    look = LOOKS[phase]
+    look = STATE_STYLES[phase]
     assert look.word == phase.label
     assert look.icon or look.tone == "live"
 
@@ -38,7 +38,7 @@ def test_the_filter_for_a_phase_selects_exactly_its_results():
         if states[0] != ServerState.IN_PROGRESS:
             server_state, outcome, validate_state = states
             fields = {"outcome": outcome, "validate_state": validate_state}
-            give_result(workunit, server_state=server_state, **fields)
+            make_result(workunit, server_state=server_state, **fields)
     for phase in set(Phase) - {Phase.COMPUTING}:
         found = Result.objects.filter(in_phase(phase))
         expected = [

@@ -4,7 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.volunteers.project import make_device, make_host, make_volunteer, publish
+from tests.tournament.volunteers.project import (
+    make_app_version,
+    make_device,
+    make_host,
+    make_volunteer,
+)
 from tournament.volunteers.account_keys import device_key, email_password
 from tournament.volunteers.models import Device, Volunteer
 from tournament.volunteers.services.devices import MAX_DEVICES, device_for_email
@@ -112,12 +117,12 @@ def test_the_page_shows_which_systems_are_supported(client_of, vic, settings, te
     nothing = text_of(client_of(vic), "/volunteer/")
     assert "has not been published" in nothing
     assert nothing.count(UNSUPPORTED) == 5
-    publish()
+    make_app_version()
     page = text_of(client_of(vic), "/volunteer/")
     assert "Linux on 64-bit Intel and AMD processors" in page
     assert page.count(UNSUPPORTED) == 2
-    publish("windows_x86_64")
-    publish("arm64-apple-darwin")
+    make_app_version("windows_x86_64")
+    make_app_version("arm64-apple-darwin")
     assert UNSUPPORTED not in text_of(client_of(vic), "/volunteer/")
     assert "attached computers will be idle" not in page
 
@@ -167,7 +172,7 @@ def test_an_own_host_is_listed_until_it_is_merged(client_of, bob, text_of):
 def test_a_platform_is_marked_untested_until_it_has_a_valid_result(
     client_of, ada, bob, vic, text_of
 ):
-    publish("windows_x86_64")
+    make_app_version("windows_x86_64")
     warning = "only under Wine"
     host = make_host(bob, platform="windows_x86_64", os_name="Microsoft Windows 11")
     page = text_of(client_of(vic), "/volunteer/")
@@ -185,7 +190,7 @@ def test_a_platform_is_marked_untested_until_it_has_a_valid_result(
 def test_results_of_a_distrusted_host_do_not_mark_a_platform_as_tested(
     client_of, bob, vic, text_of
 ):
-    publish("windows_x86_64")
+    make_app_version("windows_x86_64")
     make_host(bob, platform="windows_x86_64", valid=3, distrusted="It forged a result.")
     assert "only under Wine" in text_of(client_of(vic), "/volunteer/")
 

@@ -6,7 +6,12 @@ import pytest
 
 from tournament.volunteers.states import Reach
 from tournament.web.volunteers.result_phases import Phase
-from tournament.web.volunteers.wait_reasons import Attempt, Present, Waiting, why_it_waits
+from tournament.web.volunteers.wait_reasons import (
+    Attempt,
+    OnlineHost,
+    WaitingWorkunit,
+    explain_wait,
+)
 
 UNSENT = Attempt(Phase.UNSENT)
 TRUSTED_ONLY = Attempt(Phase.UNSENT, for_trusted=True)
@@ -15,46 +20,52 @@ NEXT_HOST = "next host that asks"
 
 
 def wait_reason(attempts=(UNSENT,), present=(), *, reach=Reach.VOLUNTEERS, master=True, **fields):
-    return why_it_waits(Waiting(reach=reach, attempts=attempts, **fields), present, master=master)
+    return explain_wait(
+        WaitingWorkunit(reach=reach, attempts=attempts, **fields), present, master=master
+    )
 
 
 def test_the_reason_names_the_kind_of_host_that_is_missing():
     assert wait_reason() == "No host is online"
     assert wait_reason(reach=Reach.TRUSTED) == "No trusted host is online"
-    assert wait_reason(present=[Present(7)], reach=Reach.TRUSTED) == "No trusted host is online"
+    assert wait_reason(present=[OnlineHost(7)], reach=Reach.TRUSTED) == "No trusted host is online"
 
 
 def test_members_of_the_two_teams_are_not_eligible():
-    reason = wait_reason(present=[Present(7), Present(8)], excluded=frozenset({7, 8}))
+    reason = wait_reason(present=[OnlineHost(7), OnlineHost(8)], excluded=frozenset({7, 8}))
     assert "member of one of the two teams" in reason
 
 
 def test_an_owner_who_already_computed_the_job_is_not_eligible():
     had = Attempt(Phase.PROVISIONAL, owner=7)
-    assert ALREADY_COMPUTED in wait_reason([had, UNSENT], [Present(7), Present(7)])
-    assert NEXT_HOST in wait_reason([had, UNSENT], [Present(7), Present(8)])
+    assert ALREADY_COMPUTED in wait_reason([had, UNSENT], [OnlineHost(7), OnlineHost(7)])
+    assert NEXT_HOST in wait_reason([had, UNSENT], [OnlineHost(7), OnlineHost(8)])
 
 
 @pytest.mark.parametrize("phase", [Phase.BROKEN, Phase.MISSED, Phase.LEFT])
 def test_an_owner_whose_attempt_failed_may_retry_later(phase):
     lost, has = Attempt(phase, owner=7), Attempt(Phase.PROVISIONAL, owner=8)
-    assert "retry" in wait_reason([lost, has, UNSENT], [Present(7), Present(8)])
+    assert "retry" in wait_reason([lost, has, UNSENT], [OnlineHost(7), OnlineHost(8)])
     again = Attempt(Phase.PROVISIONAL, owner=7)
-    assert ALREADY_COMPUTED in wait_reason([lost, again, has, UNSENT], [Present(7), Present(8)])
+    assert ALREADY_COMPUTED in wait_reason(
+        [lost, again, has, UNSENT], [OnlineHost(7), OnlineHost(8)]
+    )
 
 
 def test_busy_hosts_are_counted():
-    busy = Present(7, busy=True)
+    busy = OnlineHost(7, busy=True)
     assert wait_reason(present=[busy]) == "The only eligible host is busy"
     assert wait_reason(present=[busy, busy]) == "All 2 eligible hosts are busy"
-    assert NEXT_HOST in wait_reason(present=[busy, Present(8)])
-    assert wait_reason(present=[busy, Present(8)], excluded=frozenset({8})).endswith("host is busy")
+    assert NEXT_HOST in wait_reason(present=[busy, OnlineHost(8)])
+    assert wait_reason(present=[busy, OnlineHost(8)], excluded=frozenset({8})).endswith(
+        "host is busy"
+    )
 
 
 def test_a_trusted_only_result_waits_for_the_server_or_a_trusted_host():
-    trusted = Present(7, trusted=True)
+    trusted = OnlineHost(7, trusted=True)
     assert "this server or a trusted host" in wait_reason([TRUSTED_ONLY])
-    assert "no trusted host is online" in wait_reason([TRUSTED_ONLY], [Present(8)], master=False)
+    assert "no trusted host is online" in wait_reason([TRUSTED_ONLY], [OnlineHost(8)], master=False)
     assert "confirmation by a trusted host" in wait_reason([TRUSTED_ONLY], [trusted], master=False)
 
 
@@ -85,4 +96,4 @@ def test_a_finished_or_failed_workunit_has_no_reason():
 
 
 def test_a_missing_volunteer_app_is_reported():
-    assert "volunteer app" in wait_reason(present=[Present(7)], has_program=False)
+    assert "volunteer app" in wait_reason(present=[OnlineHost(7)], has_program=False)

@@ -8,7 +8,11 @@ import pytest
 from django.utils import timezone
 
 from tests.tournament.factories import make_tournament
-from tournament.domain.tournaments.labels import CHOICES, LEADS, who_computes
+from tournament.domain.tournaments.labels import (
+    COMPUTED_BY_DESCRIPTIONS,
+    COMPUTED_BY_PHRASES,
+    effective_computed_by,
+)
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.volunteers.jobs.terms import reach_of
@@ -23,7 +27,7 @@ def data_of(form, **fields):
 
 
 def test_every_choice_has_a_label_and_a_description():
-    assert set(CHOICES) == set(LEADS) == set(ComputedBy)
+    assert set(COMPUTED_BY_DESCRIPTIONS) == set(COMPUTED_BY_PHRASES) == set(ComputedBy)
 
 
 @pytest.mark.parametrize("choice", ComputedBy)
@@ -52,12 +56,12 @@ def test_the_tournament_page_shows_who_computes_it(settings, anonymous):
     settings.PYMW_INTERFACE = "fallback"
     tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
     assert (
-        LEADS[ComputedBy.VOLUNTEERS]
+        COMPUTED_BY_PHRASES[ComputedBy.VOLUNTEERS]
         in anonymous.get(tournament.get_absolute_url()).content.decode()
     )
     settings.PYMW_INTERFACE = "multicore"
     page = anonymous.get(tournament.get_absolute_url()).content.decode()
-    assert not any(lead in page for lead in LEADS.values())
+    assert not any(lead in page for lead in COMPUTED_BY_PHRASES.values())
 
 
 def test_the_time_estimate_assumes_no_volunteer_hosts(settings, client_of, ada):
@@ -73,7 +77,7 @@ def test_the_time_estimate_assumes_no_volunteer_hosts(settings, client_of, ada):
 def test_backends_other_than_wasm_run_only_on_the_server(backend, settings):
     settings.PYMW_INTERFACE = "boinc"
     tournament = Tournament(backend=backend, computed_by=ComputedBy.VOLUNTEERS)
-    assert who_computes(tournament) == ComputedBy.SERVER
+    assert effective_computed_by(tournament) == ComputedBy.SERVER
 
 
 def test_an_official_project_gets_only_tournaments_assigned_to_it(settings, client_of, ada):
@@ -84,13 +88,15 @@ def test_an_official_project_gets_only_tournaments_assigned_to_it(settings, clie
     for choice in ComputedBy:
         tournament = Tournament(backend="wasm", computed_by=choice)
         is_project = choice == ComputedBy.PROJECT
-        assert who_computes(tournament) == (ComputedBy.PROJECT if is_project else ComputedBy.SERVER)
+        assert effective_computed_by(tournament) == (
+            ComputedBy.PROJECT if is_project else ComputedBy.SERVER
+        )
         assert (reach_of(tournament, timezone.now()) is not None) is is_project
 
 
 def test_a_tournament_for_an_official_project_is_not_sent_to_volunteers(settings):
     settings.PYMW_INTERFACE = "boinc"
     tournament = Tournament(backend="wasm", computed_by=ComputedBy.PROJECT)
-    assert who_computes(tournament) == ComputedBy.SERVER
+    assert effective_computed_by(tournament) == ComputedBy.SERVER
     assert reach_of(tournament, timezone.now()) is None
     assert TournamentForm(tournament=make_tournament(computed_by="project"))["computed_by"].value()

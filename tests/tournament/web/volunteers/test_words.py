@@ -9,7 +9,7 @@ from tournament.volunteers.states import ClientState
 from tournament.web.common.templatetags.components import credit, moment
 from tournament.web.volunteers.instructions import Platform, commands, systems
 from tournament.web.volunteers.result_phases import Phase
-from tournament.web.volunteers.status_text import result_words
+from tournament.web.volunteers.status_text import explain_result
 
 
 @pytest.mark.parametrize(
@@ -36,11 +36,11 @@ def test_step_ids_are_unique_and_boinc_manager_steps_need_no_key():
 
 def test_a_job_aborted_before_it_started_suggests_checking_the_clock():
     late = Result(client_state=ClientState.ABORTED, exit_status=200)
-    assert "clock" in result_words(late, Phase.BROKEN)
+    assert "clock" in explain_result(late, Phase.BROKEN)
 
 
 def test_an_unknown_platform_keeps_its_name():
-    assert Platform("riscv64-unknown-linux-gnu").words == "riscv64-unknown-linux-gnu"
+    assert Platform("riscv64-unknown-linux-gnu").description == "riscv64-unknown-linux-gnu"
 
 
 def test_maintenance_commands_include_the_project_url():

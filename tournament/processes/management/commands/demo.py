@@ -12,14 +12,14 @@ from django.template.defaultfilters import pluralize
 
 from pacman_engine.replay import MAX_LENGTH
 from tournament.core import env
-from tournament.core.bind import add_bind_arguments, address, is_loopback, tell_children
+from tournament.core.bind import add_bind_arguments, base_url, export_address, is_loopback
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.processes.demo import entrants, people, progress, report
 from tournament.processes.demo import tournament as demo_tournament
-from tournament.processes.demo.site import Stack, StackEnded, running
+from tournament.processes.demo.site import SiteExited, SiteProcess, running_site
 from tournament.processes.migrate import bring_up_to_date
-from tournament.processes.sandbox import prepare
+from tournament.processes.sandbox import prepare_image
 
 
 class Command(BaseCommand):
@@ -37,7 +37,7 @@ class Command(BaseCommand):
         parser.add_argument(
             "--teams",
             type=int,
-            default=entrants.MOST,
+            default=entrants.MAX_TEAMS,
             help="number of sample teams (default: %(default)s)",
         )
         parser.add_argument(
@@ -56,52 +56,54 @@ class Command(BaseCommand):
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        bring_up_to_date(self._say)
+        bring_up_to_date(self._write)
         if options["close_accounts"]:
             closed = people.close_accounts()
-            return self._say(f"Deactivated {closed} demo account{pluralize(closed)}.")
-        self._check_place(options["host"])
+            return self._write(f"Deactivated {closed} demo account{pluralize(closed)}.")
+        self._check_local_only(options["host"])
         self._check_numbers(options)
         if not options["no_serve"]:
             self._check_port(options["host"], options["port"])
-        prepare(self._say)
+        prepare_image(self._write)
         try:
             self._run(options)
-        except (StackEnded, progress.Stuck, people.NameTaken) as error:
+        except (SiteExited, progress.Stuck, people.NameTaken) as error:
             raise CommandError(str(error)) from error
         except KeyboardInterrupt:
-            self._say("\nStopped. Run the same command again to continue.")
+            self._write("\nStopped. Run the same command again to continue.")
 
     def _run(self, options: dict[str, Any]) -> None:
         if options["new_passwords"]:
-            self._say(report.logins(people.new_passwords()))
+            self._write(report.format_logins(people.reset_passwords()))
         if not options["again"] and self._show_finished() and options["no_serve"]:
             return
         serve = not options["no_serve"]
-        tell_children(options["host"], options["port"])
-        with running(*(() if serve else ("--no-web",))) as site:
+        export_address(options["host"], options["port"])
+        with running_site(*(() if serve else ("--no-web",))) as site:
             if options["again"] or not self._is_finished():
                 self._play(site, options)
             if serve:
-                self._say(f"\nThe site is running at {address(options['host'], options['port'])}/")
-                self._say(f"Log messages and outgoing emails are written to {site.log}")
-                self._say("Press Ctrl-C to stop the site.")
-                site.run_on()
+                self._write(
+                    f"\nThe site is running at {base_url(options['host'], options['port'])}/"
+                )
+                self._write(f"Log messages and outgoing emails are written to {site.log}")
+                self._write("Press Ctrl-C to stop the site.")
+                site.wait()
 
-    def _play(self, site: Stack, options: dict[str, Any]) -> None:
+    def _play(self, site: SiteProcess, options: dict[str, Any]) -> None:
         self.stdout.write("Creating sample accounts, teams and submissions...")
         names = entrants.entrant_names(options["teams"])
-        created = people.ensure_people(students=len(names))
+        created = people.ensure_accounts(students=len(names))
         if created:
-            self._say(report.logins(created))
+            self._write(report.format_logins(created))
         entrants.ensure_entrants(names)
-        progress.checks(site, self.stdout)
-        self._say(report.verdicts(entrants.demo_agents()))
+        progress.wait_for_checks(site, self.stdout)
+        self._write(report.format_check_results(entrants.demo_agents()))
         tournament = demo_tournament.ensure_started(
             again=options["again"], length=options["length"]
         )
-        progress.matches(site, self.stdout, tournament)
-        progress.pictures(site, self.stdout, tournament)
+        progress.wait_for_matches(site, self.stdout, tournament)
+        progress.wait_for_gifs(site, self.stdout, tournament)
         self._show(tournament)
 
     def _show_finished(self) -> bool:
@@ -109,7 +111,7 @@ class Command(BaseCommand):
             return False
         tournament = demo_tournament.latest()
         assert tournament is not None  # noqa: S101 - checked above
-        self._say("The demo tournament has already been played. Use --again to play another.")
+        self._write("The demo tournament has already been played. Use --again to play another.")
         self._show(tournament)
         return True
 
@@ -118,15 +120,15 @@ class Command(BaseCommand):
         return tournament is not None and tournament.state == TournamentState.FINISHED
 
     def _show(self, tournament: Tournament) -> None:
-        self._say("", report.table(tournament), report.pace(tournament))
-        self._say("", *report.lines(tournament))
+        self._write("", report.format_standings(tournament), report.format_duration(tournament))
+        self._write("", *report.verification_lines(tournament))
 
-    def _say(self, *lines: str) -> None:
+    def _write(self, *lines: str) -> None:
         for line in lines:
             self.stdout.write(line)
         self.stdout.flush()
 
-    def _check_place(self, host: str) -> None:
+    def _check_local_only(self, host: str) -> None:
         if not settings.DEBUG or not is_loopback(host):
             raise CommandError(
                 "The demo creates sample accounts, so it runs only on 127.0.0.1 with DEBUG=1. "
@@ -135,7 +137,7 @@ class Command(BaseCommand):
             )
 
     def _check_numbers(self, options: dict[str, Any]) -> None:
-        for name, minimum, maximum in (("length", 1, MAX_LENGTH), ("teams", 2, entrants.MOST)):
+        for name, minimum, maximum in (("length", 1, MAX_LENGTH), ("teams", 2, entrants.MAX_TEAMS)):
             if not minimum <= options[name] <= maximum:
                 raise CommandError(
                     f"--{name} must be between {minimum} and {maximum}.", returncode=2

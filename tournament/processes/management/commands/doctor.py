@@ -10,9 +10,9 @@ from django.template.defaultfilters import pluralize
 
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 from tournament.core import sandbox_backends
-from tournament.pipeline.submissions.checks import film_again
+from tournament.pipeline.submissions.checks import regenerate_gif
 from tournament.processes import doctor
-from tournament.processes.doctor.lost_files import checks_without_film, lost_files, make_again
+from tournament.processes.doctor.lost_files import checks_without_gif, lost_files, regenerate
 from tournament.processes.doctor.prerequisites import missing_tools, pending_migrations
 from tournament.web.stalls import report
 from tournament.web.stalls.stall import Stall
@@ -40,7 +40,7 @@ class Command(BaseCommand):
 
     def handle(self, *args: Any, **options: Any) -> None:
         if options["make_again"]:
-            self._make_again()
+            self._regenerate()
             return
         findings = [*checks.run_checks(databases=["default"]), *doctor.findings()]
         findings = [finding for finding in findings if not finding.is_silenced()]
@@ -49,7 +49,7 @@ class Command(BaseCommand):
             self.stdout.write(style(f"{finding.id}: {finding.msg}"))
             if finding.hint:
                 self.stdout.write(f"    {finding.hint}")
-        for line in sandbox_backends.lines():
+        for line in sandbox_backends.status_report():
             self.stdout.write(line)
         pending = pending_migrations()
         lost = {} if pending else lost_files()
@@ -59,7 +59,7 @@ class Command(BaseCommand):
             )
         if lost:
             self.stdout.write(LOST_FILES_HINT)
-        stalls = [] if pending else report.of_site()
+        stalls = [] if pending else report.site_stalls()
         self._print_stalls(stalls)
         notes = [*pending, *missing_tools()]
         for note in notes:
@@ -78,23 +78,23 @@ class Command(BaseCommand):
                 self.stdout.write(self.style.WARNING(f"waiting: {stall.sentence}"))
             self.stdout.write(f"    {stall.hint}")
 
-    def _make_again(self) -> None:
-        queued = make_again()
+    def _regenerate(self) -> None:
+        queued = regenerate()
         self.stdout.write(
-            f"Queued {queued.jobs} job{pluralize(queued.jobs)} and {queued.pictures} "
-            f"GIF{pluralize(queued.pictures)}. To process the queue, both `manage.py master` and "
+            f"Queued {queued.jobs} job{pluralize(queued.jobs)} and {queued.gifs} "
+            f"GIF{pluralize(queued.gifs)}. To process the queue, both `manage.py master` and "
             "`manage.py worker` must be running."
         )
-        if queued.left:
+        if queued.skipped:
             self.stdout.write(
-                f"Skipped {queued.left} job{pluralize(queued.left)} that cannot be re-run, for "
-                "example because a submission or the runtime image is missing. The recorded "
+                f"Skipped {queued.skipped} job{pluralize(queued.skipped)} that cannot be re-run, "
+                "for example because a submission or the runtime image is missing. The recorded "
                 "results still count."
             )
-        without_gif = checks_without_film()
+        without_gif = checks_without_gif()
         for number, check in enumerate(without_gif, start=1):
             self.stdout.write(f"Regenerating the GIF for check {number} of {len(without_gif)}")
             try:
-                film_again(check)
+                regenerate_gif(check)
             except (BackendUnavailable, HostFault) as error:
                 self.stdout.write(f"    Could not regenerate the GIF. {error}")

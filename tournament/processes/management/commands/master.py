@@ -10,10 +10,10 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
-from tournament.domain.tournaments.master_lease import SeatTaken
-from tournament.pipeline.dispatch.dispatcher import Stopped
+from tournament.domain.tournaments.master_lease import LeaseHeld
+from tournament.pipeline.dispatch.dispatcher import MasterStopped
 from tournament.processes.master import run_master
-from tournament.processes.sandbox import prepare
+from tournament.processes.sandbox import prepare_image
 
 MAX_WORKERS = 256
 
@@ -41,11 +41,11 @@ class Command(BaseCommand):
         workers = options["workers"]
         if not 0 <= workers <= MAX_WORKERS:
             raise CommandError(f"--workers must be between 1 and {MAX_WORKERS}.", returncode=2)
-        prepare(self.stdout.write)
+        prepare_image(self.stdout.write)
         try:
             with _stopped_by_signals() as stop:
                 run_master(stop=stop, workers=workers, until_idle=options["until_idle"])
-        except (SeatTaken, Stopped) as error:
+        except (LeaseHeld, MasterStopped) as error:
             raise CommandError(str(error), returncode=2) from error
 
 

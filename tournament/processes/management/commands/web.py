@@ -10,8 +10,8 @@ from typing import Any
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
-from tournament.core.bind import add_bind_arguments, tell_children, with_port
-from tournament.processes.checks import demo_accounts_in_danger
+from tournament.core.bind import add_bind_arguments, export_address, with_port
+from tournament.processes.checks import demo_accounts_error
 
 
 class Command(BaseCommand):
@@ -35,7 +35,7 @@ class Command(BaseCommand):
     def handle(
         self, *args: Any, host: str, port: int, processes: int, threads: int, **options: Any
     ) -> None:
-        error = demo_accounts_in_danger(host)
+        error = demo_accounts_error(host)
         if error:
             raise CommandError(error, returncode=2)
         processes, threads = max(1, processes), max(1, threads)
@@ -44,7 +44,7 @@ class Command(BaseCommand):
         for name, number in (("WEB_PROCESSES", processes), ("WEB_THREADS", threads)):
             os.environ.pop(f"{name}_FILE", None)
             os.environ[name] = str(number)
-        tell_children(host, port)
+        export_address(host, port)
         self.stdout.flush()
         command = gunicorn_command(with_port(host, port), processes, threads)
         os.execv(sys.executable, command)  # noqa: S606 - no shell

@@ -20,7 +20,7 @@ from pymw_bridge import InterfaceException
 from tournament import celery_app
 from tournament.core.background import work
 from tournament.processes import pool_watchdog, subprocesses
-from tournament.processes.sandbox import NumpyForOthers, prepare
+from tournament.processes.sandbox import NumpyBuilder, prepare_image
 from tournament.processes.sweeper import start_sweeper
 
 
@@ -57,8 +57,8 @@ class Command(BaseCommand):
             self._work(settings.WORKER_PROCESSES if processes is None else processes)
 
     def _work(self, processes: int) -> None:
-        prepare(self.stdout.write)
-        stop, numpy = Event(), NumpyForOthers()
+        prepare_image(self.stdout.write)
+        stop, numpy = Event(), NumpyBuilder()
         pools: list[Any] = []
 
         def on_ready(sender: Any, **kwargs: Any) -> None:
@@ -73,7 +73,7 @@ class Command(BaseCommand):
 
         worker_ready.connect(on_ready)
         worker_shutting_down.connect(on_shutdown)
-        subprocesses.tie_forks()
+        subprocesses.kill_forks_on_exit()
         celery_app.worker_main(worker_arguments(processes))
 
 

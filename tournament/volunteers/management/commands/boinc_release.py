@@ -12,9 +12,14 @@ from typing import Any
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
-from pymw_bridge.boinc.rows import number_text
+from pymw_bridge.boinc.rows import format_version
 from pymw_bridge.boinc.signing import SigningKey, UnusableKey
-from pymw_bridge.boinc.worker_folder import LIST, ONE_FILE, UnusableFolder, WorkerFolder
+from pymw_bridge.boinc.worker_folder import (
+    DEFAULT_PLATFORM,
+    MANIFEST_NAME,
+    UnusableFolder,
+    WorkerFolder,
+)
 from tournament.volunteers.models import TAB, AppVersion
 from tournament.volunteers.services import releases
 from tournament.volunteers.services.releases import CannotRelease
@@ -33,7 +38,7 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
-        _offline(commands)
+        _add_offline_commands(commands)
         use = commands.add_parser("use", help="set the public key that the site gives to clients")
         use.add_argument("public", type=_text, metavar="KEY.pub", help="the public key file")
         use.add_argument(
@@ -48,7 +53,7 @@ class Command(BaseCommand):
         publish = commands.add_parser("publish", help="publish a signed volunteer app")
         publish.add_argument("worker", type=_worker, metavar="WORKER", help=APP_HELP)
         publish.add_argument(
-            "--platform", help=f"BOINC platform of a single-file app (default: {ONE_FILE})"
+            "--platform", help=f"BOINC platform of a single-file app (default: {DEFAULT_PLATFORM})"
         )
         publish.add_argument(
             "--number",
@@ -96,7 +101,7 @@ class Command(BaseCommand):
 
     def _sign(self, *, worker: Path, key: SigningKey, to: Path | None, **options: Any) -> None:
         if worker.is_dir():
-            _refuse(to, "--to", f"a folder's signatures are stored in its {LIST}")
+            _reject_option(to, "--to", f"a folder's signatures are stored in its {MANIFEST_NAME}")
             WorkerFolder.read(worker).signed(key.sign_file).write()
             self.stdout.write(f"{NEXT_STEP} boinc_release publish {worker.name}")
             return
@@ -108,7 +113,7 @@ class Command(BaseCommand):
         self.stdout.write(f"{NEXT_STEP} boinc_release publish {worker.name} --signature {to.name}")
 
     def _introduce(self, *, public: str, key: SigningKey, to: Path, **options: Any) -> None:
-        to.write_text(key.introduce(public), "ascii")
+        to.write_text(key.sign_successor(public), "ascii")
         self.stdout.write(f"{NEXT_STEP} boinc_release use NEW.pub --introduction {to.name}")
 
     def _use(self, *, public: str, introduction: list[str], forget: bool, **options: Any) -> None:
@@ -132,7 +137,7 @@ class Command(BaseCommand):
     ) -> None:
         found = WorkerFolder.at(worker, platform)
         if worker.is_dir():
-            _refuse(signature, "--signature", "a folder already contains its signatures")
+            _reject_option(signature, "--signature", "a folder already contains its signatures")
         if key or signature:
             found = found.signed(key.sign_file if key else lambda _: signature or "")
         for version in releases.publish(worker=found, number=number):
@@ -149,11 +154,11 @@ class Command(BaseCommand):
 
     def _deprecate(self, *, number: int, platform: str | None, **options: Any) -> None:
         if not releases.deprecate(number=number, platform=platform or ""):
-            raise CannotRelease(f"Version {number_text(number)} is not in use.")
-        self.stdout.write(f"Version {number_text(number)} will no longer be sent to clients.")
+            raise CannotRelease(f"Version {format_version(number)} is not in use.")
+        self.stdout.write(f"Version {format_version(number)} will no longer be sent to clients.")
 
 
-def _offline(commands: Any) -> None:
+def _add_offline_commands(commands: Any) -> None:
     """Add the subcommands that run on the machine that has the private key."""
     keygen = commands.add_parser("keygen", help="create a key pair for signing the volunteer app")
     keygen.add_argument(
@@ -184,7 +189,7 @@ def _write_new(path: Path, content: bytes, *, mode: int) -> None:
         file.write(content)
 
 
-def _refuse(value: object, option: str, why: str) -> None:
+def _reject_option(value: object, option: str, why: str) -> None:
     if value is not None:
         raise CannotRelease(f"Omit {option}, because {why}.")
 

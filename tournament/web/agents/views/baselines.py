@@ -9,9 +9,9 @@ from django.views.decorators.http import require_http_methods, require_POST
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team
-from tournament.domain.agents.selectors import team_lines
+from tournament.domain.agents.selectors import team_rows
 from tournament.domain.permissions import Resource, require
-from tournament.results.agent_status import failing
+from tournament.results.agent_status import failing_ids
 from tournament.web.agents.forms import BaselineForm
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
@@ -29,10 +29,10 @@ def index(request: HttpRequest) -> HttpResponse:
             return redirect(baselines.add(course=course, **form.cleaned_data))
         except Refusal as refusal:
             form.add_error(None, str(refusal))
-    lines = team_lines(course.teams.filter(is_baseline=True))
+    lines = team_rows(course.teams.filter(is_baseline=True))
     context = {
         "lines": lines,
-        "failing": failing(one.latest for one in lines if one.latest),
+        "failing": failing_ids(one.latest for one in lines if one.latest),
         "form": form,
     }
     return render(

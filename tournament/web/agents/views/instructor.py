@@ -19,14 +19,14 @@ from tournament.core.background.stalled import backlogs
 from tournament.core.files.downloads import download
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Team
-from tournament.domain.agents.people import COUNTED, people
+from tournament.domain.agents.people import NOT_CLOSED, people
 from tournament.domain.permissions import Resource
-from tournament.results.agent_status import failing
-from tournament.results.exports.tables import KINDS, write_everybody
-from tournament.web.agents.forms import LotForm
+from tournament.results.agent_status import failing_ids
+from tournament.results.exports.tables import CONTENT_TYPES, write_course_people
+from tournament.web.agents.forms import RandomTeamsForm
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.todo import needs_of
+from tournament.web.common.todo import todo_items
 from tournament.web.stalls import report
 
 PER_PAGE = 50
@@ -39,12 +39,14 @@ def overview(request: HttpRequest) -> HttpResponse:
     ready = list(selectors.ready_agents(course))
     absent = Count("pk", filter=Q(user__is_placeholder=True))
     context = {
-        **people(course).filter(COUNTED).aggregate(people=Count("pk"), absent=absent),
+        **people(course).filter(NOT_CLOSED).aggregate(people=Count("pk"), absent=absent),
         "teams": course.teams.filter(is_baseline=False).count(),
         "ready": len(ready),
-        "failing": _fail(len(failing(ready))),
+        "failing": _crashing_label(len(failing_ids(ready))),
         "checks": selectors.check_counts(),
-        "needs": needs_of(course) if may(request, Resource.MANAGE) else report.of_course(course),
+        "needs": todo_items(course)
+        if may(request, Resource.MANAGE)
+        else report.course_stalls(course),
         "backlogs": [one for one in backlogs() if one.failed and not one.is_email],
         "failed": selectors.failed_checks(course)[:20],
         "tab": "overview",
@@ -52,14 +54,14 @@ def overview(request: HttpRequest) -> HttpResponse:
     return render(request, "agents/instructor/overview.html", context)
 
 
-def _fail(number: int) -> str:
+def _crashing_label(number: int) -> str:
     """Return a label such as "3 crashing", or "" if `number` is 0."""
     return f"{number} crashing" if number else ""
 
 
 @requires(Resource.MANAGE)
 @require_POST
-def work_again(request: HttpRequest) -> HttpResponse:
+def retry_failed_work(request: HttpRequest) -> HttpResponse:
     """Requeue all failed background tasks of the kind named in the POST data."""
     kind = request.POST.get("kind", "")
     if kind not in {known.name for known in work.kinds()}:
@@ -74,22 +76,26 @@ def work_again(request: HttpRequest) -> HttpResponse:
 def teams(request: HttpRequest) -> HttpResponse:
     search = request.GET.get("q", "").strip()[:100]
     course = course_of(request)
-    pages = Paginator(sorted(selectors.teams_matching(search, course), key=_in_order), PER_PAGE)
+    pages = Paginator(
+        sorted(selectors.teams_matching(search, course), key=_natural_sort_key), PER_PAGE
+    )
     page = pages.get_page(request.GET.get("page"))
-    lines = selectors.team_lines(page)
+    lines = selectors.team_rows(page)
     context = {
         "page": page,
         "lines": lines,
-        "failing": failing(line.latest for line in lines if line.latest),
+        "failing": failing_ids(line.latest for line in lines if line.latest),
         "words": search,
-        "alone": people(course, "alone").filter(COUNTED).count(),
-        "lot": LotForm(initial={"roster_only": course.enrolments.filter(on_roster=True).exists()}),
+        "alone": people(course, "alone").filter(NOT_CLOSED).count(),
+        "lot": RandomTeamsForm(
+            initial={"roster_only": course.enrolments.filter(on_roster=True).exists()}
+        ),
         "tab": "teams",
     }
     return render(request, "agents/instructor/teams.html", context)
 
 
-def _in_order(team: Team) -> str:
+def _natural_sort_key(team: Team) -> str:
     """Return a sort key that orders the numbers in team names by value, so Team 2
     precedes Team 10.
     """
@@ -98,13 +104,13 @@ def _in_order(team: Team) -> str:
 
 @requires(Resource.STAFF)
 @require_safe
-def teams_table(request: HttpRequest, form: str) -> HttpResponseBase:
+def export_teams(request: HttpRequest, form: str) -> HttpResponseBase:
     """Send the course's list of people and their teams as a CSV or XLSX file."""
     response = download(
         request,
-        lambda: write_everybody(form, course_of(request)),
+        lambda: write_course_people(form, course_of(request)),
         name=f"teams.{form}",
-        kind=KINDS[form],
+        kind=CONTENT_TYPES[form],
     )
     patch_cache_control(response, no_store=True)
     return response

@@ -15,11 +15,11 @@ from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Invitation, Team, TeamInvitationMail
 from tournament.domain.permissions import Resource, require
 from tournament.web.agents.forms import InviteForm, UploadForm
-from tournament.web.common.access import SignedInRequest, purpose, requires
+from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import told
+from tournament.web.common.messages import flash_result
 
-from .team import HELD, held_invitation, team_page
+from .team import INVITATION_SESSION_KEY, session_invitation_id, team_page
 
 
 @requires(Resource.ACCOUNT)
@@ -33,7 +33,7 @@ def send(request: SignedInRequest) -> HttpResponse:
         who = form.cleaned_data["who"]
         try:
             invitation = invitations.invite(team=team, by=request.user, who=who)
-            _report(request, invitation)
+            _flash_delivery_status(request, invitation)
             return redirect("agents:my_team")
         except Refusal as refusal:
             form.add_error("who", str(refusal))
@@ -42,17 +42,17 @@ def send(request: SignedInRequest) -> HttpResponse:
 
 @requires(Resource.TEAMS)
 @require_POST
-def give(request: SignedInRequest, slug: str) -> HttpResponse:
+def invite_to_empty_team(request: SignedInRequest, slug: str) -> HttpResponse:
     """Let a staff member invite someone to a team that has no members left."""
     team = get_object_or_404(Team, slug=slug, memberships=None, is_baseline=False)
     form = InviteForm(request.POST)
-    with told(request):
+    with flash_result(request):
         who = form.cleaned_data["who"] if form.is_valid() else ""
-        _report(request, invitations.invite(team=team, by=request.user, who=who))
+        _flash_delivery_status(request, invitations.invite(team=team, by=request.user, who=who))
     return redirect(team)
 
 
-def _report(request: HttpRequest, invitation: Invitation) -> None:
+def _flash_delivery_status(request: HttpRequest, invitation: Invitation) -> None:
     failed = TeamInvitationMail.objects.filter(invitation=invitation, state=WorkState.FAILED)
     if invitation.invitee:
         sent = f"Invitation sent. {invitation.invitee} can accept it on the My team page."
@@ -65,18 +65,18 @@ def _report(request: HttpRequest, invitation: Invitation) -> None:
         messages.success(request, f"An invitation is on its way to {invitation.email}.")
 
 
-def _told(token: str) -> str:
+def _sign_in_reason(token: str) -> str:
     """Return the text that describes a team invitation on the sign-in and sign-up pages.
 
     Return "" if the token is invalid or the invitation is closed.
     """
     invitation = invitations.from_token(token)
-    return invitations.words(invitation) if invitation and invitation.is_open else ""
+    return invitations.invitation_text(invitation) if invitation and invitation.is_open else ""
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
-@purpose(_told)
-def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
+@sign_in_reason(_sign_in_reason)
+def open_link(request: HttpRequest, token: str) -> HttpResponseBase:
     """Show the invitation that a link refers to, or process the answer on POST.
 
     Viewing the invitation does not require signing in.
@@ -88,8 +88,8 @@ def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
         return _answer(request, invitation)
     # Store the invitation in the session, so that a visitor who signs up from another page still
     # sees it.
-    request.session[HELD] = invitation.pk
-    context = {"invitation": invitation, "words": invitations.words(invitation)}
+    request.session[INVITATION_SESSION_KEY] = invitation.pk
+    context = {"invitation": invitation, "words": invitations.invitation_text(invitation)}
     return render(request, "agents/invitation.html", context)
 
 
@@ -97,13 +97,13 @@ def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
 @require_POST
 def answer(request: SignedInRequest, pk: int) -> HttpResponseBase:
     """Accept or decline an invitation that is listed on the user's *My team* page."""
-    addressed_to_user = selectors.addressed_to(request.user, held_invitation(request))
+    addressed_to_user = selectors.addressed_to(request.user, session_invitation_id(request))
     return _answer(request, get_object_or_404(Invitation, addressed_to_user, pk=pk))
 
 
 @requires(Resource.ACCOUNT)
 def _answer(request: SignedInRequest, invitation: Invitation) -> HttpResponse:
-    with told(request):
+    with flash_result(request):
         if request.POST.get("answer") == "accept":
             team = invitations.accept(invitation=invitation, user=request.user)
             messages.success(request, f"Welcome to {team}.")
@@ -118,7 +118,7 @@ def _answer(request: SignedInRequest, invitation: Invitation) -> HttpResponse:
 def revoke(request: HttpRequest, pk: int) -> HttpResponse:
     invitation = get_object_or_404(Invitation.objects.select_related("team"), pk=pk)
     require(request.user, Resource.UPLOAD, invitation.team)
-    with told(request):
+    with flash_result(request):
         invitations.revoke(invitation=invitation)
         messages.success(request, "Invitation revoked.")
     return redirect("agents:my_team")

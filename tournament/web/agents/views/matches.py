@@ -10,33 +10,33 @@ from django.shortcuts import get_object_or_404, render
 from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
-from pacman_engine.trial_text import outcome, title
+from pacman_engine.trial_text import describe_outcome, match_title
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.agents.models import Agent
 from tournament.domain.permissions import Resource, require
-from tournament.web.common.access import purpose
+from tournament.web.common.access import sign_in_reason
 from tournament.web.common.match_viewer import StoredLog, Viewer, WatchableMatch, viewer_for
 
-FOR_THE_TEAM = "Only team members can see a submission's check report, trial matches and code."
-_SAME = ("board", "opponent", "side", "seed")
+TEAM_ONLY_REASON = "Only team members can see a submission's check report, trial matches and code."
+_COMPARISON_KEYS = ("board", "opponent", "side", "seed")
 
 
 @with_sandbox
 @require_safe
-@purpose(FOR_THE_TEAM)
+@sign_in_reason(TEAM_ONLY_REASON)
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     """Show the replay of a trial match.
 
     With `?beside=VERSION`, also show the same match as played by that version of the team's code.
     """
-    agent, found = _found(request, pk, number)
-    others = {other.version: other for other in _comparable(agent, found, number)}
-    beside = others.get(_version(request))
+    agent, found = _get_match_or_404(request, pk, number)
+    others = {other.version: other for other in _comparable_submissions(agent, found, number)}
+    beside = others.get(_beside_version(request))
     shown = [agent] if beside is None else [beside, agent]
     context = {
         "agent": agent,
-        "title": title(found),
-        "outcome": outcome(found),
+        "title": match_title(found),
+        "outcome": describe_outcome(found),
         "warnings": found["warnings"],
         "number": number,
         "others": others,
@@ -48,7 +48,7 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
 
 def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
     """Look up a trial match for the viewer's JSON views. Only the team and staff have access."""
-    return _watchable(*_found(request, pk, number))
+    return _watchable(*_get_match_or_404(request, pk, number))
 
 
 def _watchable(agent: Agent, match: dict[str, Any]) -> WatchableMatch:
@@ -56,16 +56,16 @@ def _watchable(agent: Agent, match: dict[str, Any]) -> WatchableMatch:
     return WatchableMatch(match["replay"], logs, lambda: [agent])
 
 
-def _found(request: HttpRequest, pk: int, number: int) -> tuple[Agent, dict[str, Any]]:
+def _get_match_or_404(request: HttpRequest, pk: int, number: int) -> tuple[Agent, dict[str, Any]]:
     agent = get_object_or_404(Agent.objects.select_related("team", "trial"), pk=pk)
     require(request.user, Resource.LOGS, agent.team)
-    found = _match(agent, number)
+    found = _recorded_match(agent, number)
     if found is None:
         raise Http404("This match has not been played, or its replay was not saved.")
     return agent, found
 
 
-def _match(agent: Agent, number: int) -> dict[str, Any] | None:
+def _recorded_match(agent: Agent, number: int) -> dict[str, Any] | None:
     """Return the report of trial match `number` (counted from 1), or None if it has no replay."""
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
@@ -73,20 +73,20 @@ def _match(agent: Agent, number: int) -> dict[str, Any] | None:
     return found if "replay" in found else None
 
 
-def _comparable(agent: Agent, found: dict[str, Any], number: int) -> Iterator[Agent]:
+def _comparable_submissions(agent: Agent, found: dict[str, Any], number: int) -> Iterator[Agent]:
     """Yield the team's other submissions that played the same trial match, newest first."""
     others = agent.team.agents.exclude(pk=agent.pk).select_related("trial")
     for other in others.order_by("-version"):
-        other_match = _match(other, number)
-        if other_match and all(other_match[name] == found[name] for name in _SAME):
+        other_match = _recorded_match(other, number)
+        if other_match and all(other_match[name] == found[name] for name in _COMPARISON_KEYS):
             yield other
 
 
-def _version(request: HttpRequest) -> int:
+def _beside_version(request: HttpRequest) -> int:
     text = request.GET.get("beside", "")
     return int(text) if text.isascii() and text.isdigit() and len(text) < 10 else 0
 
 
 def _viewer(request: HttpRequest, agent: Agent, number: int) -> Viewer:
-    match = _watchable(agent, _match(agent, number) or {})
+    match = _watchable(agent, _recorded_match(agent, number) or {})
     return viewer_for(request, match, "agents:match_", agent.pk, number)

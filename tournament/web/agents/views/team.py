@@ -16,66 +16,70 @@ from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Agent, Membership, Team
-from tournament.domain.agents.people import places_for
-from tournament.domain.courses.enrolment import ARCHIVED, why_not_in
+from tournament.domain.agents.people import unclaimed_entries_for
+from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.domain.permissions import Resource, allowed, require
 from tournament.domain.tournaments.selectors import recent_jobs
-from tournament.domain.tournaments.team_deadlines import cups_of, too_late
+from tournament.domain.tournaments.team_deadlines import deadlines_for, late_submission
 from tournament.pipeline.submissions import activation
-from tournament.pipeline.submissions.uploads import open_checks
+from tournament.pipeline.submissions.uploads import has_unfinished_check
 from tournament.results import forfeits
-from tournament.results.agent_status import failing
+from tournament.results.agent_status import failing_ids
 from tournament.results.notices.selectors import unread
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
 from tournament.results.ratings.selectors import latest_versions
-from tournament.results.standings.selectors import Season, entries_of, head_to_head, history
-from tournament.web.agents.check_progress import place_of, steps_of
+from tournament.results.standings.selectors import Participation, entries_of, head_to_head, history
+from tournament.web.agents.check_progress import queue_position, steps_of
 from tournament.web.agents.forms import InviteForm, MemberForm, MergeForm, TeamForm, UploadForm
-from tournament.web.agents.trial_progress import whole_matches
+from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, may, requires
-from tournament.web.common.current_course import course_of, part_of
-from tournament.web.common.messages import told
+from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.messages import flash_result
 from tournament.web.standings import rating_plots
 
-MY_TEAM = "You need an account to create or join a team, submit agents and see your results."
-UNTIL = (
+SIGN_IN_REASON = "You need an account to create or join a team, submit agents and see your results."
+ACTIVATION_NOTE = (
     "The next submission that passes its check will become active instead."
     " Tournaments that have started or are past their deadline are not affected."
 )
-HELD = "invitation"
-SHOWN_VERSIONS = 10
-SHOWN_JOBS = 6
-SHOWN_SEASONS = 20
+INVITATION_SESSION_KEY = "invitation"
+MAX_VERSIONS = 10
+MAX_RECENT_JOBS = 6
+TOURNAMENTS_PER_PAGE = 20
 
 
-@requires(Resource.ACCOUNT, MY_TEAM)
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
 @require_safe
 def my_team(request: SignedInRequest) -> HttpResponse:
     team = selectors.team_of(request.user, course_of(request))
     if team is None:
-        return no_team(request, TeamForm())
+        return no_team_page(request, TeamForm())
     agreed = Agent.objects.filter(uploaded_by=request.user).exists()
     return team_page(request, team, UploadForm(initial={"consent": agreed}), InviteForm())
 
 
-def held_invitation(request: HttpRequest) -> int | None:
+def session_invitation_id(request: HttpRequest) -> int | None:
     """Return the primary key of the team invitation whose link was opened in this
     session, if any.
     """
-    pk: int | None = request.session.get(HELD)
+    pk: int | None = request.session.get(INVITATION_SESSION_KEY)
     return pk
 
 
-def no_team(request: SignedInRequest, form: TeamForm, status: int = 200) -> HttpResponse:
+def no_team_page(request: SignedInRequest, form: TeamForm, status: int = 200) -> HttpResponse:
     """Render the page on which a user without a team can create a team or accept an invitation."""
     course = course_of(request)
-    closed = ARCHIVED.format(course) if course.archived_at else why_not_in(course, request.user)
+    closed = (
+        ARCHIVED.format(course) if course.archived_at else exclusion_reason(course, request.user)
+    )
     context = {
         "form": form,
-        "invitations": selectors.invitations_for(request.user, held_invitation(request), course),
-        "roster_places": places_for(request.user),
-        "may_enrol": not closed and not part_of(request).role,
-        "closed": closed or ("" if course.students_choose_teams else membership.BY_STAFF),
+        "invitations": selectors.invitations_for(
+            request.user, session_invitation_id(request), course
+        ),
+        "roster_places": unclaimed_entries_for(request.user),
+        "may_enrol": not closed and not current_access(request).role,
+        "closed": closed or ("" if course.students_choose_teams else membership.ASSIGNED_BY_STAFF),
     }
     return render(request, "agents/no_team.html", context, status=status)
 
@@ -98,7 +102,7 @@ def team_page(
         "invitations": selectors.open_invitations(team),
         "notices": unread(request.user.pk, course),
         "upload": upload,
-        "sender": sender_of(request, team),
+        "sender": sender_id(request, team),
         "invite": invite,
         **record,
         **outcome_context(record["seasons"]),
@@ -106,7 +110,7 @@ def team_page(
     return render(request, "agents/my_team.html", context, status=status)
 
 
-def sender_of(request: HttpRequest, team: Team) -> str:
+def sender_id(request: HttpRequest, team: Team) -> str:
     """Return a "USER.TEAM" pair of primary keys that identifies whom an upload form was rendered
     for.
 
@@ -123,7 +127,7 @@ def record_context(
 
     `lines` is the course's leaderboard. `page` selects a page of the tournament list.
     """
-    found = Paginator(entries_of(team), SHOWN_SEASONS).get_page(page)
+    found = Paginator(entries_of(team), TOURNAMENTS_PER_PAGE).get_page(page)
     rated = [line.rating for line in lines if line.rating]
     own = next((one for one in rated if one.pk == team.pk), None)
     baselines = [one for one in rated if one.team.is_baseline and one.pk != team.pk]
@@ -132,18 +136,18 @@ def record_context(
         "seasons": history(found.object_list),
         "rating": own,
         "history": own and rating_plots.history(latest_versions(team), baselines),
-        "recent": recent_jobs(team, SHOWN_JOBS),
+        "recent": recent_jobs(team, MAX_RECENT_JOBS),
     }
 
 
-def outcome_context(seasons: list[Season]) -> dict[str, Any]:
+def outcome_context(seasons: list[Participation]) -> dict[str, Any]:
     """Return the template context for the team's latest tournament and the matches it forfeited
     there.
 
     `seasons` lists the team's tournament results, newest first. This takes one query.
     """
     latest = seasons[0] if seasons else None
-    return {"latest": latest, "lost": forfeits.in_season(latest) if latest else None}
+    return {"latest": latest, "lost": forfeits.in_tournament(latest) if latest else None}
 
 
 def status_context(
@@ -154,27 +158,27 @@ def status_context(
     `lines` is the whole leaderboard. `versions` are the other submissions shown on the same page.
     """
     latest = selectors.latest_agent(team)
-    trial = whole_matches(latest) if latest else None
-    deadlines = cups_of(team, latest)
+    trial = trial_progress(latest) if latest else None
+    deadlines = deadlines_for(team, latest)
     return {
         "team": team,
         "agent": latest,
         "steps": steps_of(latest.check_row) if latest else [],
-        **playing_context(team),
+        **active_submission_context(team),
         "cups": [deadline for deadline in deadlines if not deadline.is_open],
-        "late": too_late(deadlines, latest),
+        "late": late_submission(deadlines, latest),
         "coming_cups": [deadline for deadline in deadlines if deadline.is_open],
         "place": next((line for line in lines if line.team.pk == team.pk), None),
         "places": sum(bool(line.rank) for line in lines),
         "whole": trial,
-        "failing": failing({*versions, latest} if latest else ()),
+        "failing": failing_ids({*versions, latest} if latest else ()),
         "lost_whole": forfeits.in_trial(latest) if latest else None,
-        "queued": place_of(latest.check_row) if latest else None,
-        "live": open_checks(team) or (trial is not None and trial.live),
+        "queued": queue_position(latest.check_row) if latest else None,
+        "live": has_unfinished_check(team) or (trial is not None and trial.live),
     }
 
 
-def playing_context(team: Team) -> dict[str, Any]:
+def active_submission_context(team: Team) -> dict[str, Any]:
     """Return the template context for the team's active submission.
 
     If the team chose that submission by hand, `passed_over` is the newest ready submission, which
@@ -188,10 +192,10 @@ def playing_context(team: Team) -> dict[str, Any]:
 
 def versions_context(team: Team) -> dict[str, Any]:
     """Return the template context for the table of a team's latest submissions."""
-    found = list(selectors.versions(team)[: SHOWN_VERSIONS + 1])
+    found = list(selectors.versions(team)[: MAX_VERSIONS + 1])
     return {
-        "versions": found[:SHOWN_VERSIONS],
-        "more_versions": len(found) > SHOWN_VERSIONS,
+        "versions": found[:MAX_VERSIONS],
+        "more_versions": len(found) > MAX_VERSIONS,
         "may_choose": True,
     }
 
@@ -206,10 +210,10 @@ def versions(request: SignedInRequest) -> HttpResponse:
     shown = versions_context(team)
     context = {
         "team": team,
-        "live": open_checks(team),
+        "live": has_unfinished_check(team),
         "playing": selectors.playing_agent(team),
         **shown,
-        "failing": failing(shown["versions"]),
+        "failing": failing_ids(shown["versions"]),
     }
     return render(request, "agents/versions.html", context)
 
@@ -227,35 +231,37 @@ def status(request: SignedInRequest) -> HttpResponse:
 
 
 @require_POST
-def choose(request: SignedInRequest, pk: int) -> HttpResponse:
+def activate(request: SignedInRequest, pk: int) -> HttpResponse:
     """Make a submission the team's active submission, which plays in future tournaments."""
     agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
     require(request.user, Resource.UPLOAD, agent.team)
-    with told(request):
+    with flash_result(request):
         activation.choose(agent=agent, user=request.user)
-        messages.success(request, f"v{agent.version} is now your active submission. {UNTIL}")
+        messages.success(
+            request, f"v{agent.version} is now your active submission. {ACTIVATION_NOTE}"
+        )
     return redirect("agents:my_team")
 
 
 @requires(Resource.ACCOUNT)
 @require_POST
-def found(request: SignedInRequest) -> HttpResponse:
+def create(request: SignedInRequest) -> HttpResponse:
     form = TeamForm(request.POST)
     if form.is_valid():
         try:
-            membership.found_team(
+            membership.create_team(
                 user=request.user, name=form.cleaned_data["name"], course=course_of(request)
             )
             return redirect("agents:my_team")
         except (Refusal, ValidationError) as error:
             form.add_error("name", str(error))
-    return no_team(request, form, 422)
+    return no_team_page(request, form, 422)
 
 
 @requires(Resource.ACCOUNT)
 @require_POST
 def leave(request: SignedInRequest) -> HttpResponse:
-    with told(request):
+    with flash_result(request):
         team = membership.leave(user=request.user, course=course_of(request))
         rejoin_note = "" if team.memberships.exists() else " You can rejoin it within a year."
         messages.success(request, f"You have left {team}.{rejoin_note}")
@@ -268,10 +274,10 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
     member = get_object_or_404(Membership.objects.select_related("team", "user"), pk=pk)
     if not may(request, Resource.TEAMS):
         require(request.user, Resource.UPLOAD, member.team)
-    with told(request):
+    with flash_result(request):
         membership.remove(member=member, by=request.user)
         messages.success(request, f"{member.user} has been removed from {member.team}.")
-    is_own_team = part_of(request).team == member.team_id
+    is_own_team = current_access(request).team == member.team_id
     return redirect("agents:my_team") if is_own_team else redirect(member.team)
 
 
@@ -287,7 +293,7 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
         "members": selectors.members(team),
         "playing": selectors.playing_agent(team),
         "versions": versions,
-        "failing": failing(versions or []),
+        "failing": failing_ids(versions or []),
         "may_choose": allowed(request.user, Resource.UPLOAD, team),
         "give": InviteForm(),
         "rename": TeamForm(initial={"name": team.name}),

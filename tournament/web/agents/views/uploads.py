@@ -19,26 +19,26 @@ from tournament.domain.agents import publishing, selectors
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.models import Tournament
-from tournament.pipeline.controls import refuse_during_extension
-from tournament.pipeline.submissions.checks import check_again
+from tournament.pipeline.controls import reject_during_extension
+from tournament.pipeline.submissions.checks import retry_check
 from tournament.pipeline.submissions.uploads import upload
-from tournament.results.agent_status import failing
-from tournament.web.agents.check_progress import place_of, steps_of
+from tournament.results.agent_status import failing_ids
+from tournament.web.agents.check_progress import queue_position, steps_of
 from tournament.web.agents.forms import InviteForm, UploadForm
-from tournament.web.agents.trial_progress import whole_matches
-from tournament.web.common.access import SignedInRequest, purpose, requires
-from tournament.web.common.current_course import course_of, part_of
-from tournament.web.common.messages import told
+from tournament.web.agents.trial_progress import trial_progress
+from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
+from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.messages import flash_result
 from tournament.web.common.time_plot import TimeUse, time_plot
-from tournament.web.common.upload_handler import IN_MEMORY
+from tournament.web.common.upload_handler import MAX_IN_MEMORY_BYTES
 
-from .matches import FOR_THE_TEAM
-from .team import sender_of, team_page
+from .matches import TEAM_ONLY_REASON
+from .team import sender_id, team_page
 
-_LARGE = Lock()  # limits memory use to one large file at a time
+_LARGE_FILE_LOCK = Lock()  # limits memory use to one large file at a time
 
 NO_TEAM = "Create or join a team before you submit."
-ELSEWHERE = (
+SENDER_CHANGED = (
     "Nothing was submitted, because this page was opened for a different account or team. You are"
     " now signed in as {user}, in the team {team}. To submit for this team, choose the file again."
 )
@@ -46,7 +46,7 @@ ELSEWHERE = (
 
 @requires(Resource.ACCOUNT)
 @require_POST
-def send(request: SignedInRequest) -> HttpResponse:
+def submit(request: SignedInRequest) -> HttpResponse:
     """Store an uploaded file as a new submission of the user's team.
 
     Respond with JSON to the drop zone's script, and with a page or redirect to an ordinary form
@@ -60,10 +60,10 @@ def send(request: SignedInRequest) -> HttpResponse:
         messages.error(request, NO_TEAM)
         return redirect("agents:my_team")
     form = UploadForm(request.POST, request.FILES, was_too_large=_was_too_large(request))
-    sender_changed = request.POST.get("sender", "") not in ("", sender_of(request, team))
+    sender_changed = request.POST.get("sender", "") not in ("", sender_id(request, team))
     if sender_changed:
-        form.refuse(ELSEWHERE.format(user=request.user, team=team))
-    agent = _take(request, team, form)
+        form.reject(SENDER_CHANGED.format(user=request.user, team=team))
+    agent = _store_upload(request, team, form)
     if agent is None and wants_json:
         answer = {"error": form.first_error(), "reload": sender_changed, "choices": form.choices}
         return JsonResponse(answer, status=422)
@@ -74,18 +74,18 @@ def send(request: SignedInRequest) -> HttpResponse:
     return redirect(agent)
 
 
-def _take(request: SignedInRequest, team: Team, form: UploadForm) -> Agent | None:
+def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Agent | None:
     if not form.is_valid():
         return None
     file, main = form.cleaned_data["file"], form.cleaned_data["main"]
     try:
-        with _LARGE if file.size > IN_MEMORY else nullcontext():
+        with _LARGE_FILE_LOCK if file.size > MAX_IN_MEMORY_BYTES else nullcontext():
             data = file.read()
             return upload(team=team, user=request.user, filename=file.name, data=data, main=main)
     except Refusal as error:
-        form.refuse(str(error))
+        form.reject(str(error))
     except ArchiveError as error:
-        form.refuse(error.sentence, error.choices)
+        form.reject(error.sentence, error.choices)
     return None
 
 
@@ -102,14 +102,14 @@ def _agent(request: HttpRequest, pk: int, resource: Resource) -> Agent:
 
 
 @require_safe
-@purpose(FOR_THE_TEAM)
+@sign_in_reason(TEAM_ONLY_REASON)
 def report(request: SignedInRequest, pk: int) -> HttpResponse:
     """Render the report of a submission's automatic check."""
     return _report(request, pk, "agents/agent.html")
 
 
 @require_safe
-def report_part(request: SignedInRequest, pk: int) -> HttpResponse:
+def report_fragment(request: SignedInRequest, pk: int) -> HttpResponse:
     """Render the part of the check report that the page polls for updates."""
     return _report(request, pk, "agents/report.html")
 
@@ -117,19 +117,19 @@ def report_part(request: SignedInRequest, pk: int) -> HttpResponse:
 def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
     agent = _agent(request, pk, Resource.LOGS)
     check = agent.check_row
-    trial = whole_matches(agent)
+    trial = trial_progress(agent)
     context = {
         "agent": agent,
         "check": check,
         "report": check.report,
-        "failing": failing([agent]),
+        "failing": failing_ids([agent]),
         "steps": steps_of(check),
         "fault": check.report.get("fault"),
         "whole": trial,
-        "queued": place_of(check),
+        "queued": queue_position(check),
         "live": not check.is_over or (trial is not None and trial.live),
         "plot": time_plot(TimeUse.of_check(check.report.get("time"))),
-        "own": part_of(request).team == agent.team_id,
+        "own": current_access(request).team == agent.team_id,
         "playing": selectors.playing_agent(agent.team),
         "gif_url": reverse("agents:film", args=[agent.pk]) if store.has(check.gif_sha256) else "",
     }
@@ -137,23 +137,23 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
 
 
 @require_safe
-@purpose(FOR_THE_TEAM)
+@sign_in_reason(TEAM_ONLY_REASON)
 def source(request: HttpRequest, pk: int) -> HttpResponse:
     """Send a submission's files as a zip archive."""
     agent = _agent(request, pk, Resource.SOURCE)
     name = f"{agent.team.slug}-v{agent.version}.zip"
-    return _stored(agent.sha256, "application/zip", name)
+    return _file_response(agent.sha256, "application/zip", name)
 
 
 @require_safe
-def film(request: HttpRequest, pk: int) -> HttpResponse:
+def gif(request: HttpRequest, pk: int) -> HttpResponse:
     """Send the GIF of the match that the submission played against the baseline during
     its check.
     """
-    return _stored(_agent(request, pk, Resource.LOGS).check_row.gif_sha256, "image/gif")
+    return _file_response(_agent(request, pk, Resource.LOGS).check_row.gif_sha256, "image/gif")
 
 
-def _stored(sha256: str, content_type: str, attachment: str = "") -> HttpResponse:
+def _file_response(sha256: str, content_type: str, attachment: str = "") -> HttpResponse:
     response = HttpResponse(store.get(sha256), content_type=content_type)
     response["Cache-Control"] = "private, max-age=3600"
     if attachment:
@@ -162,11 +162,11 @@ def _stored(sha256: str, content_type: str, attachment: str = "") -> HttpRespons
 
 
 @require_POST
-def again(request: HttpRequest, pk: int) -> HttpResponse:
+def retry(request: HttpRequest, pk: int) -> HttpResponse:
     """Requeue a submission's check that failed because of a server error."""
     agent = _agent(request, pk, Resource.LOGS)
-    with told(request):
-        check_again(agent=agent)
+    with flash_result(request):
+        retry_check(agent=agent)
     return redirect(agent)
 
 
@@ -176,8 +176,8 @@ def publish(request: HttpRequest, pk: int) -> HttpResponse:
     """Make a submission's source code public, or private again."""
     agent = get_object_or_404(Agent, pk=pk)
     published = bool(request.POST.get("published"))
-    with told(request):
+    with flash_result(request):
         if published and not agent.team.is_baseline:
-            refuse_during_extension(Tournament.objects.filter(entries__agent=agent))
+            reject_during_extension(Tournament.objects.filter(entries__agent=agent))
         publishing.publish(agents=[pk], published=published)
     return redirect(agent)

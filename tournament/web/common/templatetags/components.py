@@ -14,15 +14,15 @@ from django.utils import timezone
 
 from tournament.core.sanitize import plain_text
 from tournament.domain.tournaments import deadlines
-from tournament.results.agent_status import BROKEN, FAILING, condition
-from tournament.web.guide.hint_links import place_of
+from tournament.results.agent_status import CHECK_FAILED, FAILING, display_status
+from tournament.web.guide.hint_links import guide_link
 
 register = template.Library()
-register.filter(condition)
+register.filter("condition", display_status)
 
 
 @dataclass(frozen=True)
-class Look:
+class StateStyle:
     """The colour class, icon and label with which a state is displayed.
 
     `lasts` is true for a temporary state, which is shown with its duration so far.
@@ -34,55 +34,55 @@ class Look:
     lasts: bool = False
 
 
-UNKNOWN = Look("soft", "dash", "")
-LOOKS = {
+UNKNOWN_STYLE = StateStyle("soft", "dash", "")
+STATE_STYLES = {
     # Submissions and checks
-    "checking": Look("live", "", "Checking", lasts=True),
-    "ready": Look("good", "check", "Ready"),
-    "rejected": Look("bad", "cross", "Rejected"),
-    FAILING: Look("warn", "warning", "Crashing"),
-    BROKEN: Look("bad", "cross", "Check failed (server error)"),
+    "checking": StateStyle("live", "", "Checking", lasts=True),
+    "ready": StateStyle("good", "check", "Ready"),
+    "rejected": StateStyle("bad", "cross", "Rejected"),
+    FAILING: StateStyle("warn", "warning", "Crashing"),
+    CHECK_FAILED: StateStyle("bad", "cross", "Check failed (server error)"),
     # Background work, jobs, tournament entries and tournaments
-    "queued": Look("soft", "clock", "Waiting", lasts=True),
-    "waiting": Look("soft", "clock", "Waiting", lasts=True),
-    "running": Look("live", "", "Running", lasts=True),
-    "done": Look("good", "check", "Done"),
-    "failed": Look("bad", "cross", "Failed"),
-    "draft": Look("soft", "pencil", "Draft"),
-    "starting": Look("live", "", "Waiting for checks", lasts=True),
-    "paused": Look("warn", "pause", "Paused", lasts=True),
-    "finished": Look("good", "flag", "Finished"),
-    "cancelled": Look("soft", "stop", "Cancelled"),
-    "undecided": Look("warn", "question", "Needs a decision"),
-    "active": Look("good", "check", "Active"),
-    "withdrawn": Look("soft", "dash", "Withdrawn"),
-    "disqualified": Look("bad", "stop", "Disqualified"),
+    "queued": StateStyle("soft", "clock", "Waiting", lasts=True),
+    "waiting": StateStyle("soft", "clock", "Waiting", lasts=True),
+    "running": StateStyle("live", "", "Running", lasts=True),
+    "done": StateStyle("good", "check", "Done"),
+    "failed": StateStyle("bad", "cross", "Failed"),
+    "draft": StateStyle("soft", "pencil", "Draft"),
+    "starting": StateStyle("live", "", "Waiting for checks", lasts=True),
+    "paused": StateStyle("warn", "pause", "Paused", lasts=True),
+    "finished": StateStyle("good", "flag", "Finished"),
+    "cancelled": StateStyle("soft", "stop", "Cancelled"),
+    "undecided": StateStyle("warn", "question", "Needs a decision"),
+    "active": StateStyle("good", "check", "Active"),
+    "withdrawn": StateStyle("soft", "dash", "Withdrawn"),
+    "disqualified": StateStyle("bad", "stop", "Disqualified"),
     # Invitations
-    "open": Look("live", "", "Open"),
-    "accepted": Look("good", "check", "Accepted"),
-    "declined": Look("soft", "cross", "Declined"),
-    "revoked": Look("soft", "dash", "Revoked"),
-    "expired": Look("soft", "clock", "Expired"),
+    "open": StateStyle("live", "", "Open"),
+    "accepted": StateStyle("good", "check", "Accepted"),
+    "declined": StateStyle("soft", "cross", "Declined"),
+    "revoked": StateStyle("soft", "dash", "Revoked"),
+    "expired": StateStyle("soft", "clock", "Expired"),
     # BOINC results from volunteers' hosts
-    "unsent": Look("soft", "clock", "Waiting for a host", lasts=True),
-    "computing": Look("live", "", "In progress", lasts=True),
-    "judging": Look("live", "", "Validating"),
-    "provisional": Look("warn", "clock", "Provisional"),
-    "valid": Look("good", "check", "Valid"),
-    "refused": Look("bad", "cross", "Rejected"),
-    "broken": Look("bad", "cross", "Failed"),
-    "missed": Look("warn", "clock", "Deadline missed"),
-    "left": Look("soft", "dash", "Abandoned"),
-    "late": Look("soft", "clock", "Too late"),
-    "unneeded": Look("soft", "dash", "Not needed"),
+    "unsent": StateStyle("soft", "clock", "Waiting for a host", lasts=True),
+    "computing": StateStyle("live", "", "In progress", lasts=True),
+    "judging": StateStyle("live", "", "Validating"),
+    "provisional": StateStyle("warn", "clock", "Provisional"),
+    "valid": StateStyle("good", "check", "Valid"),
+    "refused": StateStyle("bad", "cross", "Rejected"),
+    "broken": StateStyle("bad", "cross", "Failed"),
+    "missed": StateStyle("warn", "clock", "Deadline missed"),
+    "left": StateStyle("soft", "dash", "Abandoned"),
+    "late": StateStyle("soft", "clock", "Too late"),
+    "unneeded": StateStyle("soft", "dash", "Not needed"),
     # Volunteers and their hosts
-    "here": Look("live", "", "Online"),
-    "away": Look("soft", "clock", "Offline", lasts=True),
-    "trusted": Look("good", "check", "Trusted"),
-    "ordinary": Look("soft", "dash", "Standard"),
-    "distrusted": Look("bad", "stop", "Blocked"),
-    "admitted": Look("good", "check", "Approved"),
-    "unadmitted": Look("warn", "clock", "Awaiting approval"),
+    "here": StateStyle("live", "", "Online"),
+    "away": StateStyle("soft", "clock", "Offline", lasts=True),
+    "trusted": StateStyle("good", "check", "Trusted"),
+    "ordinary": StateStyle("soft", "dash", "Standard"),
+    "distrusted": StateStyle("bad", "stop", "Blocked"),
+    "admitted": StateStyle("good", "check", "Approved"),
+    "unadmitted": StateStyle("warn", "clock", "Awaiting approval"),
 }
 OUTCOME_MARKS = {
     "win": "W",
@@ -96,25 +96,25 @@ OUTCOME_MARKS = {
 }
 
 
-register.filter("place_of", place_of)
+register.filter("place_of", guide_link)
 
 
 @register.filter
 def tone(state: str) -> str:
     """Return the colour class for a state: "good", "warn", "bad", "live" or "soft"."""
-    return LOOKS.get(str(state), UNKNOWN).tone
+    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).tone
 
 
 @register.filter
 def state_icon(state: str) -> str:
     """Return the name of the icon for a state."""
-    return LOOKS.get(str(state), UNKNOWN).icon
+    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).icon
 
 
 @register.filter
 def state_word(state: str) -> str:
     """Return the label for a state, or the value itself if it is not a known state."""
-    return LOOKS.get(str(state), UNKNOWN).word or str(state)
+    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).word or str(state)
 
 
 @register.filter
@@ -183,10 +183,10 @@ def lasts(state: str) -> bool:
     """Return True if the state is temporary and is shown with a duration, as in "running for 3
     min".
     """
-    return LOOKS.get(str(state), UNKNOWN).lasts
+    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).lasts
 
 
-STEPS = (
+AGE_UNITS = (
     (timedelta(minutes=1), 1, "s"),
     (timedelta(hours=1), 60, "min"),
     (timedelta(days=1), 3600, "h"),
@@ -214,7 +214,7 @@ def since(when: datetime | None) -> str:
     return f"for {age}" if age else f"since {_day(when)}"
 
 
-LEFT = (
+COUNTDOWN_UNITS = (
     (timedelta(hours=2), timedelta(minutes=1), "min"),
     (timedelta(days=2), timedelta(hours=1), "h"),
     (timedelta.max, timedelta(days=1), "days"),
@@ -227,7 +227,7 @@ def until(when: datetime) -> str:
     left = when - timezone.now()
     if left <= timedelta(0):
         return ""
-    size, unit = next((size, unit) for limit, size, unit in LEFT if left < limit)
+    size, unit = next((size, unit) for limit, size, unit in COUNTDOWN_UNITS if left < limit)
     return f"in {max(1, left // size)} {unit}"
 
 
@@ -253,7 +253,7 @@ def closing_time(deadline: datetime) -> datetime:
 def _age(when: datetime) -> str:
     """Format the time since `when` in a single unit, such as "3 min". Return "" after 60 days."""
     age = timezone.now() - when
-    for limit, seconds, unit in STEPS:
+    for limit, seconds, unit in AGE_UNITS:
         if age < limit:
             return f"{max(1, int(age.total_seconds() // seconds))} {unit}"
     return ""
@@ -288,11 +288,11 @@ class Column:
 
 
 @register.filter
-def columns(words: str) -> list[Column]:
+def columns(spec: str) -> list[Column]:
     """Parse a column specification such as "Team|Points:num|Actions:-"."""
     return [
         Column(name, kind or "text")
-        for name, _, kind in (w.partition(":") for w in words.split("|"))
+        for name, _, kind in (w.partition(":") for w in spec.split("|"))
     ]
 
 
@@ -318,12 +318,12 @@ def join_id(prefix: str, number: int) -> str:
 
 
 @register.filter
-def search_query(words: str) -> str:
+def search_query(search: str) -> str:
     """Return the query string that preserves a search in pagination links.
 
     `search` must already be URL-encoded.
     """
-    return f"q={words}" if words else ""
+    return f"q={search}" if search else ""
 
 
 FAULT_TITLES = {

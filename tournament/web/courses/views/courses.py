@@ -15,28 +15,30 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.classroom.courses import lifecycle
 from tournament.core.errors import Refusal
-from tournament.domain.permissions import Resource, allowed, parts_of, require
-from tournament.web.common.access import PURPOSES, SignedInRequest, may, requires
+from tournament.domain.permissions import Resource, allowed, course_access, require
+from tournament.web.common.access import DEFAULT_SIGN_IN_REASONS, SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of, urlconf_of
-from tournament.web.common.messages import cleaned, told
+from tournament.web.common.messages import flash_result, validated_data
 from tournament.web.courses.forms import CourseForm, NewCourseForm
-from tournament.web.practice.forms import LendingForm
+from tournament.web.practice.forms import PracticeLimitsForm
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def index(request: HttpRequest) -> HttpResponse:
-    latest_first = reversed(parts_of(request.user).values())
+    latest_first = reversed(course_access(request.user).values())
     parts = sorted(latest_first, key=lambda one: (bool(one.course.archived_at), not one.role))
     return render(request, "courses/list.html", {"parts": parts})
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.ACCOUNT, PURPOSES[Resource.MANAGE])
+@requires(Resource.ACCOUNT, DEFAULT_SIGN_IN_REASONS[Resource.MANAGE])
 def create(request: SignedInRequest) -> HttpResponse:
     user = request.user
     taught = [
-        pk for pk, one in parts_of(user).items() if allowed(user, Resource.SEQUEL, one.course)
+        pk
+        for pk, one in course_access(user).items()
+        if allowed(user, Resource.CREATE_COURSE, one.course)
     ]
     if not taught:
         raise PermissionDenied("Only instructors can create courses.")
@@ -59,24 +61,24 @@ def settings(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     if request.method == "POST":
         require(request.user, Resource.MANAGE, course)
-        with told(request, "Course settings saved."):
-            lifecycle.change_course(course=course, **cleaned(CourseForm(request.POST)))
+        with flash_result(request, "Course settings saved."):
+            lifecycle.change_course(course=course, **validated_data(CourseForm(request.POST)))
         return redirect("course:settings")
     current = model_to_dict(course)
     context: dict[str, Any] = {
         "form": CourseForm(initial=current),
-        "lending": LendingForm(initial=current),
+        "lending": PracticeLimitsForm(initial=current),
     }
-    if may(request, Resource.OWN) and not course.archived_at:
+    if may(request, Resource.OWN_COURSE) and not course.archived_at:
         context["archive_warnings"] = archive_warnings(course)
     return render(request, "courses/settings.html", context)
 
 
 @require_POST
-@requires(Resource.OWN)
+@requires(Resource.OWN_COURSE)
 def archive(request: HttpRequest) -> HttpResponse:
     """Archive the current course, or reopen it if the POST data has no `archived` value."""
     is_archiving = bool(request.POST.get("archived"))
-    with told(request, "Course archived." if is_archiving else "Course reopened."):
+    with flash_result(request, "Course archived." if is_archiving else "Course reopened."):
         (lifecycle.archive if is_archiving else lifecycle.reopen)(course=course_of(request))
     return redirect("course:settings")

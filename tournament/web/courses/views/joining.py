@@ -12,66 +12,70 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.courses import invitations, members
-from tournament.domain.agents.people import invitation_words, open_places, places_for
+from tournament.domain.agents.people import (
+    invitation_text,
+    unclaimed_entries,
+    unclaimed_entries_for,
+)
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource
 from tournament.web.accounts.forms import SignUpForm
-from tournament.web.common.access import SignedInRequest, purpose, requires
+from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, urlconf_of
-from tournament.web.common.messages import told
+from tournament.web.common.messages import flash_result
 
 
-def _told(token: str) -> str:
-    entry = open_places().filter(token=token).first()
-    return invitation_words(entry) if entry else ""
+def _sign_in_reason(token: str) -> str:
+    entry = unclaimed_entries().filter(token=token).first()
+    return invitation_text(entry) if entry else ""
 
 
 @never_cache
 @require_http_methods(["GET", "HEAD", "POST"])
-@purpose(_told)
-def by_link(request: HttpRequest, token: str) -> HttpResponse:
+@sign_in_reason(_sign_in_reason)
+def open_invitation(request: HttpRequest, token: str) -> HttpResponse:
     """Show a course invitation, or accept it on POST.
 
     Accepting creates an account if the visitor is not signed in.
     """
     own = Enrolment.objects.filter(token=token, user=request.user.pk or 0, has_left=False).first()
     if own:
-        messages.success(request, f"{invitation_words(own)} You have now joined.")
+        messages.success(request, f"{invitation_text(own)} You have now joined.")
         page = "agents:my_team" if own.role == "student" else "agents:instructor"
         return redirect(reverse(page, urlconf_of(own.course.slug)))
-    entry = open_places().filter(token=token).first()
+    entry = unclaimed_entries().filter(token=token).first()
     if entry is None:
-        return render(request, "courses/join.html", {"words": members.USED}, status=404)
+        return render(request, "courses/join.html", {"words": members.INVITATION_USED}, status=404)
     form = SignUpForm(request.POST or None, initial={"email": entry.email}, is_invited=True)
     del form.fields["first_name"], form.fields["last_name"]
     if request.method == "POST" and (request.user.is_authenticated or form.is_valid()):
-        with told(request):
+        with flash_result(request):
             _accept(request, entry, form)
         return redirect(request.path)
-    context = {"place": entry, "words": invitation_words(entry), "form": form, "next": request.path}
+    context = {"place": entry, "words": invitation_text(entry), "form": form, "next": request.path}
     return render(request, "courses/join.html", context, status=422 if form.errors else 200)
 
 
-def _accept(request: HttpRequest, place: Enrolment, form: SignUpForm) -> None:
+def _accept(request: HttpRequest, entry: Enrolment, form: SignUpForm) -> None:
     if request.user.is_authenticated:
-        return members.claim(place=place, user=request.user)
+        return members.claim_roster_entry(entry=entry, user=request.user)
     user = form.save(commit=False)
-    user.first_name, user.last_name = place.first_name, place.last_name
+    user.first_name, user.last_name = entry.first_name, entry.last_name
     with transaction.atomic():
-        enrolment.lock(place.course_id)
+        enrolment.lock(entry.course_id)
         user.save()
-        members.claim(place=place, user=user)
+        members.claim_roster_entry(entry=entry, user=user)
     return login(request, user)
 
 
 @require_POST
 @requires(Resource.ACCOUNT)
-def send_again(request: SignedInRequest) -> HttpResponse:
+def resend_invitation(request: SignedInRequest) -> HttpResponse:
     """Resend the course invitations of a user who is on a roster but signed up without the link."""
     message = f"Your invitation is being sent to {request.user.email}. Check your spam folder too."
-    with told(request, message):
-        for entry in places_for(request.user):
+    with flash_result(request, message):
+        for entry in unclaimed_entries_for(request.user):
             invitations.invite(course=entry.course_id, people=[entry.pk])
     return redirect("agents:my_team")
 
@@ -79,6 +83,6 @@ def send_again(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.ACCOUNT)
 def enrol(request: SignedInRequest) -> HttpResponse:
-    with told(request, f"You have joined {course_of(request)}."):
+    with flash_result(request, f"You have joined {course_of(request)}."):
         enrolment.enrol(course=course_of(request), user=request.user)
     return redirect("agents:my_team")

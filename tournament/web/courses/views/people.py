@@ -22,8 +22,8 @@ from tournament.domain.courses.models import CourseRole, Enrolment, role_with_ar
 from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import cleaned, told
-from tournament.web.courses.forms import AddForm, MoveForm, RoleForm
+from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.courses.forms import AddPersonForm, ChangeTeamForm, RoleForm
 
 PER_PAGE = 50
 
@@ -45,8 +45,8 @@ def index(request: HttpRequest) -> HttpResponse:
         ],
         "absent": counts["absent"],
         "sends_mail": bool(settings.EMAIL_HOST),
-        "undelivered": undelivered_mail.needs(course),
-        "add": AddForm(initial={"role": CourseRole.ASSISTANT}),
+        "undelivered": undelivered_mail.todo_items(course),
+        "add": AddPersonForm(initial={"role": CourseRole.ASSISTANT}),
     }
     return render(request, "courses/people.html", context)
 
@@ -59,7 +59,7 @@ def person(request: HttpRequest, pk: int) -> HttpResponse:
     context = {
         "person": found,
         "team": team,
-        "move": MoveForm(course=found.course, initial={"team": team}),
+        "move": ChangeTeamForm(course=found.course, initial={"team": team}),
         "role": RoleForm(initial={"role": found.role}),
     }
     return render(request, "courses/person.html", context)
@@ -71,7 +71,7 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
     """Email a course invitation to everyone on the roster who has not joined, or only to person
     `pk`.
     """
-    with told(request):
+    with flash_result(request):
         sent = invitations.invite(course=course_of(request), people=None if pk is None else [pk])
         if sent:
             messages.success(request, f"Sending {sent} invitation email{pluralize(sent)}.")
@@ -86,20 +86,24 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 
 @require_POST
 @requires(Resource.TEAMS)
-def move(request: HttpRequest, pk: int) -> HttpResponse:
+def change_team(request: HttpRequest, pk: int) -> HttpResponse:
     found = _person(request, pk)
-    with told(request, "Team changed. Tournaments that have already started are not affected."):
-        to = cleaned(MoveForm(request.POST, course=found.course))
+    with flash_result(
+        request, "Team changed. Tournaments that have already started are not affected."
+    ):
+        to = validated_data(ChangeTeamForm(request.POST, course=found.course))
         assignment.move(course=found.course, user=found.user, to=to["name"] or to["team"])
     return redirect(found)
 
 
 @require_POST
 @requires(Resource.MANAGE)
-def promote(request: SignedInRequest) -> HttpResponse:
+def add_person(request: SignedInRequest) -> HttpResponse:
     """Give any account on the site a role in this course. The default role is instructor."""
-    with told(request):
-        given = cleaned(AddForm({"role": CourseRole.INSTRUCTOR, **request.POST.dict()}))
+    with flash_result(request):
+        given = validated_data(
+            AddPersonForm({"role": CourseRole.INSTRUCTOR, **request.POST.dict()})
+        )
         user, role = find_person(given["name"]), given["role"]
         enrolment.appoint(course=course_of(request), user=user, role=role, by=request.user)
         messages.success(request, f"{user} is now {role_with_article(role)}.")
@@ -108,7 +112,7 @@ def promote(request: SignedInRequest) -> HttpResponse:
 
 @require_POST
 @requires(Resource.STAFF)
-def role(request: SignedInRequest, pk: int) -> HttpResponse:
+def change_role(request: SignedInRequest, pk: int) -> HttpResponse:
     """Change a person's role in the course.
 
     This requires instructor rights, except that a staff member may step down to student.
@@ -117,19 +121,19 @@ def role(request: SignedInRequest, pk: int) -> HttpResponse:
     steps_down = found.user == request.user and request.POST.get("role") == CourseRole.STUDENT
     if not steps_down:
         require(request.user, Resource.MANAGE, found.course)
-    with told(request, "Role changed."):
-        given = cleaned(RoleForm(request.POST))
+    with flash_result(request, "Role changed."):
+        given = validated_data(RoleForm(request.POST))
         enrolment.appoint(course=found.course, user=found.user, by=request.user, **given)
     return redirect("home" if steps_down else found)
 
 
 @require_POST
 @requires(Resource.MANAGE)
-def give_place(request: HttpRequest, pk: int) -> HttpResponse:
+def link_account(request: HttpRequest, pk: int) -> HttpResponse:
     """Link a roster entry to the existing account that the instructor names."""
     found = _person(request, pk)
-    with told(request, f"The account is now linked to {found}."):
-        members.claim(place=found, user=find_person(request.POST.get("account", "")))
+    with flash_result(request, f"The account is now linked to {found}."):
+        members.claim_roster_entry(entry=found, user=find_person(request.POST.get("account", "")))
     return redirect(found)
 
 
@@ -137,15 +141,15 @@ def give_place(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
     found = _person(request, pk)
-    with told(request, f"{found} has been removed from the course."):
+    with flash_result(request, f"{found} has been removed from the course."):
         members.remove(person=found, by=request.user)
     return redirect("home" if found.user == request.user else "agents:people")
 
 
 @require_POST
-@requires(Resource.OWN)
+@requires(Resource.OWN_COURSE)
 def delete(request: HttpRequest, pk: int) -> HttpResponse:
-    with told(request):
+    with flash_result(request):
         messages.success(request, delete_student(person=_person(request, pk)))
     return redirect("agents:people")
 

@@ -18,10 +18,15 @@ from django.utils.html import escape
 from django.utils.safestring import SafeString
 
 from tournament.web.guide.contents import Reader
-from tournament.web.guide.document import Section, Text
-from tournament.web.guide.loader import shelves
+from tournament.web.guide.document import GuidePage, Section
+from tournament.web.guide.loader import pages_by_reader
 from tournament.web.guide.search.synonyms import SYNONYMS
-from tournament.web.guide.search.tokens import SEAM, joined, parted, words
+from tournament.web.guide.search.tokens import (
+    WORD_SEPARATOR,
+    flatten_identifiers,
+    split_camel_case,
+    words,
+)
 
 _SCHEMA = """
 CREATE VIRTUAL TABLE passages USING fts5(
@@ -44,7 +49,7 @@ class Location:
 
     reader: Reader
     name: str
-    text: Text
+    text: GuidePage
     section: Section
 
     @property
@@ -84,7 +89,7 @@ def locations() -> list[Location]:
     """
     return [
         Location(reader, name, text, section)
-        for reader, texts in shelves().items()
+        for reader, texts in pages_by_reader().items()
         for name, text in texts
         for section in text.sections
     ]
@@ -164,7 +169,7 @@ def excerpt(passage_id: int, expression: str) -> SafeString:
             break
         text += " … " if passage.subject else " "
         text += _snippet(number, expression)
-    html = str(escape(text.replace(SEAM, ""))).replace(_CLOSE + _OPEN, "")
+    html = str(escape(text.replace(WORD_SEPARATOR, ""))).replace(_CLOSE + _OPEN, "")
     return SafeString(html.replace(_OPEN, "<mark>").replace(_CLOSE, "</mark>"))
 
 
@@ -218,10 +223,10 @@ def _connection() -> sqlite3.Connection:
 def _heading_rows() -> Iterator[tuple[int, str]]:
     for number, location in enumerate(locations()):
         for heading in (location.section.title, *location.questions):
-            yield number, parted(heading)
+            yield number, split_camel_case(heading)
     for passage in passages():
         # A table row defines the identifiers that precede any parameters or error message.
-        for name in joined(re.split("[(:]", passage.subject)[0]).split():
+        for name in flatten_identifiers(re.split("[(:]", passage.subject)[0]).split():
             yield passage.location, name
 
 
@@ -229,8 +234,13 @@ def _passage_rows() -> Iterator[tuple[int, str, str, str]]:
     for number, passage in enumerate(passages()):
         if not locations()[passage.location].section.passages:
             continue  # A list of subheadings would compete with the subsections themselves.
-        subject = f"{parted(passage.subject)} {joined(passage.subject)}"
-        yield number, subject, parted(" ".join(passage.text.split())), joined(passage.text)
+        subject = f"{split_camel_case(passage.subject)} {flatten_identifiers(passage.subject)}"
+        yield (
+            number,
+            subject,
+            split_camel_case(" ".join(passage.text.split())),
+            flatten_identifiers(passage.text),
+        )
 
 
 def _subheadings(location: Location) -> str:

@@ -7,7 +7,13 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 
 from tournament.web.guide.search import index
-from tournament.web.guide.search.tokens import SEAM, STOP_WORDS, joined, parted, words
+from tournament.web.guide.search.tokens import (
+    STOP_WORDS,
+    WORD_SEPARATOR,
+    flatten_identifiers,
+    split_camel_case,
+    words,
+)
 
 MAX_WORDS = 24
 """The maximum number of words read from a question. This is enough for a pasted
@@ -70,7 +76,7 @@ def _terms(remaining: list[str]) -> Iterator[Term]:
             phrase = _phrase(" ".join(remaining[:length]))
             if synonyms := index.synonyms_of(phrase):
                 break
-        identifier = joined(remaining[0]) if length == 1 else ""
+        identifier = flatten_identifiers(remaining[0]) if length == 1 else ""
         remaining = remaining[length:]
         if synonyms:
             yield Term(f'"{phrase}"', tuple(f'"{synonym}"' for synonym in synonyms), identifier)
@@ -81,7 +87,9 @@ def _terms(remaining: list[str]) -> Iterator[Term]:
 
 def _phrase(text: str) -> str:
     """Convert text to lower-case words, splitting camelCase and snake_case identifiers."""
-    return " ".join(parted(text).replace("_", " ").replace(SEAM, " ").lower().split())
+    return " ".join(
+        split_camel_case(text).replace("_", " ").replace(WORD_SEPARATOR, " ").lower().split()
+    )
 
 
 def _usual_spelling(word: str) -> str:

@@ -11,7 +11,13 @@ from django.utils.safestring import SafeString
 from tournament.web.guide.contents import Reader
 from tournament.web.guide.search import index
 from tournament.web.guide.search.query import Query, Term, parse
-from tournament.web.guide.search.tokens import QUESTION_WORDS, SEAM, keywords, parted, words
+from tournament.web.guide.search.tokens import (
+    QUESTION_WORDS,
+    WORD_SEPARATOR,
+    keywords,
+    split_camel_case,
+    words,
+)
 
 MAX_RESULTS = 20
 
@@ -70,7 +76,7 @@ def _heading_fit(heading: str, unmatched: str, typed: set[str]) -> float:
     The score is higher if the heading has few unmatched keywords and is phrased like the question.
     """
     precision = 1 - len(keywords(unmatched)) / max(1, len(keywords(heading)))
-    own = set(words(heading.replace(SEAM, "").lower()))
+    own = set(words(heading.replace(WORD_SEPARATOR, "").lower()))
     same_phrasing = len(own & typed) / len(own | typed)
     return 1 + precision + 2 * same_phrasing + (own <= typed) + len(own & typed & QUESTION_WORDS)
 
@@ -132,7 +138,7 @@ def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
         number = passages[passage].location
         sections[number].passages[passage] += importance * _BEST_PASSAGE * weight
         # A word in the title applies to the whole section, so it does not help to choose a passage.
-        if (number, parted(locations[number].section.title)) not in headings:
+        if (number, split_camel_case(locations[number].section.title)) not in headings:
             relevance = weight + subjects.get(passage, 0.0) / 2
             sections[number].excerpts[passage] += importance * relevance
     return importance

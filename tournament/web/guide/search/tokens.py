@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 
 _WORD = re.compile(r"\w+")
-_SEAM = re.compile(r"(?<=[^\W\d_A-Z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][^\W\d_A-Z])")
-SEAM = "\N{ZERO WIDTH SPACE}"
+_CAMEL_BOUNDARY = re.compile(r"(?<=[^\W\d_A-Z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][^\W\d_A-Z])")
+WORD_SEPARATOR = "\N{ZERO WIDTH SPACE}"
 """The invisible separator that is inserted between the words of a camelCase identifier."""
 STOP_WORDS = frozenset(
     _WORD.findall(
@@ -45,17 +45,17 @@ def keywords(text: str) -> list[str]:
     return [word for word in words(text) if word.lower() not in STOP_WORDS]
 
 
-def parted(text: str) -> str:
+def split_camel_case(text: str) -> str:
     """Insert `WORD_SEPARATOR` into camelCase identifiers, so `getLegalActions` becomes
     three words.
     """
-    return _SEAM.sub(SEAM, text)
+    return _CAMEL_BOUNDARY.sub(WORD_SEPARATOR, text)
 
 
-def joined(text: str) -> str:
+def flatten_identifiers(text: str) -> str:
     """Return the identifiers in `text`, in lower case without underscores, separated by spaces.
 
     For example, `getLegalActions` and `get_legal_actions` both become "getlegalactions".
     """
-    names = (word for word in words(text) if "_" in word or _SEAM.search(word))
+    names = (word for word in words(text) if "_" in word or _CAMEL_BOUNDARY.search(word))
     return " ".join(name.replace("_", "").lower() for name in names)

@@ -13,16 +13,16 @@ from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.pipeline.planning import extensions
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.lookups import find
-from tournament.web.common.messages import told
+from tournament.web.common.lookups import get_tournament
+from tournament.web.common.messages import flash_result
 from tournament.web.tournaments.forms import ExtensionForm
-from tournament.web.tournaments.views.pages import page
+from tournament.web.tournaments.views.pages import render_tab
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def index(request: SignedInRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     form = ExtensionForm(request.POST or None, tournament=tournament)
     if form.is_valid():
         try:
@@ -40,15 +40,17 @@ def index(request: SignedInRequest, slug: str) -> HttpResponse:
         "extensions": tournament.extensions.select_related("team"),
         "sources_published": published.exists(),
     }
-    response = page(request, tournament, "extensions", "tournaments/extensions.html", **context)
+    response = render_tab(
+        request, tournament, "extensions", "tournaments/extensions.html", **context
+    )
     response.status_code = 422 if form.errors else 200
     return response
 
 
 @require_POST
 @requires(Resource.MANAGE)
-def withdraw(request: SignedInRequest, slug: str, number: int) -> HttpResponse:
-    extension = get_object_or_404(find(request, slug).extensions, pk=number)
-    with told(request, "Extension revoked."):
-        extensions.withdraw(extension=extension, actor=request.user)
+def revoke(request: SignedInRequest, slug: str, number: int) -> HttpResponse:
+    extension = get_object_or_404(get_tournament(request, slug).extensions, pk=number)
+    with flash_result(request, "Extension revoked."):
+        extensions.revoke(extension=extension, actor=request.user)
     return redirect("tournaments:extensions", slug)

@@ -14,19 +14,24 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from pacman_engine.match_log import opened_log
+from pacman_engine.match_log import log_for_display
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, allowed
-from tournament.domain.tournaments.labels import duration, end_words, fault_words
+from tournament.domain.tournaments.labels import end_label, fault_label, format_duration
 from tournament.domain.tournaments.models import Entry, Job, Match
 from tournament.domain.tournaments.states import JobWinner
 from tournament.results.replays.models import Gif
-from tournament.results.replays.services import draw_now, picture_of
+from tournament.results.replays.services import get_or_queue_gif, render_now
 from tournament.web.common.access import may, requires
-from tournament.web.common.lookups import job_for
+from tournament.web.common.lookups import get_job
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
-from tournament.web.volunteers.queries.of_job import Player, Visitor, players, whereabouts
+from tournament.web.volunteers.queries.of_job import (
+    HostDescription,
+    Visitor,
+    describe_hosts,
+    job_attempts,
+)
 
 
 @dataclass(frozen=True)
@@ -56,26 +61,26 @@ class TeamLogs:
 
 
 @dataclass(frozen=True)
-class Before:
+class PreviousResult:
     """The result that a job had before it was requeued, and the hosts that had computed that
     result.
     """
 
     verdict: str
-    players: list[Player]
+    players: list[HostDescription]
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -> HttpResponse:
-    return render(request, template, _context(request, job_for(request, pk)))
+    return render(request, template, _context(request, get_job(request, pk)))
 
 
 @require_safe
 @requires(Resource.GIF)
-def film(request: HttpRequest, pk: int) -> HttpResponse:
+def gif_fragment(request: HttpRequest, pk: int) -> HttpResponse:
     """Render only the GIF of a job's representative match, for display in the cross-table."""
-    found = job_for(request, pk)
+    found = get_job(request, pk)
     gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
     if gif is None:
         raise Http404("This pairing has no GIF.")
@@ -85,9 +90,9 @@ def film(request: HttpRequest, pk: int) -> HttpResponse:
 
 def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
     filmed = next((m for m in job.matches.all() if m.number == job.representative), None)
-    gif = picture_of(match=filmed) if filmed else None
+    gif = get_or_queue_gif(match=filmed) if filmed else None
     if gif is not None:
-        draw_now(gif=gif)
+        render_now(gif=gif)
     first, second = job.first.team.name, job.second.team.name
     may_manage = may(request, Resource.MANAGE)
     visitor = Visitor(request.user.pk, may_manage)
@@ -98,7 +103,7 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "verdict": verdict_of(job),
         "matches_won": f"{job.first_wins}\N{EN DASH}{job.second_wins}",
         "score_words": f"total score for {first}",
-        "played_in": duration(job.seconds or 0.0),
+        "played_in": format_duration(job.seconds or 0.0),
         "cards": [_card(job, match) for match in job.matches.all()],
         "gif": gif,
         "film": _gif_context(job, gif) if gif is not None and store.has(gif.sha256) else None,
@@ -109,18 +114,20 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "count_url": reverse("tournaments:count_again", args=[job.pk]),
         "is_live": not job.is_final or (gif is not None and not gif.is_over),
         "logs": _logs(request, job),
-        "where": whereabouts(job, visitor),
-        "before": _before(job, visitor) if may_manage else None,
+        "where": job_attempts(job, visitor),
+        "before": _previous_result(job, visitor) if may_manage else None,
         "may_manage": may_manage,
     }
 
 
-def _before(job: Job, viewer: Visitor) -> Before | None:
+def _previous_result(job: Job, viewer: Visitor) -> PreviousResult | None:
     if job.former is None:
         return None
     previous = job.former
     verdict = _verdict(job, previous["outcome"], previous["wins"], previous["score"])
-    return Before(verdict, players(previous["hosts"], viewer) if previous["hosts"] else [])
+    return PreviousResult(
+        verdict, describe_hosts(previous["hosts"], viewer) if previous["hosts"] else []
+    )
 
 
 def _gif_context(job: Job, gif: Gif) -> dict[str, str]:
@@ -136,15 +143,17 @@ def _gif_context(job: Job, gif: Gif) -> dict[str, str]:
 
 def _card(job: Job, match: Match) -> MatchCard:
     match.job = job
-    faults = [_fault(match, fault.side, fault.move, fault.kind) for fault in match.faults.all()]
+    faults = [
+        _describe_fault(match, fault.side, fault.move, fault.kind) for fault in match.faults.all()
+    ]
     shown = match.number == job.representative
-    return MatchCard(match, match.red, match.blue, end_words(match.end), faults, shown)
+    return MatchCard(match, match.red, match.blue, end_label(match.end), faults, shown)
 
 
-def _fault(match: Match, side: str, move: int, kind: str) -> str:
+def _describe_fault(match: Match, side: str, move: int, kind: str) -> str:
     entry = match.red if side == "red" else match.blue
     when = f" at move {move}" if move else " before the first move"
-    return f"{entry.team.name} {fault_words(kind)}{when}"
+    return f"{entry.team.name} {fault_label(kind)}{when}"
 
 
 def verdict_of(job: Job) -> str:
@@ -186,7 +195,7 @@ def _read_logs(
 ) -> TeamLogs:
     """Load one team's debug logs. `shown` is the number of the match whose log starts expanded."""
     try:
-        logs = plain_document([opened_log(log) for log in json.loads(store.get(sha256))])
+        logs = plain_document([log_for_display(log) for log in json.loads(store.get(sha256))])
     except store.Missing:
         return TeamLogs(entry, side, [], missing=True)
     plots = [_plot(match, replay, side) for match, replay in replays]

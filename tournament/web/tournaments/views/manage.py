@@ -24,24 +24,26 @@ from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart, NotADraft
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
-from tournament.pipeline.planning.start import recall, start_tournament
+from tournament.pipeline.planning.start import revert_to_draft, start_tournament
 from tournament.pipeline.reassign import CannotReassign, reassign
 from tournament.results.exports.people import enrolled, participants
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.lookups import find
-from tournament.web.common.messages import cleaned, told
-from tournament.web.tournaments.forms import TakeOutForm, TournamentForm, initial_of
-from tournament.web.tournaments.views.pages import PER_PAGE, page
-from tournament.web.tournaments.visibility_form import ResultsForm, results_of
+from tournament.web.common.lookups import get_tournament
+from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.tournaments.forms import RemoveEntryForm, TournamentForm, initial_data
+from tournament.web.tournaments.views.pages import PER_PAGE, render_tab
+from tournament.web.tournaments.visibility_form import VisibilityForm, initial_visibility
 
-REFUSED = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
+ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def create(request: HttpRequest) -> HttpResponse:
-    form = TournamentForm(request.POST or None, course=course_of(request), initial=copied(request))
+    form = TournamentForm(
+        request.POST or None, course=course_of(request), initial=copied_settings(request)
+    )
     if request.method == "POST" and form.is_valid():
         tournament = create_tournament(
             course=course_of(request), actor=_actor(request), **form.values()
@@ -55,7 +57,7 @@ def create(request: HttpRequest) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def edit(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     if tournament.state == TournamentState.STARTING:
         messages.error(
             request, "This tournament is waiting to start. Revert it to a draft before editing."
@@ -80,7 +82,7 @@ def edit(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def settings(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     entries = tournament.entries.select_related("team", "agent").order_by("number")
     shown = Paginator(entries, PER_PAGE).get_page(request.GET.get("page"))
     people = participants(tournament)
@@ -89,7 +91,7 @@ def settings(request: HttpRequest, slug: str) -> HttpResponse:
         entries.filter(team__is_baseline=False).values_list("agent__published", flat=True)
     )
     context = {
-        "form": ResultsForm(initial=results_of(tournament)),
+        "form": VisibilityForm(initial=initial_visibility(tournament)),
         "page": shown,
         "lines": [
             (entry, [known.get(one.user_id, one.user) for one in people.get(entry.pk, [])])
@@ -101,14 +103,14 @@ def settings(request: HttpRequest, slug: str) -> HttpResponse:
         "resume_url": reverse("tournaments:control", args=[slug, "resume"]),
         "cancel_url": reverse("tournaments:control", args=[slug, "cancel"]),
     }
-    return page(request, tournament, "settings", "tournaments/settings.html", **context)
+    return render_tab(request, tournament, "settings", "tournaments/settings.html", **context)
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
     """Apply one of the `ACTIONS`, such as start, pause or cancel, to the tournament."""
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     act, done = ACTIONS[action]
     return _run_action(
         request, tournament, lambda: act(tournament=tournament, actor=_actor(request)), done
@@ -117,19 +119,21 @@ def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
 
 @require_POST
 @requires(Resource.MANAGE)
-def results(request: HttpRequest, slug: str) -> HttpResponse:
+def set_visibility(request: HttpRequest, slug: str) -> HttpResponse:
     """Hide, freeze or publish the tournament's results."""
-    tournament = find(request, slug)
-    form = ResultsForm(request.POST, initial=results_of(tournament))
+    tournament = get_tournament(request, slug)
+    form = VisibilityForm(request.POST, initial=initial_visibility(tournament))
     form.fields["results"].required = True
-    with told(
+    with flash_result(
         request, "Visibility saved. The setting applies wherever this tournament's results appear."
     ):
-        controls.show(tournament=tournament, actor=_actor(request), **cleaned(form)["shown"])
+        controls.set_visibility(
+            tournament=tournament, actor=_actor(request), **validated_data(form)["shown"]
+        )
     return redirect(tournament)
 
 
-def copied(request: HttpRequest) -> dict[str, Any]:
+def copied_settings(request: HttpRequest) -> dict[str, Any]:
     """Return initial form data copied from the tournament named by `?like=SLUG`.
 
     The name, the dates and the automatic start are not copied. Without the parameter, the defaults
@@ -138,7 +142,7 @@ def copied(request: HttpRequest) -> dict[str, Any]:
     slug = request.GET.get("like")
     like = course_of(request).tournaments.filter(slug=slug).first() if slug else None
     not_copied = ("name", "submissions_close_at", "starts_itself", "frozen_at", "public_at")
-    return {name: value for name, value in initial_of(like).items() if name not in not_copied}
+    return {name: value for name, value in initial_data(like).items() if name not in not_copied}
 
 
 def _start_message(tournament: Tournament) -> str:
@@ -147,15 +151,15 @@ def _start_message(tournament: Tournament) -> str:
     return "Tournament started. The first pairings have been queued."
 
 
-Words = str | Callable[[Any], str]
+SuccessMessage = str | Callable[[Any], str]
 """The message for a successful action, or a function that builds it from the action's
 return value.
 """
 
-ACTIONS: dict[str, tuple[Callable[..., object], Words]] = {
+ACTIONS: dict[str, tuple[Callable[..., object], SuccessMessage]] = {
     "start": (start_tournament, _start_message),
     "start-now": (partial(start_tournament, wait=False), _start_message),
-    "recall": (recall, "Tournament reverted to draft."),
+    "recall": (revert_to_draft, "Tournament reverted to draft."),
     "pause": (controls.pause, "Tournament paused. Pairings in progress will still finish."),
     "resume": (controls.resume, "Tournament resumed."),
     "cancel": (controls.cancel, "Tournament cancelled. Existing results are kept."),
@@ -174,10 +178,10 @@ ACTIONS: dict[str, tuple[Callable[..., object], Words]] = {
 
 @require_POST
 @requires(Resource.MANAGE)
-def take_out(request: HttpRequest, slug: str, number: int) -> HttpResponse:
-    tournament = find(request, slug)
+def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
+    tournament = get_tournament(request, slug)
     entry = _entry(tournament, number)
-    form = TakeOutForm(request.POST)
+    form = RemoveEntryForm(request.POST)
     if not form.is_valid():
         messages.error(request, "Choose whether to withdraw or disqualify the team.")
         return redirect("tournaments:settings", slug)
@@ -186,7 +190,9 @@ def take_out(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     return _run_action(
         request,
         tournament,
-        lambda: controls.take_out(entry=entry, state=state, reason=reason, actor=_actor(request)),
+        lambda: controls.remove_entry(
+            entry=entry, state=state, reason=reason, actor=_actor(request)
+        ),
         f"{entry.team.name} was removed from the tournament. The standings have been recalculated.",
     )
 
@@ -194,7 +200,7 @@ def take_out(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     entry = _entry(tournament, number)
     return _run_action(
         request,
@@ -219,7 +225,7 @@ def requeue(request: HttpRequest, pk: int) -> HttpResponse:
 
 @require_POST
 @requires(Resource.MANAGE)
-def drop(request: HttpRequest, pk: int) -> HttpResponse:
+def annul_job(request: HttpRequest, pk: int) -> HttpResponse:
     job = _job(pk)
     reason = request.POST.get("reason", "").strip()
     if job.state == JobState.DONE and not reason:
@@ -228,30 +234,30 @@ def drop(request: HttpRequest, pk: int) -> HttpResponse:
     return _run_action(
         request,
         job,
-        lambda: controls.drop(job=job, actor=_actor(request), reason=reason),
+        lambda: controls.annul_job(job=job, actor=_actor(request), reason=reason),
         "Pairing annulled.",
     )
 
 
 @require_POST
 @requires(Resource.MANAGE)
-def count_again(request: HttpRequest, pk: int) -> HttpResponse:
+def restore_job(request: HttpRequest, pk: int) -> HttpResponse:
     job = _job(pk)
     return _run_action(
         request,
         job,
-        lambda: controls.count_again(job=job, actor=_actor(request)),
+        lambda: controls.restore_job(job=job, actor=_actor(request)),
         "Pairing restored.",
     )
 
 
 def _run_action(
-    request: HttpRequest, target: Tournament | Job, act: Callable[[], object], done: Words
+    request: HttpRequest, target: Tournament | Job, act: Callable[[], object], done: SuccessMessage
 ) -> HttpResponse:
     """Run `act`, flash a success or error message, and redirect to the target's page."""
     try:
         result = act()
-    except REFUSED as error:
+    except ACTION_ERRORS as error:
         messages.error(request, str(error))
     else:
         messages.success(request, done(result) if callable(done) else done)

@@ -15,38 +15,38 @@ from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
-from tournament.classroom.series.dates import rule_words
-from tournament.classroom.series.feed import address_of
+from tournament.classroom.series.dates import describe_schedule
+from tournament.classroom.series.feed import feed_url
 from tournament.core.files.downloads import download
 from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments import deadlines, selectors
-from tournament.domain.tournaments.entrants import agents_of, places_of
+from tournament.domain.tournaments.entrants import agents_of, entrants_of
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.labels import (
-    LEADS,
-    alternatives,
-    choices_here,
-    duration,
-    volunteers_help,
-    who_computes,
+    COMPUTED_BY_PHRASES,
+    computed_by_alternatives,
+    computed_by_choices,
+    effective_computed_by,
+    format_duration,
+    uses_volunteers,
 )
 from tournament.domain.tournaments.models import ComputedBy, Participant, Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
-from tournament.domain.tournaments.team_deadlines import open_cups
+from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.plan import plan_of
 from tournament.results.exports import tables
 from tournament.web.common.access import may, requires
-from tournament.web.common.current_course import course_of, part_of
-from tournament.web.common.lookups import find, with_results
+from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.lookups import get_tournament, get_tournament_with_results
 from tournament.web.stalls import hosts, report
 from tournament.web.standings.cross_table import blocks
-from tournament.web.standings.statistics_text import figures
+from tournament.web.standings.statistics_text import statistics_context
 from tournament.web.tournaments.views.tables import crosstable, standings_table
 
 PER_PAGE = 50
-OF_A_PLAN = 25
+PREVIEW_TEAMS_PER_PAGE = 25
 
 
 @require_safe
@@ -55,10 +55,12 @@ def index(request: HttpRequest) -> HttpResponse:
     course, drafts = course_of(request), may(request, Resource.MANAGE)
     pages = Paginator(selectors.visible_tournaments(drafts=drafts, course=course), PER_PAGE)
     page = pages.get_page(request.GET.get("page"))
-    team = part_of(request).team
-    context = {"page": page, "may_manage": drafts, "coming": open_cups(course, team)}
-    context["series"] = [(one, rule_words(one)) for one in course.series.all()] if drafts else []
-    context["calendar"] = address_of(course, team)
+    team = current_access(request).team
+    context = {"page": page, "may_manage": drafts, "coming": open_deadlines(course, team)}
+    context["series"] = (
+        [(one, describe_schedule(one)) for one in course.series.all()] if drafts else []
+    )
+    context["calendar"] = feed_url(course, team)
     return render(request, "tournaments/list.html", context)
 
 
@@ -68,43 +70,43 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the tournament's standings, or a preview of its teams and pairings if it has not
     started.
     """
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     if tournament.state in (TournamentState.DRAFT, TournamentState.STARTING):
-        return page(
+        return render_tab(
             request,
             tournament,
             "draft",
             "tournaments/draft.html",
             **_draft_context(request, tournament),
         )
-    table = standings_table(tournament).part(own_team(request, tournament))
-    return page(request, tournament, "standings", "tournaments/standings.html", table=table)
+    table = standings_table(tournament).html_for(own_team(request, tournament))
+    return render_tab(request, tournament, "standings", "tournaments/standings.html", table=table)
 
 
 @require_safe
 @requires(Resource.STANDINGS)
-def live_head(request: HttpRequest, slug: str) -> HttpResponse:
+def live_header(request: HttpRequest, slug: str) -> HttpResponse:
     """Render the live progress fragment at the top of every tournament tab."""
-    tournament = find(request, slug)
-    return render(request, "tournaments/_progress.html", head_of(request, tournament))
+    tournament = get_tournament(request, slug)
+    return render(request, "tournaments/_progress.html", header_context(request, tournament))
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def live_standings(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = with_results(request, slug)
-    return standings_table(tournament).answer(request, own_team(request, tournament))
+    tournament = get_tournament_with_results(request, slug)
+    return standings_table(tournament).response_for(request, own_team(request, tournament))
 
 
 @require_safe
 @requires(Resource.MANAGE)
-def live_waits(request: HttpRequest, slug: str) -> HttpResponse:
+def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
     """Render the live list of submission checks that the tournament's start is waiting for.
 
     Once the wait is over, the fragment reports that the page is out of date.
     """
-    tournament = find(request, slug)
-    awaited = [entrant for entrant in places_of(tournament) if entrant.is_awaited]
+    tournament = get_tournament(request, slug)
+    awaited = [entrant for entrant in entrants_of(tournament) if entrant.is_awaited]
     context = {"tournament": tournament, "awaited": awaited}
     return render(request, "tournaments/_waits.html", context)
 
@@ -113,29 +115,31 @@ def live_waits(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.STANDINGS)
 def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
     """Show one block of the cross-table, with controls for choosing another block."""
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     all_blocks, rows, columns = _blocks(request, tournament)
     context = {
         "blocks": all_blocks,
         "row_block": rows,
         "column_block": columns,
-        "table": crosstable(tournament, rows, columns).part(own_team(request, tournament)),
+        "table": crosstable(tournament, rows, columns).html_for(own_team(request, tournament)),
     }
-    return page(request, tournament, "crosstable", "tournaments/crosstable.html", **context)
+    return render_tab(request, tournament, "crosstable", "tournaments/crosstable.html", **context)
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def live_cross_table(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = with_results(request, slug)
+    tournament = get_tournament_with_results(request, slug)
     _, rows, columns = _blocks(request, tournament)
-    return crosstable(tournament, rows, columns).answer(request, own_team(request, tournament))
+    return crosstable(tournament, rows, columns).response_for(
+        request, own_team(request, tournament)
+    )
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def jobs(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     state = request.GET.get("state", "")
     state = state if state in JobState.values else ""
     team = request.GET.get("team", "")
@@ -148,37 +152,37 @@ def jobs(request: HttpRequest, slug: str) -> HttpResponse:
         "states": JobState.choices,
         "own_team": own_team(request, tournament),
     }
-    return page(request, tournament, "jobs", "tournaments/jobs.html", **context)
+    return render_tab(request, tournament, "jobs", "tournaments/jobs.html", **context)
 
 
 @require_safe
 @requires(Resource.STANDINGS)
-def numbers(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
-    context = figures(tournament, page=request.GET.get("page"))
-    return page(request, tournament, "numbers", "tournaments/numbers.html", **context)
+def statistics_tab(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    context = statistics_context(tournament, page=request.GET.get("page"))
+    return render_tab(request, tournament, "numbers", "tournaments/numbers.html", **context)
 
 
 @require_safe
 @requires(Resource.STAFF)
 def audit(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = get_tournament(request, slug)
     found = Paginator(selectors.events_of(tournament), PER_PAGE)
     context = {"page": found.get_page(request.GET.get("page"))}
-    return page(request, tournament, "audit", "tournaments/audit.html", **context)
+    return render_tab(request, tournament, "audit", "tournaments/audit.html", **context)
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpResponseBase:
-    if table in tables.FOR_STAFF:
+    if table in tables.STAFF_ONLY_TABLES:
         require(request.user, Resource.STAFF, course_of(request))
-    tournament = with_results(request, slug)
+    tournament = get_tournament_with_results(request, slug)
     response = download(
         request,
         lambda: tables.write(tournament, table, form),
         name=f"{tournament.slug}-{table}.{form}",
-        kind=tables.KINDS[form],
+        kind=tables.CONTENT_TYPES[form],
     )
     patch_cache_control(response, no_store=True)
     return response
@@ -194,40 +198,43 @@ def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
         return None
     took_part = Participant.objects.filter(user=request.user, entry__tournament=tournament)
     team: int | None = took_part.values_list("entry__team", flat=True).first()
-    return team or part_of(request).team
+    return team or current_access(request).team
 
 
-def page(
+def render_tab(
     request: HttpRequest, tournament: Tournament, tab: str, template: str, **context: Any
 ) -> HttpResponse:
     """Render one tab of a tournament, with the header and tab bar that all tabs share.
 
     If the results are hidden from the visitor, a notice is rendered instead.
     """
-    shared = {**head_of(request, tournament), "tabs": _tabs(request, tournament, tab)}
+    shared = {**header_context(request, tournament), "tabs": _tabs(request, tournament, tab)}
     if tournament.is_hidden and not tournament.shows_all:
         return render(request, "tournaments/hidden.html", shared)
     return render(request, template, {**shared, **context})
 
 
-def head_of(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
+def header_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     found = progress(tournament)
     manage = may(request, Resource.MANAGE)
     teams = tournament.entries.count()
-    needs: list[selectors.Need] = []
+    needs: list[selectors.TodoItem] = []
     if manage:
-        needs = [*report.of_tournament(tournament), *selectors.needs_of(tournament, found)]
+        needs = [
+            *report.tournament_stalls(tournament),
+            *selectors.tournament_todos(tournament, found),
+        ]
     return {
         "tournament": tournament,
         "began": _since(tournament),
         "lead": _summary(tournament, teams),
-        "played_by": who_computes(tournament).label if choices_here() else "",
-        "offered": who_computes(tournament) != ComputedBy.SERVER,
+        "played_by": effective_computed_by(tournament).label if computed_by_choices() else "",
+        "offered": effective_computed_by(tournament) != ComputedBy.SERVER,
         "progress": found,
         "may_manage": manage,
         "needs": needs,
-        "alternatives": alternatives(tournament),
-        "has_volunteers": volunteers_help(),
+        "alternatives": computed_by_alternatives(tournament),
+        "has_volunteers": uses_volunteers(),
     }
 
 
@@ -248,25 +255,27 @@ def _summary(tournament: Tournament, teams: int) -> str:
         counted(tournament.rounds, "round"),
         f"{tournament.rules} rules",
         f"{tournament.length} moves per match",
-        LEADS[who_computes(tournament)] if choices_here() else "",
+        COMPUTED_BY_PHRASES[effective_computed_by(tournament)] if computed_by_choices() else "",
     ]
     return " · ".join(part for part in parts if part)
 
 
 def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     plan = plan_of(tournament)
-    entering = Paginator(plan.entering, OF_A_PLAN).get_page(request.GET.get("page"))
+    entering = Paginator(plan.entering, PREVIEW_TEAMS_PER_PAGE).get_page(request.GET.get("page"))
     close = tournament.submissions_close_at
     summary = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
     return {
         "plan": plan,
-        "no_host": hosts.no_host(tournament),
+        "no_host": hosts.host_shortage_stall(tournament),
         "entering": entering,
         "versions": list(zip(entering, agents_of(entering), strict=True)),
-        "left_out": Paginator(plan.left_out, OF_A_PLAN).get_page(request.GET.get("out")),
+        "left_out": Paginator(plan.left_out, PREVIEW_TEAMS_PER_PAGE).get_page(
+            request.GET.get("out")
+        ),
         "awaited": plan.awaited,
-        "takes": duration(plan.estimate.seconds) if plan.jobs else "",
-        "takes_words": _estimate_caption(tournament, duration(plan.estimate.spread)),
+        "takes": format_duration(plan.estimate.seconds) if plan.jobs else "",
+        "takes_words": _estimate_caption(tournament, format_duration(plan.estimate.spread)),
         "start_words": f"{summary} of three matches. Starting locks in the teams' submissions and"
         " all match settings. After that, you can pause or cancel the tournament but not edit it.",
         "urls": {
@@ -282,7 +291,7 @@ def _estimate_caption(tournament: Tournament, spread: str) -> str:
 
     The estimate covers only this server, because help from volunteers' hosts cannot be predicted.
     """
-    server_only = who_computes(tournament) == ComputedBy.SERVER
+    server_only = effective_computed_by(tournament) == ComputedBy.SERVER
     return f"estimated time{'' if server_only else ' on this server alone'} (± {spread})"
 
 

@@ -17,13 +17,13 @@ from django.utils.cache import get_conditional_response, patch_cache_control
 from django.utils.http import quote_etag
 from django.utils.safestring import SafeString, mark_safe
 
-from tournament.core.cache import remembered
+from tournament.core.cache import cached
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.progress import version_of
+from tournament.domain.tournaments.progress import cache_version
 from tournament.results.exports.people import participants
-from tournament.results.ratings.selectors import within_luck
+from tournament.results.ratings.selectors import plausible_ranks
 from tournament.results.standings.selectors import standings, tables
-from tournament.web.standings.cross_table import cross_table, rows_in_words
+from tournament.web.standings.cross_table import cross_table, format_rows
 
 
 @dataclass(frozen=True)
@@ -36,11 +36,11 @@ class Table:
     name: str
     make: Callable[[], str]
 
-    def part(self, team: int | None) -> SafeString:
+    def html_for(self, team: int | None) -> SafeString:
         """Return the table's HTML for embedding in a page, with the given team highlighted."""
         return _highlight_team(self._html(self._version()), team)
 
-    def answer(self, request: HttpRequest, team: int | None) -> HttpResponse:
+    def response_for(self, request: HttpRequest, team: int | None) -> HttpResponse:
         """Return the table as a standalone fragment, or a 304 response if the browser's copy is
         current.
         """
@@ -54,23 +54,23 @@ class Table:
         return response
 
     def _version(self) -> str:
-        return f"{self.tournament.state}.{version_of(self.tournament)}{self._view}"
+        return f"{self.tournament.state}.{cache_version(self.tournament)}{self._cache_suffix}"
 
     @property
-    def _view(self) -> str:
+    def _cache_suffix(self) -> str:
         return "-frozen" if self.tournament.cutoff else ""
 
     def _html(self, version: str) -> str:
         if not self.tournament.is_live:  # not cached, since GIFs may still be added
             return self.make()
-        return remembered(f"{self.name}-{self.tournament.pk}{self._view}", version, self.make)
+        return cached(f"{self.name}-{self.tournament.pk}{self._cache_suffix}", version, self.make)
 
 
 def standings_table(tournament: Tournament) -> Table:
     def make() -> str:
         people = participants(tournament) if tournament.has_ended else {}
         found = tables(tournament)
-        luck = within_luck(tournament, (line for lines in found.values() for line in lines))
+        luck = plausible_ranks(tournament, (line for lines in found.values() for line in lines))
         context = {
             "tournament": tournament,
             "has_luck": bool(luck),
@@ -96,7 +96,7 @@ def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Tab
         context = {
             "tournament": tournament,
             "columns": table.columns,
-            "rows": rows_in_words(table),
+            "rows": format_rows(table),
             "row_block": row_block,
             "column_block": column_block,
         }

@@ -8,17 +8,21 @@ from django.conf import settings
 from django.utils import timezone
 
 from pacman_engine import ENGINE_VERSION
-from tournament.domain.tournaments.labels import STILL_PRIVATE, volunteers_help, who_computes
+from tournament.domain.tournaments.labels import (
+    STILL_PRIVATE,
+    effective_computed_by,
+    uses_volunteers,
+)
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.volunteers.models import Result, Workunit
 from tournament.volunteers.project import APPS, playable_apps
 from tournament.volunteers.states import Reach, ServerState
-from tournament.web.volunteers.wait_reasons import Shortage, Waiting, shortage
+from tournament.web.volunteers.wait_reasons import Shortage, WaitingWorkunit, shortage
 
-from .staff import open_workunits, present_hosts, waiting_states
+from .staff import online_hosts, open_workunits, waiting_states
 
-SAMPLE = 200
+SAMPLE_SIZE = 200
 """Maximum number of a tournament's waiting workunits to examine, oldest first."""
 
 
@@ -27,7 +31,7 @@ def shortage_of(tournament: Tournament) -> Shortage | None:
 
     Return None if a host may compute them, or if the tournament needs no volunteers.
     """
-    if not volunteers_help() or who_computes(tournament) == ComputedBy.SERVER:
+    if not uses_volunteers() or effective_computed_by(tournament) == ComputedBy.SERVER:
         return None
     if tournament.state != TournamentState.RUNNING:
         return _predicted_shortage(tournament)
@@ -38,7 +42,7 @@ def shortage_of(tournament: Tournament) -> Shortage | None:
     return None if expected == Shortage.NO_APP else expected
 
 
-def hosts_holding(tournament: Tournament) -> int:
+def count_working_hosts(tournament: Tournament) -> int:
     """Return the number of volunteers' hosts that have a result in progress for the tournament."""
     held = Result.objects.filter(
         server_state=ServerState.IN_PROGRESS, workunit__batch=tournament.slug, user__isnull=False
@@ -52,8 +56,8 @@ def _predicted_shortage(tournament: Tournament) -> Shortage | None:
     Return None if no shortage of hosts is expected.
     """
     app = APPS.get(tournament.engine_version or ENGINE_VERSION)
-    workunit = Waiting(_reach(tournament), has_program=app in playable_apps())
-    present = present_hosts(tournament.course_id)
+    workunit = WaitingWorkunit(_reach(tournament), has_program=app in playable_apps())
+    present = online_hosts(tournament.course_id)
     found = shortage(workunit, present)
     if found or any(host.trusted for host in present):
         return found
@@ -84,8 +88,8 @@ def _observed_shortage(tournament: Tournament) -> Shortage | None:
     results = Result.objects.filter(workunit__batch=tournament.slug)
     if results.filter(server_state=ServerState.IN_PROGRESS).exists():
         return None
-    workunits = open_workunits(tournament.course_id).filter(batch=tournament.slug)[:SAMPLE]
-    present = present_hosts(tournament.course_id)
+    workunits = open_workunits(tournament.course_id).filter(batch=tournament.slug)[:SAMPLE_SIZE]
+    present = online_hosts(tournament.course_id)
     found = Counter(
         shortage(state, present) if state.needs_a_host else None
         for state in waiting_states(list(workunits))

@@ -10,13 +10,13 @@ from django.db.models import Count, Q, QuerySet, Sum
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.volunteers.models import Device, Host, Result, Volunteer
-from tournament.volunteers.selectors import admitted_to, is_here
+from tournament.volunteers.selectors import admitted_to, is_online
 from tournament.volunteers.states import ServerState, ValidateState
 from tournament.web.common.templatetags.components import moment
 from tournament.web.volunteers.result_phases import Phase, in_phase
-from tournament.web.volunteers.status_text import trust_words
+from tournament.web.volunteers.status_text import explain_trust
 
-from .result_rows import ResultLine, lines_of
+from .result_rows import ResultRow, build_result_rows
 
 UNSETTLED = (ValidateState.INIT, ValidateState.INCONCLUSIVE)
 
@@ -36,18 +36,18 @@ class Contribution:
 
 
 @dataclass(frozen=True)
-class HostLine:
+class HostRow:
     """A row in a list of hosts, with the host's status and the results that it is computing."""
 
     host: Host
     state: str
     trust: str
-    trust_words: str
+    trust_explanation: str
     admitted: bool
-    running: list[ResultLine]
+    running: list[ResultRow]
 
     @property
-    def seen(self) -> datetime | None:
+    def last_seen(self) -> datetime | None:
         return moment(self.host.last_rpc)
 
 
@@ -94,27 +94,27 @@ def hosts_of(user: User) -> QuerySet[Host]:
     return found.select_related("device", "user").order_by("-last_rpc", "-pk")
 
 
-def host_lines(hosts: list[Host], *, admitted: bool) -> list[HostLine]:
+def build_host_rows(hosts: list[Host], *, admitted: bool) -> list[HostRow]:
     """Return a display row for each host, with its results in progress. Two queries."""
-    running: dict[int, list[ResultLine]] = {host.pk: [] for host in hosts}
+    running: dict[int, list[ResultRow]] = {host.pk: [] for host in hosts}
     for line in running_on(hosts):
         running[line.result.host_id or 0].append(line)
-    return [host_line(host, running[host.pk], admitted=admitted) for host in hosts]
+    return [build_host_row(host, running[host.pk], admitted=admitted) for host in hosts]
 
 
-def running_on(hosts: list[Host]) -> list[ResultLine]:
+def running_on(hosts: list[Host]) -> list[ResultRow]:
     """Return the results that the hosts are computing, in the order they were sent. Two queries."""
     rows = Result.objects.filter(host__in=hosts, server_state=ServerState.IN_PROGRESS)
-    return lines_of(rows.select_related("workunit").defer("stderr").order_by("sent", "pk"))
+    return build_result_rows(rows.select_related("workunit").defer("stderr").order_by("sent", "pk"))
 
 
-def host_line(host: Host, running: list[ResultLine], *, admitted: bool) -> HostLine:
+def build_host_row(host: Host, running: list[ResultRow], *, admitted: bool) -> HostRow:
     """Build the display row for one host. Runs no queries."""
-    return HostLine(
+    return HostRow(
         host=host,
-        state="here" if is_here(host.last_rpc) else "away",
+        state="here" if is_online(host.last_rpc) else "away",
         trust=trust_of(host),
-        trust_words=trust_words(host, admitted=admitted),
+        trust_explanation=explain_trust(host, admitted=admitted),
         admitted=admitted,
         running=running,
     )

@@ -14,9 +14,9 @@ from tournament.volunteers.models import Host, Result, Workunit
 from tournament.volunteers.states import Outcome
 from tournament.web.volunteers.result_phases import Phase
 
-from .result_rows import ResultLine, line_of
+from .result_rows import ResultRow, build_result_row
 
-HERE = {
+SERVER_NOTES = {
     JobState.RUNNING: "This server is playing the matches because no volunteer finished in time.",
     JobState.DONE: "This server played the matches because no volunteer finished in time.",
 }
@@ -31,18 +31,18 @@ class Visitor:
 
 
 @dataclass(frozen=True)
-class Player:
+class HostDescription:
     """A description of a host that computed a job, limited to the details that the visitor may see.
 
     `url` links to the host's page. It is empty if the visitor may not open that page.
     """
 
-    words: str
+    description: str
     url: str = ""
 
 
 @dataclass(frozen=True)
-class Whereabouts:
+class JobAttempts:
     """The attempts by hosts to compute a job since it was last requeued.
 
     - `canonical_result` is the primary key of the result that decided the job, or 0.
@@ -54,14 +54,14 @@ class Whereabouts:
       purged.
     """
 
-    lines: list[tuple[ResultLine, Player]] = field(default_factory=list)
+    lines: list[tuple[ResultRow, HostDescription]] = field(default_factory=list)
     waits_for: str = ""
-    counts: int = 0
-    here: str = ""
-    remembered: list[Player] = field(default_factory=list)
+    canonical_result: int = 0
+    server_note: str = ""
+    recorded_hosts: list[HostDescription] = field(default_factory=list)
 
 
-def whereabouts(job: Job, viewer: Visitor | None) -> Whereabouts | None:
+def job_attempts(job: Job, viewer: Visitor | None) -> JobAttempts | None:
     """Return the hosts' attempts at the job, or None if it was never offered to hosts.
 
     Runs at most two queries.
@@ -71,26 +71,26 @@ def whereabouts(job: Job, viewer: Visitor | None) -> Whereabouts | None:
         return _from_recorded_hosts(job, viewer)
     rows = workunit.results.select_related("host", "user__volunteer").defer("stderr")
     shown = [row for row in rows.order_by("pk") if row.outcome != Outcome.DIDNT_NEED]
-    lines = [(line_of(row), player_of(row, viewer)) for row in shown]
+    lines = [(build_result_row(row), describe_result_host(row, viewer)) for row in shown]
     waits_for = "" if workunit.canonical else _waits_for([line for line, _ in lines])
     taken_back = workunit.error_mask and not workunit.canonical
-    server_note = HERE.get(JobState(job.state), "") if taken_back else ""
-    return Whereabouts(lines, "" if server_note else waits_for, workunit.canonical, server_note)
+    server_note = SERVER_NOTES.get(JobState(job.state), "") if taken_back else ""
+    return JobAttempts(lines, "" if server_note else waits_for, workunit.canonical, server_note)
 
 
-def _from_recorded_hosts(job: Job, viewer: Visitor | None) -> Whereabouts | None:
+def _from_recorded_hosts(job: Job, viewer: Visitor | None) -> JobAttempts | None:
     if job.state != JobState.DONE or not job.hosts:
         return None
-    return Whereabouts(remembered=players(job.hosts, viewer))
+    return JobAttempts(recorded_hosts=describe_hosts(job.hosts, viewer))
 
 
-def players(hosts: Sequence[int], viewer: Visitor | None) -> list[Player]:
+def describe_hosts(hosts: Sequence[int], viewer: Visitor | None) -> list[HostDescription]:
     """Describe the hosts with these primary keys, as stored in `Job.hosts`. One query."""
     found = Host.objects.filter(pk__in=hosts).select_related("user__volunteer")
     return [_describe_host(host, host.user, viewer) for host in found.order_by("pk")]
 
 
-def _waits_for(lines: list[ResultLine]) -> str:
+def _waits_for(lines: list[ResultRow]) -> str:
     if all(line.phase != Phase.PROVISIONAL for line in lines):
         return ""
     open_ones = [line for line in lines if line.phase in (Phase.UNSENT, Phase.COMPUTING)]
@@ -99,26 +99,26 @@ def _waits_for(lines: list[ResultLine]) -> str:
     return "a second computer"
 
 
-def player_of(result: Result, viewer: Visitor | None) -> Player:
+def describe_result_host(result: Result, viewer: Visitor | None) -> HostDescription:
     """Describe the host that the result was sent to.
 
     Runs no queries if the result was loaded with its host, user and volunteer.
     """
     if result.host is None:
-        return Player("a trusted computer" if result.for_trusted else "a computer")
+        return HostDescription("a trusted computer" if result.for_trusted else "a computer")
     return _describe_host(result.host, result.user, viewer)
 
 
-def _describe_host(host: Host, owner: User | None, viewer: Visitor | None) -> Player:
+def _describe_host(host: Host, owner: User | None, viewer: Visitor | None) -> HostDescription:
     if host.is_server:
-        return Player("this server")
+        return HostDescription("this server")
     if viewer is not None:
         page = reverse("volunteers:host", args=[host.pk])
         if owner and owner.pk == viewer.user:
-            return Player(f"your computer {host}", page)
+            return HostDescription(f"your computer {host}", page)
         if viewer.manages:
-            return Player(f"computer {host} (owner: {owner})", page)
-    return Player(f"a computer owned by {_public_name(owner)}")
+            return HostDescription(f"computer {host} (owner: {owner})", page)
+    return HostDescription(f"a computer owned by {_public_name(owner)}")
 
 
 def _public_name(user: User | None) -> str:

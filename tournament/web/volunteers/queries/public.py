@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from django.db.models import Count, F, Q, QuerySet, Sum
 
 from tournament.volunteers.models import AppVersion, Host, Volunteer
-from tournament.volunteers.selectors import admitted, here
+from tournament.volunteers.selectors import admitted, online_filter
 from tournament.web.volunteers.instructions import Platform
 
 
 @dataclass(frozen=True)
-class Now:
+class OnlineCapacity:
     """The number of volunteers' hosts that are online and may get work, and their total
     CPU cores.
     """
@@ -33,15 +33,15 @@ class Totals:
     credit: float = 0.0
 
 
-def volunteers_now() -> Now:
+def online_capacity() -> OnlineCapacity:
     """Count the volunteers' available hosts and their cores. One query."""
-    sums = able_hosts().aggregate(hosts=Count("pk"), cores=Sum("ncpus"))
-    return Now(hosts=sums["hosts"], cores=sums["cores"] or 0)
+    sums = available_hosts().aggregate(hosts=Count("pk"), cores=Sum("ncpus"))
+    return OnlineCapacity(hosts=sums["hosts"], cores=sums["cores"] or 0)
 
 
-def able_hosts() -> QuerySet[Host]:
+def available_hosts() -> QuerySet[Host]:
     """Return the volunteers' hosts that are online and may get work."""
-    found = Host.objects.filter(here(), admitted("user"), merged_into=0, distrusted="")
+    found = Host.objects.filter(online_filter(), admitted("user"), merged_into=0, distrusted="")
     return found.filter(user__isnull=False)
 
 
@@ -52,10 +52,10 @@ def totals() -> Totals:
         hosts=Count("pk", filter=Q(merged_into=0)), valid=Sum("valid"), credit=Sum("credit")
     )
     known = {name: value or 0 for name, value in sums.items()}
-    return Totals(volunteers=givers().count(), **known)
+    return Totals(volunteers=contributors().count(), **known)
 
 
-def givers() -> QuerySet[Volunteer]:
+def contributors() -> QuerySet[Volunteer]:
     """Return the volunteers who have earned credit, highest credit first.
 
     The rows are annotated with everything that the ranking table shows, so it needs no further
@@ -69,7 +69,7 @@ def givers() -> QuerySet[Volunteer]:
     return found.select_related("user").order_by(F("credit").desc(), "pk")
 
 
-def place_of(volunteer: Volunteer) -> int | None:
+def rank_of(volunteer: Volunteer) -> int | None:
     """Return the volunteer's rank by credit, or None if they have no credit yet. One query."""
     if volunteer.credit <= 0:
         return None
@@ -82,7 +82,7 @@ def platforms() -> list[str]:
     return list(usable.values_list("platform", flat=True).distinct())
 
 
-def platforms_in_words() -> list[Platform]:
+def platform_details() -> list[Platform]:
     """Return the published platforms with their counts of confirmed hosts. Two queries.
 
     Platforms that are known to work come first.
@@ -92,4 +92,4 @@ def platforms_in_words() -> list[Platform]:
     )
     counts = dict(confirmed_hosts.order_by().values_list("platform").annotate(Count("pk")))
     found = [Platform(name, counts.get(name, 0)) for name in platforms()]
-    return sorted(found, key=lambda one: (one.confirmed == 0, bool(one.doubt), one.words))
+    return sorted(found, key=lambda one: (one.confirmed == 0, bool(one.warning), one.description))

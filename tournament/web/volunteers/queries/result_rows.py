@@ -6,25 +6,25 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
 
-from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.models import Job
 from tournament.volunteers.models import Result
 from tournament.web.common.templatetags.components import moment
 from tournament.web.volunteers.result_phases import Phase, phase_of
-from tournament.web.volunteers.status_text import result_words
+from tournament.web.volunteers.status_text import explain_result
 
-MAX_SAID = 4000
+MAX_ERROR_OUTPUT = 4000
 """Maximum number of characters to show from the end of a failed program's output."""
-TELLING = (Phase.BROKEN, Phase.REFUSED)
+FAILED_PHASES = (Phase.BROKEN, Phase.REFUSED)
 
 
 @dataclass(frozen=True)
-class ResultLine:
+class ResultRow:
     """A BOINC result prepared for display. `job` is None if the task is not a tournament job."""
 
     result: Result
     phase: Phase
-    words: str
+    description: str
     job: Job | None = None
 
     @property
@@ -40,20 +40,20 @@ class ResultLine:
         return round(100 * min(1.0, max(0.0, self.result.progress)))
 
     @property
-    def took(self) -> str:
+    def elapsed_text(self) -> str:
         """The formatted computing time of a finished result, or an empty string if it
         is unknown.
         """
         row = self.result
-        return duration(row.elapsed) if row.elapsed and not self.is_running else ""
+        return format_duration(row.elapsed) if row.elapsed and not self.is_running else ""
 
     @property
-    def said(self) -> str:
+    def error_output(self) -> str:
         """The end of the program's error output if the result failed or was rejected.
 
         Load the result with its `stderr` field.
         """
-        return self.result.stderr[-MAX_SAID:] if self.phase in TELLING else ""
+        return self.result.stderr[-MAX_ERROR_OUTPUT:] if self.phase in FAILED_PHASES else ""
 
     @property
     def deadline(self) -> datetime | None:
@@ -68,20 +68,20 @@ class ResultLine:
         return moment(row.sent if self.phase == Phase.COMPUTING else row.received)
 
 
-def line_of(result: Result, job: Job | None = None) -> ResultLine:
+def build_result_row(result: Result, job: Job | None = None) -> ResultRow:
     """Build the display row for a result. Runs no queries."""
     phase = phase_of(result.server_state, result.outcome, result.validate_state)
-    return ResultLine(result, phase, result_words(result, phase), job)
+    return ResultRow(result, phase, explain_result(result, phase), job)
 
 
-def lines_of(results: Iterable[Result]) -> list[ResultLine]:
+def build_result_rows(results: Iterable[Result]) -> list[ResultRow]:
     """Build the display rows for results, including their jobs. One query.
 
     Load the results with their `workunit`.
     """
     rows = list(results)
     jobs = jobs_by_key(row.workunit.key for row in rows)
-    return [line_of(row, jobs.get(job_key(row.workunit.key))) for row in rows]
+    return [build_result_row(row, jobs.get(job_key(row.workunit.key))) for row in rows]
 
 
 def job_key(task_key: str) -> str:

@@ -12,21 +12,31 @@ from django.db.models import Case, Count, Exists, Max, OuterRef, Q, QuerySet, Wh
 from django.urls import reverse
 
 from tournament.domain.courses.models import FIRST, TEACHING, AnyCourse, Enrolment
-from tournament.domain.tournaments.labels import volunteers_help
+from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Job
-from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.selectors import TodoItem
 from tournament.volunteers.models import Device, Host, ProjectEvent, Result, Volunteer, Workunit
 from tournament.volunteers.project import playable_apps
-from tournament.volunteers.selectors import admitted_to, foreign_batches, here, known_to
+from tournament.volunteers.selectors import (
+    admitted_to,
+    online_filter,
+    other_courses_batches,
+    visible_to,
+)
 from tournament.volunteers.states import AssimilateState, Reach, ServerState
 from tournament.web.common.templatetags.components import moment
 from tournament.web.volunteers.result_phases import Phase, in_phase, phase_of
-from tournament.web.volunteers.wait_reasons import Attempt, Present, Waiting, why_it_waits
+from tournament.web.volunteers.wait_reasons import (
+    Attempt,
+    OnlineHost,
+    WaitingWorkunit,
+    explain_wait,
+)
 
-from .mine import HostLine, host_line
-from .public import able_hosts
-from .result_rows import ResultLine, job_key, jobs_by_key, line_of
+from .mine import HostRow, build_host_row
+from .public import available_hosts
+from .result_rows import ResultRow, build_result_row, job_key, jobs_by_key
 
 # --- People ------------------------------------------------------------------------------------
 
@@ -45,7 +55,7 @@ def people(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Volunteer]:
             Enrolment.objects.filter(course=course, user=OuterRef("user"), role__in=TEACHING)
         ),
     )
-    found = found.filter(known_to(course))
+    found = found.filter(visible_to(course))
     if show == "waiting":
         found = found.filter(user__is_active=True, is_in=False)
     elif show == "admitted":
@@ -59,15 +69,15 @@ def waiting_people(course: AnyCourse = FIRST) -> int:
     return people(show="waiting", course=course).filter(has_device).count()
 
 
-def needs(course: AnyCourse = FIRST) -> list[Need]:
+def todo_items(course: AnyCourse = FIRST) -> list[TodoItem]:
     """Return an instructor's to-do item if volunteers are waiting for approval. At most
     one query.
     """
-    waiting = waiting_people(course) if volunteers_help() else 0
+    waiting = waiting_people(course) if uses_volunteers() else 0
     if not waiting:
         return []
     subject = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
-    return [Need(f"{subject} waiting for approval", reverse("volunteers:people"))]
+    return [TodoItem(f"{subject} waiting for approval", reverse("volunteers:people"))]
 
 
 # --- Hosts -------------------------------------------------------------------------------------
@@ -84,9 +94,9 @@ def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
 
     `show` is a key of `HOST_FILTERS`, or "" for all hosts.
     """
-    found = Host.objects.filter(known_to(course), merged_into=0, user__isnull=False)
+    found = Host.objects.filter(visible_to(course), merged_into=0, user__isnull=False)
     if show == "here":
-        found = found.filter(here())
+        found = found.filter(online_filter())
     elif show == "trusted":
         found = found.filter(trusted=True)
     elif show == "distrusted":
@@ -95,23 +105,23 @@ def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
     return found.annotate(is_in=is_in).select_related("user").order_by("-last_rpc", "-pk")
 
 
-def host_rows(hosts: list[Any]) -> list[HostLine]:
+def host_rows(hosts: list[Any]) -> list[HostRow]:
     """Build table rows from hosts returned by `all_hosts`. Runs no queries."""
-    return [host_line(host, [], admitted=host.is_in) for host in hosts]
+    return [build_host_row(host, [], admitted=host.is_in) for host in hosts]
 
 
 # --- The queue ---------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
-class QueueLine:
+class QueueRow:
     """A table row for an unfinished workunit. `wait_reason` is empty while a host is
     computing it.
     """
 
     workunit: Workunit
-    results: list[ResultLine]
-    why: str
+    results: list[ResultRow]
+    wait_reason: str
     job: Job | None = None
 
     @property
@@ -120,11 +130,11 @@ class QueueLine:
 
 
 def workunits_of(course: AnyCourse) -> QuerySet[Workunit]:
-    return Workunit.objects.exclude(batch__in=foreign_batches(course))
+    return Workunit.objects.exclude(batch__in=other_courses_batches(course))
 
 
 def _results_of(course: AnyCourse) -> QuerySet[Result]:
-    return Result.objects.exclude(workunit__batch__in=foreign_batches(course))
+    return Result.objects.exclude(workunit__batch__in=other_courses_batches(course))
 
 
 def open_workunits(course: AnyCourse = FIRST) -> QuerySet[Workunit]:
@@ -153,39 +163,39 @@ def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
     return dict(found)
 
 
-def queue_lines(workunits: list[Workunit], course: AnyCourse = FIRST) -> list[QueueLine]:
+def queue_rows(workunits: list[Workunit], course: AnyCourse = FIRST) -> list[QueueRow]:
     """Build the queue's table rows, with each workunit's results, job and wait reason.
 
     Five queries.
     """
     results = _result_lines(workunits)
     jobs = jobs_by_key(workunit.key for workunit in workunits)
-    present, master = present_hosts(course), current_master() is not None
+    present, master = online_hosts(course), current_master() is not None
     apps = playable_apps()
     lines = []
     for workunit in workunits:
         attempts = results[workunit.pk]
-        reason = why_it_waits(_waiting(workunit, attempts, apps), present, master=master)
-        lines.append(QueueLine(workunit, attempts, reason, jobs.get(job_key(workunit.key))))
+        reason = explain_wait(_waiting(workunit, attempts, apps), present, master=master)
+        lines.append(QueueRow(workunit, attempts, reason, jobs.get(job_key(workunit.key))))
     return lines
 
 
-def waiting_states(workunits: list[Workunit]) -> list[Waiting]:
+def waiting_states(workunits: list[Workunit]) -> list[WaitingWorkunit]:
     """Return, for each workunit, the facts that determine which hosts may take it. Two queries."""
     results, apps = _result_lines(workunits), playable_apps()
     return [_waiting(workunit, results[workunit.pk], apps) for workunit in workunits]
 
 
-def _result_lines(workunits: list[Workunit]) -> dict[int, list[ResultLine]]:
-    lines: dict[int, list[ResultLine]] = {workunit.pk: [] for workunit in workunits}
+def _result_lines(workunits: list[Workunit]) -> dict[int, list[ResultRow]]:
+    lines: dict[int, list[ResultRow]] = {workunit.pk: [] for workunit in workunits}
     rows = Result.objects.filter(workunit__in=workunits).select_related("host", "user")
     for row in rows.defer("stderr").order_by("pk"):
-        lines[row.workunit_id].append(line_of(row))
+        lines[row.workunit_id].append(build_result_row(row))
     return lines
 
 
-def _waiting(workunit: Workunit, lines: list[ResultLine], apps: set[str]) -> Waiting:
-    return Waiting(
+def _waiting(workunit: Workunit, lines: list[ResultRow], apps: set[str]) -> WaitingWorkunit:
+    return WaitingWorkunit(
         reach=Reach(workunit.reach),
         attempts=[
             Attempt(line.phase, line.result.user_id or 0, line.result.for_trusted) for line in lines
@@ -198,15 +208,15 @@ def _waiting(workunit: Workunit, lines: list[ResultLine], apps: set[str]) -> Wai
     )
 
 
-def present_hosts(course: AnyCourse = FIRST) -> list[Present]:
+def online_hosts(course: AnyCourse = FIRST) -> list[OnlineHost]:
     """Return the online hosts that may get work from the course. One query.
 
     A host counts as busy if it has a job for each of its cores.
     """
     in_progress = Count("results", filter=Q(results__server_state=ServerState.IN_PROGRESS))
     return [
-        Present(host.user_id or 0, host.trusted, host.under_way >= host.ncpus)
-        for host in able_hosts().filter(admitted_to(course)).annotate(under_way=in_progress)
+        OnlineHost(host.user_id or 0, host.trusted, host.under_way >= host.ncpus)
+        for host in available_hosts().filter(admitted_to(course)).annotate(under_way=in_progress)
     ]
 
 
@@ -220,9 +230,11 @@ def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Resul
 
 
 def events(course: AnyCourse = FIRST) -> QuerySet[ProjectEvent]:
-    outsiders = Volunteer.objects.exclude(known_to(course)).values("user")
+    outsiders = Volunteer.objects.exclude(visible_to(course)).values("user")
     foreign = Q(user__in=outsiders) | Q(host__user__in=outsiders)
-    found = ProjectEvent.objects.exclude(foreign | Q(workunit__batch__in=foreign_batches(course)))
+    found = ProjectEvent.objects.exclude(
+        foreign | Q(workunit__batch__in=other_courses_batches(course))
+    )
     return found.select_related("actor", "user", "host__user", "workunit")
 
 

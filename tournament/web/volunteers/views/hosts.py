@@ -15,22 +15,22 @@ from django.views.decorators.http import require_safe
 
 from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.labels import format_duration
 from tournament.volunteers.models import Host
-from tournament.volunteers.selectors import known_to
+from tournament.volunteers.selectors import visible_to
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.volunteers.queries import mine
-from tournament.web.volunteers.queries.result_rows import lines_of
+from tournament.web.volunteers.queries.result_rows import build_result_rows
 
-from .volunteer import IN_YOUR_NAME, tabs
+from .volunteer import ACCOUNT_REQUIRED, tabs
 
 HOSTS_PER_PAGE = 20
 RESULTS_PER_PAGE = 25
 
 
 @require_safe
-@requires(Resource.ACCOUNT, IN_YOUR_NAME)
+@requires(Resource.ACCOUNT, ACCOUNT_REQUIRED)
 def hosts(request: SignedInRequest) -> HttpResponse:
     context = {
         **_list_context(request),
@@ -47,15 +47,15 @@ def live_hosts(request: SignedInRequest) -> HttpResponse:
 
 
 @require_safe
-@requires(Resource.ACCOUNT, IN_YOUR_NAME)
+@requires(Resource.ACCOUNT, ACCOUNT_REQUIRED)
 def host(request: HttpRequest, pk: int) -> HttpResponse:
-    return render(request, "volunteers/host.html", _host(request, pk))
+    return render(request, "volunteers/host.html", _host_context(request, pk))
 
 
 @require_safe
 @requires(Resource.ACCOUNT)
 def live_host(request: HttpRequest, pk: int) -> HttpResponse:
-    return render(request, "volunteers/_host.html", _host(request, pk))
+    return render(request, "volunteers/_host.html", _host_context(request, pk))
 
 
 def _list_introduction() -> str:
@@ -63,7 +63,7 @@ def _list_introduction() -> str:
 
     A BOINC client reports its progress periodically, but does not report that a job was paused.
     """
-    poll = duration(settings.VOLUNTEER_POLL)
+    poll = format_duration(settings.VOLUNTEER_POLL)
     return (
         f"Each of your computers reports its progress about every {poll}. Jobs that you have "
         "paused in BOINC are still shown as running."
@@ -75,7 +75,7 @@ def _list_context(request: SignedInRequest) -> dict[str, Any]:
     is_admitted = mine.is_admitted(
         request.user, mine.volunteer_of(request.user), course_of(request)
     )
-    found = mine.host_lines(list(page), admitted=is_admitted)
+    found = mine.build_host_rows(list(page), admitted=is_admitted)
     devices = [] if found else mine.devices_of(request.user)
     return {
         "page": page,
@@ -88,16 +88,16 @@ def _list_context(request: SignedInRequest) -> dict[str, Any]:
     }
 
 
-def _host(request: HttpRequest, pk: int) -> dict[str, Any]:
+def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
     found = Host.objects.select_related("user", "device").filter(pk=pk, merged_into=0).first()
     if found is None:
         raise Http404("This computer was not found.")
-    known = Host.objects.filter(known_to(course_of(request)), pk=pk)
+    known = Host.objects.filter(visible_to(course_of(request)), pk=pk)
     manage = may(request, Resource.MANAGE) and known.exists()
     if found.user_id != request.user.pk and not manage:
         raise PermissionDenied("This computer belongs to someone else.")
     page = Paginator(mine.last_results(found), RESULTS_PER_PAGE).get_page(request.GET.get("page"))
-    results = lines_of(page)
+    results = build_result_rows(page)
     running = mine.running_on([found])
     owner = found.user
     admitted = owner is None or mine.is_admitted(
@@ -105,11 +105,11 @@ def _host(request: HttpRequest, pk: int) -> dict[str, Any]:
     )
     return {
         "host": found,
-        "line": mine.host_line(found, running, admitted=admitted),
+        "line": mine.build_host_row(found, running, admitted=admitted),
         "page": page,
         "results": results,
         "lead": _host_summary(found),
-        "usual": duration(found.elapsed) if found.elapsed else "",
+        "usual": format_duration(found.elapsed) if found.elapsed else "",
         "failures": found.errors + found.missed,
         "nothing": _no_results_message(found),
         "is_own": found.user_id == request.user.pk,

@@ -19,10 +19,10 @@ from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.volunteers.models import Host, Volunteer
-from tournament.volunteers.selectors import known_to
+from tournament.volunteers.selectors import visible_to
 from tournament.volunteers.services import hosts as trusting
 from tournament.volunteers.services import people as admitting
 from tournament.volunteers.services import workunits
@@ -30,19 +30,19 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.volunteers.forms import ReasonForm
 from tournament.web.volunteers.queries import staff
-from tournament.web.volunteers.queries.public import platforms, platforms_in_words
-from tournament.web.volunteers.queries.result_rows import lines_of
+from tournament.web.volunteers.queries.public import platform_details, platforms
+from tournament.web.volunteers.queries.result_rows import build_result_rows
 from tournament.web.volunteers.result_phases import Phase
 
 PER_PAGE = 50
-PARTS = {
+TABS = {
     "people": "People",
     "all_hosts": "Hosts",
     "queue": "Queue",
     "results": "Results",
     "log": "Activity log",
 }
-NEXT_CALL = "Their hosts can receive work within a few minutes."
+APPROVAL_NOTE = "Their hosts can receive work within a few minutes."
 PEOPLE_FILTERS = {"": "All", "waiting": "Waiting", "admitted": "Approved"}
 HOST_FILTERS = {"": "All", **staff.HOST_FILTERS}
 
@@ -54,7 +54,7 @@ def people(request: HttpRequest) -> HttpResponse:
     page = _paginate(request, staff.people(show=show, course=course_of(request)))
     waiting = [str(one.pk) for one in page if not one.is_in]
     context = {"page": page, "show": show, "waiting": ",".join(waiting), "count": len(waiting)}
-    return _part(request, "people", filters=_filters(PEOPLE_FILTERS, show), **context)
+    return _render_tab(request, "people", filters=_filters(PEOPLE_FILTERS, show), **context)
 
 
 @require_safe
@@ -63,8 +63,8 @@ def hosts(request: HttpRequest) -> HttpResponse:
     show = _choice(request, HOST_FILTERS)
     page = _paginate(request, staff.all_hosts(show=show, course=course_of(request)))
     lines = staff.host_rows(list(page))
-    context = {"page": page, "lines": lines, "show": show, "platforms": platforms_in_words()}
-    return _part(request, "all_hosts", filters=_filters(HOST_FILTERS, show), **context)
+    context = {"page": page, "lines": lines, "show": show, "platforms": platform_details()}
+    return _render_tab(request, "all_hosts", filters=_filters(HOST_FILTERS, show), **context)
 
 
 @require_safe
@@ -74,16 +74,16 @@ def queue(request: HttpRequest) -> HttpResponse:
     wait = staff.oldest_wait(course_of(request))
     context = {
         "page": page,
-        "lines": staff.queue_lines(list(page), course_of(request)),
+        "lines": staff.queue_rows(list(page), course_of(request)),
         "counts": staff.workunit_counts(course_of(request)),
-        "oldest": "" if wait is None else duration(wait),
+        "oldest": "" if wait is None else format_duration(wait),
         "master": current_master() is not None,
         "platforms": platforms(),
-        "poll": duration(settings.VOLUNTEER_POLL),
+        "poll": format_duration(settings.VOLUNTEER_POLL),
         "patience": _fallback_delay(),
         "keep_days": settings.VOLUNTEER_KEEP_DAYS,
     }
-    return _part(request, "queue", **context)
+    return _render_tab(request, "queue", **context)
 
 
 @require_safe
@@ -96,14 +96,14 @@ def results(request: HttpRequest) -> HttpResponse:
     counts[""] = sum(counts.values())
     shown = {value: label for value, label in labels.items() if counts.get(value) or value == show}
     keep_days = settings.VOLUNTEER_KEEP_DAYS
-    context = {"page": page, "lines": lines_of(page), "show": show, "keep_days": keep_days}
-    return _part(request, "results", filters=_filters(shown, show, counts), **context)
+    context = {"page": page, "lines": build_result_rows(page), "show": show, "keep_days": keep_days}
+    return _render_tab(request, "results", filters=_filters(shown, show, counts), **context)
 
 
 @require_safe
 @requires(Resource.MANAGE)
 def log(request: HttpRequest) -> HttpResponse:
-    return _part(request, "log", page=_paginate(request, staff.events(course_of(request))))
+    return _render_tab(request, "log", page=_paginate(request, staff.events(course_of(request))))
 
 
 @require_POST
@@ -113,7 +113,7 @@ def admit(request: SignedInRequest, pk: int) -> HttpResponse:
     admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     messages.success(
         request,
-        f"Approved {volunteer}. {NEXT_CALL}",
+        f"Approved {volunteer}. {APPROVAL_NOTE}",
     )
     return redirect("volunteers:people")
 
@@ -131,20 +131,20 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
     for volunteer in waiting:
         admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     count = len(waiting)
-    messages.success(request, f"Approved {count} volunteer{pluralize(count)}. {NEXT_CALL}")
+    messages.success(request, f"Approved {count} volunteer{pluralize(count)}. {APPROVAL_NOTE}")
     return redirect("volunteers:people")
 
 
 @require_POST
 @requires(Resource.MANAGE)
-def dismiss(request: SignedInRequest, pk: int) -> HttpResponse:
+def revoke_admission(request: SignedInRequest, pk: int) -> HttpResponse:
     volunteer = _volunteer(request, pk)
-    admitting.unadmit(user=volunteer.user, actor=request.user, course=course_of(request))
+    admitting.revoke_admission(user=volunteer.user, actor=request.user, course=course_of(request))
     messages.success(request, f"Revoked approval for {volunteer}.")
     return redirect("volunteers:people")
 
 
-JUDGEMENTS: dict[str, tuple[Callable[..., object], str]] = {
+TRUST_ACTIONS: dict[str, tuple[Callable[..., object], str]] = {
     "trust": (trusting.trust, "is now trusted."),
     "untrust": (trusting.untrust, "is no longer trusted."),
     "restore": (trusting.restore, "has been restored and can receive work again."),
@@ -153,10 +153,10 @@ JUDGEMENTS: dict[str, tuple[Callable[..., object], str]] = {
 
 @require_POST
 @requires(Resource.MANAGE)
-def judge(request: HttpRequest, pk: int, action: str) -> HttpResponse:
+def change_trust(request: HttpRequest, pk: int, action: str) -> HttpResponse:
     """Mark a host as trusted, revoke that trust, or restore a blocked host."""
     host = _host(request, pk)
-    act, done = JUDGEMENTS[action]
+    act, done = TRUST_ACTIONS[action]
     try:
         act(host=host, actor=request.user)
     except trusting.CannotTrust as error:
@@ -197,14 +197,14 @@ def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
     act, done = WORKUNIT_ACTIONS[action]
     try:
         act(workunit=found, actor=request.user)
-    except workunits.NotUnderWay as error:
+    except workunits.WorkunitEnded as error:
         messages.error(request, str(error))
     else:
         messages.success(request, done)
     return redirect("volunteers:queue")
 
 
-def _part(request: HttpRequest, current: str, **context: Any) -> HttpResponse:
+def _render_tab(request: HttpRequest, current: str, **context: Any) -> HttpResponse:
     """Render one tab of the instructors' volunteer pages, with the shared tab bar."""
     waiting = staff.waiting_people(course_of(request))
     context["parts"] = [
@@ -214,7 +214,7 @@ def _part(request: HttpRequest, current: str, **context: Any) -> HttpResponse:
             "current": name == current,
             "count": waiting if name == "people" else 0,
         }
-        for name, label in PARTS.items()
+        for name, label in TABS.items()
     ]
     return render(request, f"volunteers/staff/{current}.html", context)
 
@@ -225,7 +225,7 @@ def _fallback_delay() -> str:
     Return an empty string if the server never takes over.
     """
     fallback = settings.PYMW_INTERFACE == "fallback"
-    return duration(settings.VOLUNTEER_PATIENCE) if fallback else ""
+    return format_duration(settings.VOLUNTEER_PATIENCE) if fallback else ""
 
 
 def _paginate(request: HttpRequest, rows: QuerySet[Any]) -> Page[Any]:
@@ -253,7 +253,7 @@ def _filters(
 
 def _volunteer(request: HttpRequest, pk: int) -> Volunteer:
     return get_object_or_404(
-        Volunteer.objects.select_related("user"), known_to(course_of(request)), pk=pk
+        Volunteer.objects.select_related("user"), visible_to(course_of(request)), pk=pk
     )
 
 

@@ -19,7 +19,7 @@ from django.views.decorators.http import require_POST, require_safe
 from pymw_bridge.interpreter.constants import MEMORY
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.labels import volunteers_help
+from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.volunteers.account_keys import device_key, email_password
 from tournament.volunteers.models import TAB, Device
 from tournament.volunteers.project import master_url
@@ -31,14 +31,14 @@ from tournament.web.volunteers.forms import DeviceForm
 from tournament.web.volunteers.queries import mine, public
 
 PER_PAGE = 50
-IN_YOUR_NAME = "You need an account to attach your computers and see your contribution."
+ACCOUNT_REQUIRED = "You need an account to attach your computers and see your contribution."
 SANDBOX_MEGABYTES = MEMORY // 2**20
 
 
 @with_sandbox
 @never_cache
 @require_safe
-@requires(Resource.VOLUNTEERS, IN_YOUR_NAME)
+@requires(Resource.VOLUNTEERS, ACCOUNT_REQUIRED)
 def start(request: SignedInRequest) -> HttpResponse:
     return _page(request, DeviceForm())
 
@@ -69,7 +69,7 @@ def attach_tab(request: SignedInRequest) -> HttpResponse:
         device = devices.device_for_tabs(user=request.user)
     except devices.TooManyDevices as error:
         return JsonResponse({"error": str(error)}, status=422)
-    releases.offer_to_tabs()
+    releases.register_tab_version()
     account = {"key": device_key(device), "person": request.user.pk}
     return JsonResponse({**account, "platform": TAB, "scheduler": reverse("boinc:scheduler")})
 
@@ -95,9 +95,9 @@ def new_password(request: SignedInRequest) -> HttpResponse:
 
 @require_POST
 @requires(Resource.ACCOUNT)
-def show_name(request: SignedInRequest) -> HttpResponse:
+def set_name_visibility(request: SignedInRequest) -> HttpResponse:
     shows = bool(request.POST.get("shows_name"))
-    people.show_name(user=request.user, shows_name=shows)
+    people.set_name_visibility(user=request.user, shows_name=shows)
     visibility = "shown in" if shows else "hidden from"
     messages.success(request, f"Your name is now {visibility} the list of volunteers.")
     return redirect("volunteers:start")
@@ -105,14 +105,14 @@ def show_name(request: SignedInRequest) -> HttpResponse:
 
 @require_safe
 @requires(Resource.VOLUNTEERS)
-def everybody(request: HttpRequest) -> HttpResponse:
+def ranking(request: HttpRequest) -> HttpResponse:
     """Show the ranking of volunteers by credit. Names appear only with the volunteer's consent."""
-    page = Paginator(public.givers(), PER_PAGE).get_page(request.GET.get("page"))
+    page = Paginator(public.contributors(), PER_PAGE).get_page(request.GET.get("page"))
     for rank, one in enumerate(page, page.start_index()):
         one.place = rank
     context = {
         "page": page,
-        "now": public.volunteers_now(),
+        "now": public.online_capacity(),
         "totals": public.totals(),
         "tabs": tabs(request, "everybody"),
     }
@@ -133,7 +133,7 @@ def tabs(request: HttpRequest, current: str) -> list[dict[str, Any]]:
 def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> HttpResponse:
     url = master_url()
     own = _user_context(request, form) if request.user.is_authenticated else {"key": ""}
-    platforms = public.platforms_in_words()
+    platforms = public.platform_details()
     context = {
         "tabs": tabs(request, "start"),
         "sandbox_megabytes": SANDBOX_MEGABYTES,
@@ -141,7 +141,7 @@ def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> Http
         "systems": instructions.systems(url=url, key=own["key"], platforms=platforms),
         "platforms": platforms,
         "commands": instructions.commands(url),
-        "plays_elsewhere": volunteers_help(),
+        "plays_elsewhere": uses_volunteers(),
         **own,
     }
     return render(request, "volunteers/start.html", context, status=status)
@@ -163,7 +163,7 @@ def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
         "password_url": reverse("volunteers:new_password"),
         "show_password": request.GET.get("password") == "shown",
         "given": mine.contribution_of(request.user),
-        "place": public.place_of(volunteer) if volunteer else None,
+        "place": public.rank_of(volunteer) if volunteer else None,
     }
 
 

@@ -20,7 +20,7 @@ To use it, subclass the two exported classes and provide three fixtures:
 from __future__ import annotations
 
 from tests.pymw_bridge.boinc.store.conformance.hosts import HostTests
-from tests.pymw_bridge.boinc.store.conformance.people import PeopleTests
+from tests.pymw_bridge.boinc.store.conformance.people import DeviceAndAppTests
 from tests.pymw_bridge.boinc.store.conformance.queue import QueueTests
 from tests.pymw_bridge.boinc.store.conformance.reports import ReportTests
 from tests.pymw_bridge.boinc.store.conformance.transactions import (
@@ -33,6 +33,6 @@ __all__ = ["StoreConformance", "StoreUnderThreads"]
 
 
 class StoreConformance(
-    PeopleTests, HostTests, QueueTests, ReportTests, WorkunitTests, TransactionTests
+    DeviceAndAppTests, HostTests, QueueTests, ReportTests, WorkunitTests, TransactionTests
 ):
     """All store conformance tests that run in a single thread."""

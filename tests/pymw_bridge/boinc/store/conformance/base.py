@@ -10,7 +10,7 @@ import pytest
 from pymw_bridge.boinc.rows import AppFile, AppVersion, Host, InputFile, Result, Workunit
 from pymw_bridge.boinc.states import Outcome, ServerState, ValidateState
 
-__all__ = ["ODD_TEXTS", "World", "WorldTests"]
+__all__ = ["ODD_TEXTS", "RowFactory", "StoreTestBase"]
 
 ODD_TEXTS = [
     "Zoë 🎉 Ω 漢字",
@@ -21,7 +21,7 @@ ODD_TEXTS = [
 ]
 
 
-class World:
+class RowFactory:
     """A factory that inserts real rows into a store, so that all foreign keys are valid."""
 
     def __init__(self, store, make_device):
@@ -105,7 +105,7 @@ class World:
         return self.store.add_app_version(replace(plain, **fields))
 
 
-class WorldTests:
+class StoreTestBase:
     """Base class of the conformance tests.
 
     Each store implementation overrides the `store`, `make_device` and `revoke` fixtures.
@@ -125,4 +125,4 @@ class WorldTests:
 
     @pytest.fixture
     def world(self, store, make_device):
-        return World(store, make_device)
+        return RowFactory(store, make_device)

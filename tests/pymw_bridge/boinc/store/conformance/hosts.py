@@ -8,13 +8,13 @@ import pytest
 
 from pymw_bridge.boinc.rows import Host
 from pymw_bridge.boinc.states import Outcome, ValidateState
-from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, WorldTests
+from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, StoreTestBase
 
 SERVER_MANAGED_FIELDS = {
     *("id", "owner", "created", "trusted", "distrusted", "consecutive_valid", "max_jobs_per_day"),
     *("valid", "invalid", "errors", "missed", "elapsed", "credit"),
 }
-LOOKS = {
+FINGERPRINT = {
     "domain_name": "kitchen",
     "ip": "127.0.0.2",
     "os_name": "Linux",
@@ -41,7 +41,7 @@ def filled(host, step):
     )
 
 
-class HostTests(WorldTests):
+class HostTests(StoreTestBase):
     def test_every_field_of_a_host_is_stored(self, store, world):
         device = world.owner()
         other = world.host(device)
@@ -93,18 +93,20 @@ class HostTests(WorldTests):
 
     def test_the_latest_host_that_looks_the_same_is_found(self, store, world):
         device, stranger = world.owner("ann"), world.owner("bob")
-        world.host(device, **LOOKS)
-        latest = world.host(device, **LOOKS, cpid="c", ncpus=9, rpc_seqno=7)
-        world.host(device, **LOOKS, merged_into=latest.id)
-        world.host(stranger, **LOOKS)
-        assert store.host_like(Host(0, device.owner, device.id, **LOOKS)) == latest
+        world.host(device, **FINGERPRINT)
+        latest = world.host(device, **FINGERPRINT, cpid="c", ncpus=9, rpc_seqno=7)
+        world.host(device, **FINGERPRINT, merged_into=latest.id)
+        world.host(stranger, **FINGERPRINT)
+        assert store.host_like(Host(0, device.owner, device.id, **FINGERPRINT)) == latest
 
-    @pytest.mark.parametrize("difference", [{name: None} for name in LOOKS], ids=list(LOOKS))
+    @pytest.mark.parametrize(
+        "difference", [{name: None} for name in FINGERPRINT], ids=list(FINGERPRINT)
+    )
     def test_a_host_that_differs_does_not_look_the_same(self, store, world, difference):
         device = world.owner()
-        world.host(device, **LOOKS)
+        world.host(device, **FINGERPRINT)
         (name,) = difference
-        other = LOOKS | {name: 8192.0 if name == "memory" else "other"}
+        other = FINGERPRINT | {name: 8192.0 if name == "memory" else "other"}
         assert store.host_like(Host(0, device.owner, device.id, **other)) is None
 
     @pytest.mark.parametrize(
@@ -129,7 +131,7 @@ class HostTests(WorldTests):
         before = {"valid": 3, "invalid": 2, "errors": 1, "missed": 5, "consecutive_valid": 5}
         averages = {"credit": 10.0, "elapsed": 20.0}
         host = world.host(**before, **averages, max_jobs_per_day=7)
-        store.judge_host(host.id, **counted)
+        store.record_outcomes(host.id, **counted)
         after = store.host(host.id)
         if counted == {"valid": 1, "invalid": 1}:
             expected = expected | {"max_jobs_per_day": after.max_jobs_per_day}
@@ -137,14 +139,14 @@ class HostTests(WorldTests):
 
     def test_a_hosts_first_run_time_becomes_its_average(self, store, world):
         host = world.host()
-        store.judge_host(host.id, elapsed=10.0)
+        store.record_outcomes(host.id, elapsed=10.0)
         assert store.host(host.id).elapsed == 10.0
 
     def test_saving_a_stale_host_does_not_overwrite_its_counters(self, store, world):
         host = world.host()
         stale = store.host(host.id)
-        store.judge_host(host.id, valid=1, credit=1.0)
-        store.judge_host(host.id, valid=1, credit=1.0)
+        store.record_outcomes(host.id, valid=1, credit=1.0)
+        store.record_outcomes(host.id, valid=1, credit=1.0)
         store.save_host(replace(stale, rpc_seqno=3))
         after = store.host(host.id)
         assert (after.valid, after.consecutive_valid, after.credit) == (2, 2, 2.0)
@@ -153,14 +155,14 @@ class HostTests(WorldTests):
     def test_credit_goes_to_the_owner_too(self, store, world, make_device):
         device, key = make_device("ann")
         _, other_key = make_device("bob")
-        store.judge_host(world.host(device).id, credit=2.5)
-        store.judge_host(world.host(device).id, credit=1.0)
+        store.record_outcomes(world.host(device).id, credit=2.5)
+        store.record_outcomes(world.host(device).id, credit=1.0)
         assert store.device(key).credit == pytest.approx(3.5)
         assert store.device(other_key).credit == 0.0
 
     def test_recording_outcomes_for_one_host_leaves_the_others(self, store, world):
         one, other = world.host(), world.host()
-        store.judge_host(one.id, valid=1, errors=1, credit=5.0, elapsed=1.0)
+        store.record_outcomes(one.id, valid=1, errors=1, credit=5.0, elapsed=1.0)
         store.distrust_host(one.id, reason="forged")
         assert store.host(other.id) == other
 
@@ -180,7 +182,7 @@ class HostTests(WorldTests):
 
     def test_outcomes_are_recorded_for_the_server_host_too(self, store):
         server = store.server_host()
-        store.judge_host(server.id, valid=2, credit=5.0)
+        store.record_outcomes(server.id, valid=2, credit=5.0)
         assert store.server_host().consecutive_valid == 2
 
     def test_results_that_too_few_others_confirm_are_found(self, store, world):
@@ -235,11 +237,11 @@ class HostTests(WorldTests):
     def test_an_owner_with_a_valid_result_is_established(self, store, world):
         seasoned, beginner = world.host(), world.host()
         world.canonical(seasoned)
-        store.judge_host(seasoned.id, valid=1)
+        store.record_outcomes(seasoned.id, valid=1)
         world.over(beginner)
         unlucky = world.host()
         world.over(unlucky, outcome=Outcome.CLIENT_ERROR)
-        store.judge_host(unlucky.id, errors=1, invalid=1)
+        store.record_outcomes(unlucky.id, errors=1, invalid=1)
         owners = {seasoned.owner, beginner.owner, unlucky.owner}
         assert store.established(owners) == {seasoned.owner}
         assert store.established({beginner.owner}) == set()
@@ -249,7 +251,7 @@ class HostTests(WorldTests):
         device = world.owner()
         liar, honest = world.host(device), world.host(device)
         for host in (liar, honest):
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
         assert store.established({device.owner}) == {device.owner}
         store.distrust_host(liar.id, reason="forged")
         assert store.established({device.owner}) == set()
@@ -272,7 +274,7 @@ class HostTests(WorldTests):
         world.app_version(platform="windows_x86_64", deprecated=True)
         host = world.host(last_rpc=100.0, platform="windows_x86_64")
         assert store.last_contact() == 0.0
-        store.judge_host(host.id, valid=1)
+        store.record_outcomes(host.id, valid=1)
         assert store.last_contact() == 100.0
 
     def test_last_contact_ignores_the_server_host(self, store):

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.rows import AppFile
-from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, WorldTests
+from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, StoreTestBase
 
 
-class PeopleTests(WorldTests):
+class DeviceAndAppTests(StoreTestBase):
     def test_an_account_key_finds_its_device(self, store, make_device):
         anns, anns_key = make_device("ann")
         bobs, bobs_key = make_device("bob")

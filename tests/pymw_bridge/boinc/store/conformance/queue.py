@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from pymw_bridge.boinc.rows import Result, Taker
+from pymw_bridge.boinc.rows import Recipient, Result
 from pymw_bridge.boinc.states import LOST_OUTCOMES, Outcome, Reach, ServerState
-from tests.pymw_bridge.boinc.store.conformance.base import WorldTests
+from tests.pymw_bridge.boinc.store.conformance.base import StoreTestBase
 
 
-class QueueTests(WorldTests):
+class QueueTests(StoreTestBase):
     @pytest.fixture
     def unsent(self, store):
         """Provide `unsent(trusted=..., limit=..., after=...)`, which returns queued
@@ -113,12 +113,12 @@ class QueueTests(WorldTests):
         world.over(ann, two)
         world.result(two)
         world.result(three)
-        takers = store.takers([one.id, two.id, three.id])
-        both = {Taker(ann.owner, ann.id), Taker(bob.owner, bob.id, 5000.0)}
+        takers = store.recipients([one.id, two.id, three.id])
+        both = {Recipient(ann.owner, ann.id), Recipient(bob.owner, bob.id, 5000.0)}
         assert (len(takers[one.id]), set(takers[one.id])) == (2, both)
-        assert takers[two.id] == [Taker(ann.owner, ann.id)]
+        assert takers[two.id] == [Recipient(ann.owner, ann.id)]
         assert not takers.get(three.id)
-        assert not store.takers([])
+        assert not store.recipients([])
 
     @pytest.mark.parametrize("outcome", list(Outcome))
     def test_a_recipient_records_when_its_result_was_lost(self, store, world, outcome):
@@ -127,12 +127,14 @@ class QueueTests(WorldTests):
         world.over(ann, workunit, outcome=outcome, received=4000.0)
         world.over(ann, workunit, outcome=outcome)
         expected = [4000.0, 5000.0] if outcome in LOST_OUTCOMES else [0.0, 0.0]
-        assert sorted(taker.lost for taker in store.takers([workunit.id])[workunit.id]) == expected
+        assert (
+            sorted(taker.lost for taker in store.recipients([workunit.id])[workunit.id]) == expected
+        )
 
     def test_the_server_is_listed_as_a_recipient_too(self, store, world):
         workunit, server = world.workunit(), store.server_host()
         world.sent(server, workunit)
-        assert store.takers([workunit.id]) == {workunit.id: [Taker(0, server.id)]}
+        assert store.recipients([workunit.id]) == {workunit.id: [Recipient(0, server.id)]}
 
     def test_files_of_workunits_come_in_order(self, store, world):
         files = tuple(world.file(open_name=name) for name in ("task", "in_2", "in_1"))

@@ -14,15 +14,15 @@ from pymw_bridge.boinc.states import (
     ServerState,
     ValidateState,
 )
-from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, WorldTests
+from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, StoreTestBase
 
 UNSENT = (ServerState.UNSENT, Outcome.INIT)
-UNDER_WAY = (ServerState.IN_PROGRESS, Outcome.INIT)
+IN_PROGRESS = (ServerState.IN_PROGRESS, Outcome.INIT)
 DONE = (ServerState.OVER, Outcome.SUCCESS)
 MISSED = (ServerState.OVER, Outcome.NO_REPLY)
 
 
-class ReportTests(WorldTests):
+class ReportTests(StoreTestBase):
     @pytest.fixture
     def host(self, world):
         return world.host()
@@ -95,8 +95,8 @@ class ReportTests(WorldTests):
 
     def test_the_same_state_twice_counts_as_written_both_times(self, store, world, host):
         result = world.sent(host)
-        assert store.save_results([result], was={result.id: UNDER_WAY}) == {result.id}
-        assert store.save_results([result], was={result.id: UNDER_WAY}) == {result.id}
+        assert store.save_results([result], was={result.id: IN_PROGRESS}) == {result.id}
+        assert store.save_results([result], was={result.id: IN_PROGRESS}) == {result.id}
 
     def test_a_late_report_replaces_the_no_reply_outcome(self, store, world, host):
         missed = world.over(host, outcome=Outcome.NO_REPLY)

@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 
 from pymw_bridge.boinc.states import ServerState
-from tests.pymw_bridge.boinc.store.conformance.base import WorldTests
-from tests.timeouts import PLENTY
+from tests.pymw_bridge.boinc.store.conformance.base import StoreTestBase
+from tests.timeouts import LONG_TIMEOUT
 
 GRACE = 0.2
 """Seconds to wait, long enough for the second thread to proceed if the store had no locks."""
@@ -20,7 +20,7 @@ class Abort(Exception):
     """Raised by the tests to abort a transaction."""
 
 
-class TransactionTests(WorldTests):
+class TransactionTests(StoreTestBase):
     def test_a_transaction_returns_what_its_work_returns(self, store):
         assert store.atomically(lambda: 42) == 42
         assert store.atomically(lambda: None) is None
@@ -29,7 +29,7 @@ class TransactionTests(WorldTests):
         host = world.host()
 
         def work():
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
             return store.host(host.id).valid
 
         assert store.atomically(work) == 1
@@ -40,7 +40,7 @@ class TransactionTests(WorldTests):
         result = world.result(workunit)
 
         def work():
-            store.judge_host(host.id, valid=1, credit=3.0)
+            store.record_outcomes(host.id, valid=1, credit=3.0)
             store.save_host(replace(host, domain_name="changed"))
             world.workunits(3, key="new")
             store.add_results([replace(result, id=0, name="another")])
@@ -60,7 +60,7 @@ class TransactionTests(WorldTests):
         host = world.host()
 
         def work():
-            store.atomically(lambda: store.judge_host(host.id, valid=1))
+            store.atomically(lambda: store.record_outcomes(host.id, valid=1))
             raise Abort
 
         with pytest.raises(Abort):
@@ -71,14 +71,14 @@ class TransactionTests(WorldTests):
         host = world.host()
 
         def inner():
-            store.judge_host(host.id, errors=1)
+            store.record_outcomes(host.id, errors=1)
             raise Abort
 
         def outer():
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
             with pytest.raises(Abort):
                 store.atomically(inner)
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
 
         store.atomically(outer)
         after = store.host(host.id)
@@ -89,10 +89,10 @@ class TransactionTests(WorldTests):
         host = world.host()
 
         def work():
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
             with pytest.raises(ValueError, match=r"."):
                 world.workunit(key="k")
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
 
         store.atomically(work)
         assert store.host(host.id).valid == 2
@@ -101,17 +101,17 @@ class TransactionTests(WorldTests):
         host = world.host()
 
         def fail():
-            store.judge_host(host.id, errors=1)
+            store.record_outcomes(host.id, errors=1)
             raise Abort
 
         with pytest.raises(Abort):
             store.atomically(fail)
-        store.atomically(lambda: store.judge_host(host.id, valid=1))
+        store.atomically(lambda: store.record_outcomes(host.id, valid=1))
         after = store.host(host.id)
         assert (after.valid, after.errors) == (1, 0)
 
 
-class StoreUnderThreads(WorldTests):
+class StoreUnderThreads(StoreTestBase):
     """Conformance tests in which several threads run transactions concurrently.
 
     Subclasses may override `thread_ends`, which is called whenever a thread finishes using the
@@ -144,7 +144,7 @@ class StoreUnderThreads(WorldTests):
         def first():
             lock()
             locked.set()
-            assert second_started.wait(PLENTY)
+            assert second_started.wait(LONG_TIMEOUT)
             inside.wait(GRACE)
             write()
 
@@ -154,13 +154,13 @@ class StoreUnderThreads(WorldTests):
             return read()
 
         def run_second():
-            assert locked.wait(PLENTY)
+            assert locked.wait(LONG_TIMEOUT)
             second_started.set()
             return store.atomically(second)
 
         done = [threads(lambda: store.atomically(first)), threads(run_second)]
-        done[0].result(PLENTY)
-        return done[1].result(PLENTY)
+        done[0].result(LONG_TIMEOUT)
+        return done[1].result(LONG_TIMEOUT)
 
     def test_a_locked_host_is_waited_for(self, store, world, threads):
         host = world.host()
@@ -189,15 +189,15 @@ class StoreUnderThreads(WorldTests):
         written, looked = threading.Event(), threading.Event()
 
         def work():
-            store.judge_host(host.id, valid=1)
+            store.record_outcomes(host.id, valid=1)
             written.set()
-            assert looked.wait(PLENTY)
+            assert looked.wait(LONG_TIMEOUT)
 
         done = threads(lambda: store.atomically(work))
-        assert written.wait(PLENTY)
+        assert written.wait(LONG_TIMEOUT)
         before = store.host(host.id).valid
         looked.set()
-        done.result(PLENTY)
+        done.result(LONG_TIMEOUT)
         assert (before, store.host(host.id).valid) == (0, 1)
 
     def test_concurrent_counter_updates_are_not_lost(self, store, world, threads):
@@ -205,10 +205,10 @@ class StoreUnderThreads(WorldTests):
 
         def count():
             for _ in range(10):
-                store.atomically(lambda: store.judge_host(host.id, valid=1, credit=1.0))
+                store.atomically(lambda: store.record_outcomes(host.id, valid=1, credit=1.0))
 
         for done in [threads(count) for _ in range(4)]:
-            done.result(PLENTY)
+            done.result(LONG_TIMEOUT)
         after = store.host(host.id)
         assert (after.valid, after.consecutive_valid, after.credit) == (40, 40, 40.0)
 
@@ -229,11 +229,11 @@ class StoreUnderThreads(WorldTests):
                 was = {each.result.id: (ServerState.UNSENT, 0) for each in page}
                 return store.save_results([each.result for each in page], was=was)
 
-            start.wait(PLENTY)
+            start.wait(LONG_TIMEOUT)
             return [taken for _ in range(12) for taken in store.atomically(one)]
 
         shares = [threads(lambda host=host: take(host)) for host in hosts]
-        taken = [number for share in shares for number in share.result(PLENTY)]
+        taken = [number for share in shares for number in share.result(LONG_TIMEOUT)]
         assert len(taken) == len(set(taken)) == 12
         assert {each.host for each in store.results_of([workunit.id])[workunit.id]} <= {
             host.id for host in hosts
@@ -243,8 +243,8 @@ class StoreUnderThreads(WorldTests):
         start = threading.Barrier(4)
 
         def ask():
-            start.wait(PLENTY)
+            start.wait(LONG_TIMEOUT)
             return store.server_host().id
 
         asked = [threads(ask) for _ in range(4)]
-        assert len({each.result(PLENTY) for each in asked}) == 1
+        assert len({each.result(LONG_TIMEOUT) for each in asked}) == 1

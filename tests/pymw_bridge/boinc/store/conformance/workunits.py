@@ -10,12 +10,12 @@ import pytest
 
 from pymw_bridge.boinc.rows import Workunit
 from pymw_bridge.boinc.states import AssimilateState, ErrorMask, FileDeleteState, Outcome, Reach
-from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, WorldTests
+from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, StoreTestBase
 
 NEVER = float(2**53)
 
 
-class WorkunitTests(WorldTests):
+class WorkunitTests(StoreTestBase):
     @pytest.fixture
     def due(self, store):
         """Provide `due(now=..., limit=...)`, which returns the IDs of the workunits
@@ -196,16 +196,16 @@ class WorkunitTests(WorldTests):
             world.workunit(created=50.0, **(done | {"assimilate_state": state}))
         for state in set(FileDeleteState) - {FileDeleteState.DONE}:
             world.workunit(created=50.0, **(done | {"file_delete_state": state}))
-        assert store.done_with(created_before=100.0, after=0, limit=9) == old
-        assert store.done_with(created_before=100.0, after=old[0], limit=2) == old[1:3]
-        assert store.done_with(created_before=50.0, after=0, limit=9) == []
+        assert store.purge_candidates(created_before=100.0, after=0, limit=9) == old
+        assert store.purge_candidates(created_before=100.0, after=old[0], limit=2) == old[1:3]
+        assert store.purge_candidates(created_before=50.0, after=0, limit=9) == []
 
     def test_removing_a_workunit_removes_its_results_and_unshared_files(self, store, world):
         host, shared = world.host(), world.file()
         gone, stays = world.workunits(2, files=(shared,))
         own = world.workunit()
         results = [world.over(host, each) for each in (gone, own, stays)]
-        store.judge_host(host.id, valid=1, credit=2.0)
+        store.record_outcomes(host.id, valid=1, credit=2.0)
         before = store.host(host.id)
         store.remove_workunits([gone.id, own.id, stays.id + 99])
         assert store.workunit(gone.id) is None
