@@ -24,7 +24,7 @@ from typing import Any
 
 from playwright.sync_api import Page, sync_playwright
 
-from benchmarks._slots import play_in_host, play_in_python, write_job
+from benchmarks._volunteer_jobs import play_in_host, play_in_python, write_job
 from pacman_engine.runtime import current_image, images_folder
 from tests.live_site import Site
 from tests.packaging.host import browser_host

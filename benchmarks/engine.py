@@ -20,8 +20,8 @@ from dataclasses import dataclass
 from time import process_time
 from typing import Any
 
-from benchmarks import _calls, _games, _plain
-from benchmarks._original import Original, original
+from benchmarks import _api_calls, _full_matches, _plain_python_baselines
+from benchmarks._original_engine import Original, original
 
 REPEATS = 5
 ROUNDS = 3
@@ -54,68 +54,74 @@ def _case(name: str, reference: str, make: Callable[[], Any], at_least: float, *
 
 MOVE, LIST = "generateSuccessor, 32x16 board", "getBlueFood().asList(), 32x16"
 CALLS = [
-    _case("deepCopy", "deepCopy, 32x16", _calls.deep_copy, 15, times=1000),
-    _case("deepCopy, inspected state", "deepCopy, 32x16", _calls.deep_copy_used, 15, times=1000),
-    _case("makeObservation", "makeObservation, 32x16", _calls.observe, 15, times=500),
+    _case("deepCopy", "deepCopy, 32x16", _api_calls.deep_copy, 15, times=1000),
+    _case(
+        "deepCopy, inspected state", "deepCopy, 32x16", _api_calls.deep_copy_used, 15, times=1000
+    ),
+    _case("makeObservation", "makeObservation, 32x16", _api_calls.observe, 15, times=500),
     _case(
         "makeObservation, inspected state",
         "makeObservation, 32x16",
-        _calls.observe_used,
+        _api_calls.observe_used,
         15,
         times=500,
     ),
-    _case("makeObservation, 46x26", "makeObservation, 46x26", _calls.observe_large, 15, times=500),
-    _case("getBlueFood().asList(), first time", LIST, _calls.list_food_first, 3, times=300),
-    _case("getBlueFood().asList(), repeated", LIST, _calls.list_food, 8, times=1000),
-    _case("hash(state)", "hash(state), 32x16", _calls.hash_state, 5, times=1000),
-    _case("str(state)", "str(state), 32x16", _calls.print_state, 3, times=300),
-    _case("getLegalActions", "getLegalActions", _calls.legal, 1, times=3000),
-    _case("getLegalActions, inspected state", "getLegalActions", _calls.legal_used, 1, times=3000),
-    _case("generateSuccessor", MOVE, _calls.move, 1.2, times=2000),
-    _case("generateSuccessor, moved agent read", MOVE, _calls.move_look_one, 1.2, times=2000),
+    _case(
+        "makeObservation, 46x26", "makeObservation, 46x26", _api_calls.observe_large, 15, times=500
+    ),
+    _case("getBlueFood().asList(), first time", LIST, _api_calls.list_food_first, 3, times=300),
+    _case("getBlueFood().asList(), repeated", LIST, _api_calls.list_food, 8, times=1000),
+    _case("hash(state)", "hash(state), 32x16", _api_calls.hash_state, 5, times=1000),
+    _case("str(state)", "str(state), 32x16", _api_calls.print_state, 3, times=300),
+    _case("getLegalActions", "getLegalActions", _api_calls.legal, 1, times=3000),
+    _case(
+        "getLegalActions, inspected state", "getLegalActions", _api_calls.legal_used, 1, times=3000
+    ),
+    _case("generateSuccessor", MOVE, _api_calls.move, 1.2, times=2000),
+    _case("generateSuccessor, moved agent read", MOVE, _api_calls.move_look_one, 1.2, times=2000),
     Case(
         "generateSuccessor, all agents read",
         (MOVE,),
-        _calls.move_look_agents,
+        _api_calls.move_look_agents,
         1,
         2000,
-        _calls.look_agents,
+        _api_calls.look_agents,
     ),
     Case(
         "generateSuccessor, all positions read",
         (MOVE,),
-        _calls.move_look_positions,
+        _api_calls.move_look_positions,
         1,
         2000,
-        _calls.look_positions,
+        _api_calls.look_positions,
     ),
-    Case("generateSuccessor, food listed", (MOVE, LIST, LIST), _calls.move_list_food, 1, 1000),
-    _case("generateSuccessor, inspected state", MOVE, _calls.move_used, 1, times=2000),
+    Case("generateSuccessor, food listed", (MOVE, LIST, LIST), _api_calls.move_list_food, 1, 1000),
+    _case("generateSuccessor, inspected state", MOVE, _api_calls.move_used, 1, times=2000),
     Case(
         "generateSuccessor, inspected state, agents read",
         (MOVE,),
-        _calls.move_used_look_agents,
+        _api_calls.move_used_look_agents,
         0.8,  # no faster than the original; docs/benchmarks.md says why
         2000,
-        _calls.look_agents,
+        _api_calls.look_agents,
     ),
     _case(
         "all-pairs maze distances, 32x16",
         "all-pairs maze distances, 32x16, 248 free cells",
-        _calls.distances,
+        _api_calls.distances,
         10,
     ),
     _case(
         "all-pairs maze distances, 46x26",
         "all-pairs maze distances, 46x26, 602 free cells",
-        _calls.distances_large,
+        _api_calls.distances_large,
         10,
     ),
 ]
 PLAIN = [
-    ("getMazeDistance / two look-ups", _plain.maze_distance, 3),
-    ("getLegalNeighbors / testing the cells directly", _plain.neighbours, 1.5),
-    ("Queue with 300 items / a deque", _plain.queue, 6),
+    ("getMazeDistance / two look-ups", _plain_python_baselines.maze_distance, 3),
+    ("getLegalNeighbors / testing the cells directly", _plain_python_baselines.neighbours, 1.5),
+    ("Queue with 300 items / a deque", _plain_python_baselines.queue, 6),
 ]
 OBSERVED = "whole game, 1200 moves, random agents, observations, 32x16"
 BASELINE = "whole game, 1200 moves, stock baseline against itself, 32x16"
@@ -123,13 +129,20 @@ GAMES = [
     Case(
         "full match, random agents, full states",
         ("whole game, 1200 moves, random agents, full states, 32x16",),
-        _games.random_unobserved,
+        _full_matches.random_unobserved,
         None,
     ),
-    _case("full match, random agents, observations", OBSERVED, _games.random_observed, 8),
-    Case("full match, random agents, with referee", (OBSERVED,), _games.random_refereed, None),
-    _case("full match, baseline vs baseline", BASELINE, _games.baseline, 4),
-    _case("full match, baseline vs baseline, with referee", BASELINE, _games.baseline_refereed, 4),
+    _case("full match, random agents, observations", OBSERVED, _full_matches.random_observed, 8),
+    Case(
+        "full match, random agents, with referee", (OBSERVED,), _full_matches.random_refereed, None
+    ),
+    _case("full match, baseline vs baseline", BASELINE, _full_matches.baseline, 4),
+    _case(
+        "full match, baseline vs baseline, with referee",
+        BASELINE,
+        _full_matches.baseline_refereed,
+        4,
+    ),
 ]
 
 
@@ -156,7 +169,7 @@ def ratio(case: Case, reference: Original) -> dict[str, Any]:
 
 
 def compare_with_plain(
-    name: str, make: Callable[[], _plain.Pair], at_most: float
+    name: str, make: Callable[[], _plain_python_baselines.Pair], at_most: float
 ) -> dict[str, Any]:
     """Measure the CPU time of an API call as a multiple of its plain Python equivalent."""
     ours, plain = make()
@@ -178,7 +191,7 @@ def cpu_seconds(call: Callable[[], object], times: int = 1) -> float:
 
 def resimulation() -> dict[str, Any]:
     """Measure how many moves of a replay are re-simulated per second."""
-    again, moves = _games.resimulation()
+    again, moves = _full_matches.resimulation()
     rates = [moves / cpu_seconds(again) for _ in range(REPEATS)]
     return {
         "name": "re-simulation of a replay",

@@ -15,7 +15,7 @@ from pacman_engine.render import render_gif, sprites, walls
 from pacman_engine.replay import Replay
 from pacman_engine.rules import MODERN, legal_actions, successor
 from pacman_engine.state import State
-from tests.pacman_engine.playouts import recorded
+from tests.pacman_engine.random_games import recorded
 
 MOVES = 1200
 ROUNDS = 3

@@ -18,4 +18,4 @@ from benchmarks.pages import fresh_site
 def run() -> Iterator[dict[str, Any]]:
     for what in ("night", "field"):
         with fresh_site() as python:
-            yield from json.loads(python("-m", "benchmarks.load.nights", what))
+            yield from json.loads(python("-m", "benchmarks.load.tournament_overhead", what))

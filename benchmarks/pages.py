@@ -41,9 +41,9 @@ def run() -> Iterator[dict[str, Any]]:
 def _cost(nights: str) -> dict[str, float]:
     """Return each page's CPU time relative to the guide page, after `nights` tournaments."""
     with fresh_site() as python:
-        python("-m", "benchmarks.load.visits", "fill", TEAMS, nights)
+        python("-m", "benchmarks.load.page_costs", "fill", TEAMS, nights)
         python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")  # stores the totals
-        costs: dict[str, float] = json.loads(python("-m", "benchmarks.load.visits", "pages"))
+        costs: dict[str, float] = json.loads(python("-m", "benchmarks.load.page_costs", "pages"))
         return costs
 
 

@@ -17,8 +17,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from benchmarks import _null_importing
-from benchmarks._null import null
+from benchmarks import _null_task_with_imports
+from benchmarks._null_task import null
 from pymw_bridge import Master, get_interface
 
 WORKERS = 2
@@ -73,7 +73,7 @@ def run() -> list[dict[str, Any]]:
             ("generic", median_rate(lambda: bridge("generic"), 100), against_original),
             (
                 "generic, PyMW imported",
-                median_rate(lambda: bridge("generic"), 100, _null_importing.null),
+                median_rate(lambda: bridge("generic"), 100, _null_task_with_imports.null),
                 against_original,
             ),
             ("inline", median_rate(lambda: bridge("inline"), 2000), against_pool),

@@ -28,7 +28,7 @@ Measurements = Iterator[dict[str, Any]]
 def run() -> Measurements:
     for what in ("rating", "practice"):
         with fresh_site() as python:
-            yield from json.loads(python("-m", "benchmarks.load.ratings", what))
+            yield from json.loads(python("-m", "benchmarks.load.rating_costs", what))
     yield from _comparisons()
     for nights in (1, NIGHTS):
         for what, share in simulation.coverage(TERMS, 60, nights).items():

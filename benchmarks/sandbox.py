@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterable
 from time import process_time, thread_time
 from typing import Any
 
-from benchmarks._original import original
+from benchmarks._original_engine import original
 from pacman_engine.agent_api import place
 from pacman_engine.agent_api.neighbours import neighbour_table
 from pacman_engine.distances import distances_of

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from benchmarks._loops import ARRAYS, CACHED, MAX_COST_RATIO, UNCACHED, cost_of
+from benchmarks._hostile_loops import ARRAYS, CACHED, MAX_COST_RATIO, UNCACHED, cost_of
 from pacman_engine.numpy_image import find
 from pacman_engine.runtime import Image
 

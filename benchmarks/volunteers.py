@@ -25,7 +25,7 @@ from typing import Any
 
 from benchmarks.load.database import Database, database
 from benchmarks.load.generator import WINDOWS
-from benchmarks.load.played import SampleJob, play
+from benchmarks.load.sample_job import SampleJob, play
 from benchmarks.load.site import Generator, MeasuredSite
 
 HOSTS = int(os.environ.get("LOAD_HOSTS", "1000"))
@@ -148,7 +148,7 @@ def _validation(site: MeasuredSite, job: SampleJob, folder: Path) -> Iterator[Me
     """Measure how fast the reported results are validated while the site is otherwise idle."""
     spec = folder / "spec.json"
     spec.write_text(json.dumps(job.spec), "utf-8")
-    printed = site.run("-m", "benchmarks.load.validating", str(spec), str(VALIDATED))
+    printed = site.run("-m", "benchmarks.load.validation_cli", str(spec), str(VALIDATED))
     stats = json.loads(printed)
     yield _measurement("validation: results", stats["results"] / stats["seconds"], "/s")
     per_core = stats["results"] / stats["cpu"]

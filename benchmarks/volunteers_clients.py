@@ -29,13 +29,13 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
-from benchmarks.load.processes import cpu_seconds
+from benchmarks.load.process_usage import cpu_seconds
 from pacman_engine.runtime import current_image
 from tests import mariadb
 from tests.packaging.native_worker import native_worker
 from tests.pymw_bridge.boinc.real_client import RealClient
-from tests.system.volunteers.computers import project_folder
-from tests.system.volunteers.project import ProjectSite
+from tests.system.volunteers.client_helpers import project_folder
+from tests.system.volunteers.project_site import ProjectSite
 from tests.system.volunteers.visitor import Visitor
 
 DEFAULT_CLIENT_COUNTS = "1 4 16"

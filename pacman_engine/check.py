@@ -21,7 +21,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
-from pacman_engine.check_boards import OPEN_FIELD, layouts_to_try, may_depend_on_layout
+from pacman_engine.check_layouts import OPEN_FIELD, layouts_to_try, may_depend_on_layout
 from pacman_engine.check_report import FORMAT, STEPS, Report, Reporter
 from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import FaultKind, Side

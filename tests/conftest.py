@@ -27,7 +27,7 @@ from tests.migrated_db import copy_migrated_db
 from tests.timeouts import LONG_TIMEOUT
 from tournament import celery_app
 from tournament.core.background import work
-from tournament.processes import sandbox
+from tournament.processes import sandbox_images
 
 if TYPE_CHECKING:
     from tournament.domain.accounts.models import User
@@ -57,7 +57,7 @@ def pytest_configure(config: pytest.Config) -> None:
     """Prepare the sandbox once for all tests, and let programs started by tests receive Ctrl-C."""
     _disable_hypothesis_deadlines()
     if not hasattr(config, "workerinput"):  # only in the xdist controller process
-        sandbox.prepare_image(lambda line: print(line, flush=True))
+        sandbox_images.prepare_image(lambda line: print(line, flush=True))
     # A background job ignores Ctrl-C, and its child processes would inherit that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -174,7 +174,7 @@ def numpy_image() -> Any:
     """
     from pacman_engine.numpy_image import numpy_recipe, store
 
-    subprocess.run([*sandbox.BUILD_COMMAND, "--numpy"], check=True)
+    subprocess.run([*sandbox_images.BUILD_COMMAND, "--numpy"], check=True)
     return store().of_recipe(numpy_recipe().key)
 
 

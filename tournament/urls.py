@@ -7,15 +7,15 @@ from django.urls import URLPattern, URLResolver, include, path
 from tournament.web.boinc.urls import before_attaching
 from tournament.web.courses.urls import of_a_course
 from tournament.web.guide import views as guide
-from tournament.web.pages import errors, home, images, proxy_check, student_package
+from tournament.web.pages import errors, home, proxy_check, runtime_images, student_package
 
 SITE_URLS: list[URLPattern | URLResolver] = [
     path("guide/", guide.index, name="guide"),
     path("guide/", include("tournament.web.guide.urls")),
     path("get-started/", student_package.get_started, name="get_started"),
     path("kit/<str:name>", student_package.download, name="kit"),
-    path("runtime/", images.runtime, name="runtime"),
-    path("images/<str:sha256>.wasm", images.download, name="image"),
+    path("runtime/", runtime_images.runtime, name="runtime"),
+    path("images/<str:sha256>.wasm", runtime_images.download, name="image"),
     path("favicon.ico", home.favicon, name="favicon"),
     path(proxy_check.PATH, proxy_check.describe_request, name="arrival"),
     path("", include("tournament.web.accounts.urls")),

@@ -10,7 +10,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import MySQLdb
 
-from benchmarks.load.processes import cpu_seconds
+from benchmarks.load.process_usage import cpu_seconds
 from tests import mariadb
 
 __all__ = ["Database", "database"]

@@ -17,8 +17,8 @@ import sys
 from typing import Any
 from urllib.parse import urlsplit
 
-from benchmarks.load.client import AttachedHost, Output, SimulatedClient
-from benchmarks.load.drive import Traffic
+from benchmarks.load.simulated_client import AttachedHost, Output, SimulatedClient
+from benchmarks.load.traffic import Traffic
 
 WINDOWS = 3
 

@@ -16,7 +16,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any
 
-from benchmarks.load.processes import cpu_seconds, resident
+from benchmarks.load.process_usage import cpu_seconds, resident
 from tournament.processes import subprocesses
 
 __all__ = ["Generator", "MeasuredSite"]
@@ -113,7 +113,7 @@ class MeasuredSite:
         return resident(self.pid)
 
     def _fill(self, what: str, number: int) -> str:
-        return self.run("-m", "benchmarks.load.fill", what, str(number))
+        return self.run("-m", "benchmarks.load.seed_project", what, str(number))
 
     def _wait_until_listening(self, web: subprocess.Popen[bytes]) -> None:
         end = time.monotonic() + START_TIMEOUT

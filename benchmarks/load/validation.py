@@ -9,11 +9,11 @@ from typing import Any
 
 from django.db.models import Count, Q
 
-from benchmarks.load.processes import cpu_seconds
+from benchmarks.load.process_usage import cpu_seconds
 from pymw_bridge.boinc.validation.daemon import Daemon
 from tests.tournament.factories import enter_teams, make_teams, make_tournament
 from tournament.domain.tournaments.models import Job
-from tournament.pipeline.dispatch.validate import Validator
+from tournament.pipeline.dispatch.validation import Validator
 from tournament.volunteers.jobs.interface import resources
 from tournament.volunteers.jobs.validator import MatchJudge
 from tournament.volunteers.models import Result, Workunit

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any
 
-from benchmarks.soak.walkers import RandomPlayers
+from benchmarks.soak.random_players import RandomPlayers
 from pacman_engine.agent_api.from_core import full_state, observed_state
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.layout import Cell, Layout, layout_names, load_layout

@@ -16,12 +16,12 @@ from contextlib import ExitStack
 from itertools import combinations_with_replacement, cycle
 from pathlib import Path
 
-from benchmarks._slots import play_in_host, play_in_python, write_job
+from benchmarks._volunteer_jobs import play_in_host, play_in_python, write_job
 from pacman_engine.agents import team_names
 from pacman_engine.job_documents import MATCHES_PER_JOB
 from pacman_engine.layout import layout_names
 from pacman_engine.runtime import current_image
-from tests.packaging.host import browser_host, native
+from tests.packaging.host import browser_host, native_host
 
 
 def main(arguments: list[str]) -> int:
@@ -40,7 +40,7 @@ def main(arguments: list[str]) -> int:
             expected = play_in_python(slot, write_job(slot, pair, layout_names(), str(number)))
             counts.update(matches=MATCHES_PER_JOB, moves=sum(match["moves"] for match in expected))
             hosts = {name: browser_host.Host(tab, slot, image) for name, tab in tabs.items()}
-            for name, host in {"native": native.Host(slot, image), **hosts}.items():
+            for name, host in {"native": native_host.Host(slot, image), **hosts}.items():
                 if play_in_host(host) != expected:
                     counts["differences"] += 1
                     print(f"{name} differs in the job of {pair} with the secret {number}")

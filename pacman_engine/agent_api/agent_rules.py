@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
 from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.directions import Actions
-from pacman_engine.agent_api.geometry import manhattanDistance, nearestPoint
+from pacman_engine.agent_api.plane import manhattanDistance, nearestPoint
 
 if TYPE_CHECKING:
     from pacman_engine.agent_api.game_state import GameState

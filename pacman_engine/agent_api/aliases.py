@@ -13,7 +13,7 @@ from types import FunctionType
 from typing import Any, ClassVar
 
 from pacman_engine.agent_api.keyword_aliases import accept_both_keyword_styles, snake_case_copy
-from pacman_engine.agent_api.naming_style import Spelling, active_style, is_camel, snake_case
+from pacman_engine.agent_api.spelling import Spelling, active_style, is_camel, snake_case
 
 _FRAMEWORK = __name__.rpartition(".")[0]
 

@@ -10,8 +10,8 @@ from copy import copy
 from typing import Any
 
 from pacman_engine.agent_api.aliases import SnakeCaseAliases
-from pacman_engine.agent_api.geometry import manhattanDistance
 from pacman_engine.agent_api.grid import Cell, Grid
+from pacman_engine.agent_api.plane import manhattanDistance
 from pacman_engine.layout import Layout as CoreLayout
 
 

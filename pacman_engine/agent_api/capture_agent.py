@@ -12,9 +12,9 @@ from pacman_engine.agent_api.console import raiseNotDefined
 from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.distancer import Distancer
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.geometry import nearestPoint
 from pacman_engine.agent_api.grid import Cell, Grid
-from pacman_engine.agent_api.naming_style import Spelling, active_style, is_camel
+from pacman_engine.agent_api.plane import nearestPoint
+from pacman_engine.agent_api.spelling import Spelling, active_style, is_camel
 
 
 class Agent(SnakeCaseAliases):

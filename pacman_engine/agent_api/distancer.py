@@ -6,7 +6,7 @@ from typing import Any
 
 from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.boards import Layout
-from pacman_engine.agent_api.geometry import manhattanDistance
+from pacman_engine.agent_api.plane import manhattanDistance
 from pacman_engine.distances import MazeDistances, distances_of
 
 Position = tuple[Any, Any]

@@ -10,9 +10,9 @@ from pacman_engine.agent_api.agent_states import AgentState
 from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.directions import Actions
-from pacman_engine.agent_api.geometry import manhattanDistance
 from pacman_engine.agent_api.grid import Cell, Grid
 from pacman_engine.agent_api.place import Place
+from pacman_engine.agent_api.plane import manhattanDistance
 from pacman_engine.agent_api.state_data import GameStateData
 from pacman_engine.rules import IllegalAction, UnknownPosition, successor
 from pacman_engine.state import State

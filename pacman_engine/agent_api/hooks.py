@@ -10,7 +10,7 @@ from typing import Any
 
 from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.naming_style import Spelling, using_style
+from pacman_engine.agent_api.spelling import Spelling, using_style
 
 _FACTORIES = {Spelling.CAMEL: "createTeam", Spelling.SNAKE: "create_team"}
 

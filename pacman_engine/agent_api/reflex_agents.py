@@ -9,7 +9,7 @@ from pacman_engine.agent_api.capture_agent import CaptureAgent, styled_method
 from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.directions import Directions
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.geometry import nearestPoint
+from pacman_engine.agent_api.plane import nearestPoint
 
 DOTS_TO_LEAVE = 2
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pacman_engine.agent_api.agent_states import AgentState
-from pacman_engine.agent_api.geometry import nearestPoint
+from pacman_engine.agent_api.plane import nearestPoint
 from pacman_engine.layout import Cell
 from pacman_engine.state import AgentState as CoreAgent
 from pacman_engine.state import State

@@ -17,8 +17,8 @@ from typing import Any
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
+from pacman_engine.cli.match_pool import MatchRequest, play_in_parallel
 from pacman_engine.cli.play import check_seed, find_layout
-from pacman_engine.cli.pool import MatchRequest, play_in_parallel
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES, Comparison, Plan

@@ -10,7 +10,7 @@ from typing import TypeAlias
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.cli import new
 from pacman_engine.cli.program_name import command
-from pacman_engine.cli.screen import DEFAULT_FPS
+from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
 from pacman_engine.comparison import MAX_PAIRS, OPPONENTS
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.replay import MAX_LENGTH

@@ -23,8 +23,8 @@ from pacman_engine.cli.report import (
     print_summary,
     print_times,
 )
-from pacman_engine.cli.screen import Screen
 from pacman_engine.cli.team_options import display_names, parse_team_options
+from pacman_engine.cli.terminal_viewer import Screen
 from pacman_engine.cli.watch import show_replay
 from pacman_engine.evidence import MAX_OPTIONS_LENGTH, Evidence, are_valid_options, build_evidence
 from pacman_engine.fuel import FuelDoc

@@ -15,7 +15,7 @@ from pacman_engine.layout import Layout
 from pacman_engine.playback.escape import escape_controls
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial import distinct_forfeits, new_trial, play
+from pacman_engine.trial_matches import distinct_forfeits, new_trial, play
 from pacman_engine.trial_text import describe_outcome, match_title, rerun_arguments
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from itertools import islice
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import read_replay
 from pacman_engine.cli.report import print_forfeits, print_summary
-from pacman_engine.cli.screen import Screen
+from pacman_engine.cli.terminal_viewer import Screen
 from pacman_engine.replay import (
     Replay,
     initial_state,

@@ -18,7 +18,7 @@ import wit_world  # type: ignore[import-not-found]
 from pacman_engine.in_image import LAZY_IMPORTS, browser_api, is_host_error, rejection_reason
 from pacman_engine.job import play_job
 from pacman_engine.teams.runners import wasm_guest
-from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
+from pymw_bridge.boinc.task_documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.codec import Limits, ResultDocument
 from pymw_bridge.errors import CodecError
 from pymw_bridge.interpreter.errors import InterpreterError

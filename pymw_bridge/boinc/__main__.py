@@ -14,7 +14,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from pymw_bridge.boinc.official import check
+from pymw_bridge.boinc.official import setup_check
 from pymw_bridge.boinc.standalone import commands
 from pymw_bridge.boinc.standalone.commands import folder, whole_number
 from pymw_bridge.boinc.standalone.project import ProjectError, default_folder
@@ -100,7 +100,7 @@ def _parser() -> argparse.ArgumentParser:
 
 
 def _add_check(parser: argparse.ArgumentParser) -> None:
-    parser.set_defaults(run=check.check)
+    parser.set_defaults(run=setup_check.check)
     parser.description = (
         "Check whether a project that runs the official BOINC server accepts tasks, and list"
         " anything its operator needs to change. Set PYMW_OFFICIAL_KEY to your account key for"

@@ -14,7 +14,7 @@ from typing import Any
 
 from celery import Celery
 
-from pymw_bridge.boinc.documents import pack_output
+from pymw_bridge.boinc.task_documents import pack_output
 from pymw_bridge.celery.broker import WAKEUP_TASK, Broker
 from pymw_bridge.celery.file_cache import FileCache, Gone
 from pymw_bridge.celery.jobs import Job, error_result, result_of, too_large_message

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from pymw_bridge.boinc.documents import WorkunitDocument
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.celery.messages import CHUNK_SIZE, decode_bytes, encode_bytes
 from pymw_bridge.codec import Limits, ResultDocument
 from pymw_bridge.errors import CodecError, TaskError

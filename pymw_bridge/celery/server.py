@@ -17,7 +17,7 @@ from heapq import heappop, heappush
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.boinc.documents import read_output
+from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.boinc.tasks.outcome import TaskOutcome, outcome_of_document
 from pymw_bridge.boinc.tasks.payload import Packer
 from pymw_bridge.boinc.tasks.terms import Terms

@@ -18,7 +18,7 @@ from pymw_bridge.celery.executor import COMPUTE, Executor
 from pymw_bridge.celery.file_cache import FileCache
 from pymw_bridge.interfaces.multicore import MulticoreInterface
 from pymw_bridge.interpreter.images import ImageStore
-from pymw_bridge.local.temporary import new_directory
+from pymw_bridge.local.temp_directories import new_directory
 from pymw_bridge.master import Master
 
 __all__ = ["run_worker"]

@@ -13,7 +13,7 @@ from pymw_bridge.boinc.tasks.assimilation import Assimilator
 from pymw_bridge.boinc.tasks.bulk_submit import BulkSubmitter, TermsOf, default_terms
 from pymw_bridge.boinc.tasks.monitor import Monitor
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.project import Resources, open_standalone
+from pymw_bridge.boinc.tasks.project_resources import Resources, open_standalone
 from pymw_bridge.boinc.tasks.server_host import ServerHost
 from pymw_bridge.boinc.validation.purge import Purger
 from pymw_bridge.interfaces.multicore import MulticoreInterface

@@ -11,7 +11,7 @@ from typing import Any
 from pymw_bridge.local.launch import Launcher, PlainLauncher
 from pymw_bridge.local.pool import Pool
 from pymw_bridge.local.process import ChildSettings
-from pymw_bridge.local.temporary import new_directory
+from pymw_bridge.local.temp_directories import new_directory
 from pymw_bridge.task import Task
 
 __all__ = ["MulticoreInterface"]

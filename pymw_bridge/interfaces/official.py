@@ -8,12 +8,12 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from pymw_bridge.boinc.official.access import advice, check_access, create_client
-from pymw_bridge.boinc.official.collecting import Collector
-from pymw_bridge.boinc.official.ledger import Ledger
+from pymw_bridge.boinc.official.job_ledger import Ledger
+from pymw_bridge.boinc.official.outcome_collector import Collector
 from pymw_bridge.boinc.official.polling import Poller, PollInterval
 from pymw_bridge.boinc.official.quorum import Examine, Quorum, QuorumSettings, examine
 from pymw_bridge.boinc.official.replies import BrokenReply, RequestRejected, ServerAway
-from pymw_bridge.boinc.official.stalled import StalledJobCanceller
+from pymw_bridge.boinc.official.stalled_jobs import StalledJobCanceller
 from pymw_bridge.boinc.official.submit import BatchSubmitter
 from pymw_bridge.boinc.tasks.bulk_submit import TermsOf, default_terms
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks

@@ -14,7 +14,7 @@ from typing import Any
 
 from pymw_bridge.child.wire import MAX_DATAGRAM, PROGRESS, READY, dumps, spill
 from pymw_bridge.errors import InterfaceException
-from pymw_bridge.local import temporary
+from pymw_bridge.local import temp_directories
 from pymw_bridge.local.launch import Launcher, PlainLauncher
 from pymw_bridge.local.outcome import AttemptOutcome
 from pymw_bridge.local.process import ChildProcess, ChildSettings, Dispatch
@@ -196,7 +196,7 @@ class Pool:
 
     def _spawn(self) -> ChildProcess:
         if self._thread is None:
-            temporary.remove_stale_directories()
+            temp_directories.remove_stale_directories()
             self.settings.directory.mkdir(mode=0o700, exist_ok=True)
         child = ChildProcess(self.settings, self._launcher)
         self._children.append(child)

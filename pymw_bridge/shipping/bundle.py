@@ -22,7 +22,7 @@ from pymw_bridge.child.locks import LOCKS
 from pymw_bridge.errors import BadExecutable
 from pymw_bridge.shipping.free_names import global_names, global_names_by_phase
 from pymw_bridge.shipping.literals import REBUILD_HELPER_SOURCE, ExpressionWriter, Unsendable
-from pymw_bridge.shipping.modules import LOADER_SOURCE, OwnModules, resolve_import
+from pymw_bridge.shipping.own_modules import LOADER_SOURCE, OwnModules, resolve_import
 from pymw_bridge.shipping.rng_streams import KEEP_STATE, reseed
 from pymw_bridge.shipping.source import (
     definition_of,

@@ -16,12 +16,12 @@ from typing import Any
 
 import pytest
 
-from pymw_bridge.boinc.documents import WorkunitDocument
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.interpreter.constants import WASMTIME
 from tests.subprocesses import await_gone, descendants
 
-from .host.native import LIBRARY
-from .volunteer import INITIAL_PROGRESS, Volunteer, image, is_suspended, kill, until
+from .host.native_host import LIBRARY
+from .volunteer_machine import INITIAL_PROGRESS, Volunteer, image, is_suspended, kill, until
 
 BAD_DISK = Path(__file__).parent / "host" / "bad_disk.c"
 SHORT_TIMEOUT_FLAGS = (

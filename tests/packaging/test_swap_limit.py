@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.rows import EXIT_OUT_OF_MEMORY
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 
-from .volunteer import Volunteer, until
+from .volunteer_machine import Volunteer, until
 
 SWAP = 512 * 2**20
 

@@ -14,7 +14,7 @@ import pytest
 from pacman_engine.agents import team_path
 from pacman_engine.cli.play import find_layout
 from pacman_engine.replay import parse_replay, verify
-from tests.pacman_engine.commands import run
+from tests.pacman_engine.cli_runner import run
 from tests.timeouts import LONG_TIMEOUT
 
 SMALL = "%%%%%%%%%%\n%3 .  . 4%\n%  .  .  %\n%1 .  . 2%\n%%%%%%%%%%\n"

@@ -22,7 +22,7 @@ from pacman_engine.cli.report import print_times
 from pacman_engine.layout import Layout, layout_names, load_layout
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
-from tests.pacman_engine.commands import run
+from tests.pacman_engine.cli_runner import run
 from tests.timeouts import LONG_TIMEOUT
 
 BOARD = "%%%%%%%%%%\n%3 .o . 4%\n%  .  .  %\n%1 . o. 2%\n%%%%%%%%%%"

@@ -10,7 +10,7 @@ import pytest
 
 from pacman_engine.comparison import Comparison, Plan, Result
 from pacman_engine.sprt import log_likelihood_ratio, verdict_of
-from tests.pacman_engine.commands import run
+from tests.pacman_engine.cli_runner import run
 from tests.tournament.results.ratings.simulation import simulate_comparison
 
 SHORT = ["--length", "8", "--seed", "s", "--cores", "1"]

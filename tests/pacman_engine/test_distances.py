@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from pacman_engine.distances import UNREACHABLE, MazeDistances
 from pacman_engine.layout import Cell, Layout
 from pacman_engine.mazes import generate_maze
-from tests.pacman_engine.playouts import corridor
+from tests.pacman_engine.random_games import corridor
 
 
 def random_walls(seed: int, width: int = 13, height: int = 9, wall_share: float = 0.35) -> int:

@@ -16,7 +16,7 @@ from pacman_engine.fuel import fuel_document
 from pacman_engine.replay import MAX_BYTES, MAX_LENGTH, ReplayError, parse_replay, verify
 from pacman_engine.rules import MODERN
 from pacman_engine.teams.limits import TimeLimits
-from tests.pacman_engine.playouts import random_replay
+from tests.pacman_engine.random_games import random_replay
 
 PINNED = {"image": "1a" * 32, "wasmtime": "50.0.1"}
 NONE = {"image": "", "wasmtime": ""}

@@ -30,7 +30,7 @@ from pacman_engine.teams.interface import BackendUnavailable
 from pacman_engine.teams.upload.archive import find_team
 from tests.timeouts import LONG_TIMEOUT
 
-from .metered import IMAGE, RUNTIME, WASMTIME, metered, metered_spec
+from .fake_metering import IMAGE, RUNTIME, WASMTIME, metered, metered_spec
 
 BOARD = """\
 %%%%%%%%%%

@@ -9,7 +9,7 @@ import pytest
 
 from pacman_engine.job import check_result, play_job
 
-from .metered import metered, metered_spec
+from .fake_metering import metered, metered_spec
 from .test_job import folder, spec_of
 
 __all__ = ["folder"]  # Fixture that provides the teams' archives.

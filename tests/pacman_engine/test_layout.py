@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from pacman_engine.agent_api.modules.layout import getLayout
 from pacman_engine.layout import Layout, LayoutError, bit_numbers, load_layout
-from tests.pacman_engine.playouts import CORRIDOR, corridor
+from tests.pacman_engine.random_games import CORRIDOR, corridor
 
 
 def test_a_layout_has_size_food_capsules_and_start_positions():

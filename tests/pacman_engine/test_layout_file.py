@@ -6,7 +6,7 @@ import pytest
 
 from pacman_engine.layout import LayoutError
 from pacman_engine.layout_file import MAX_BYTES, read_layout, read_layout_file
-from tests.pacman_engine.playouts import CORRIDOR, corridor
+from tests.pacman_engine.random_games import CORRIDOR, corridor
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from pacman_engine.observation import NOISE_VALUES, in_sight, match_noise, observe
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
-from tests.pacman_engine.playouts import corridor, random_actions
+from tests.pacman_engine.random_games import corridor, random_actions
 
 GOLDEN = [(5, -1, -5, 5), (-5, -5, 1, -1), (3, 6, -3, 3)]
 

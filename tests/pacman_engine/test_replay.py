@@ -26,7 +26,7 @@ from pacman_engine.replay import (
     verify,
 )
 from pacman_engine.rules import CLASSIC, MODERN
-from tests.pacman_engine.playouts import corridor, random_replay
+from tests.pacman_engine.random_games import corridor, random_replay
 
 GOLDEN_DIGESTS = [
     "18b5b1517599fbb2036364d0028799baf43a2148f64cac1ec0660209a43fcbe3",

@@ -16,7 +16,7 @@ from pacman_engine.replay import LETTERS, ReplayError, play_through, resimulate
 from pacman_engine.rules import legal_actions
 from pacman_engine.runtime import WASMTIME_VERSION, current_image
 from pacman_engine.teams.upload.archive import builtin_team, find_team
-from tests.pacman_engine.commands import run
+from tests.pacman_engine.cli_runner import run
 
 SHORT = ["--layout", "glowworm", "--length", "40", "--seed", "abc"]
 TEAMS = ["--red", "wanderer", "--blue", "greedy"]

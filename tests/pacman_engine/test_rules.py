@@ -19,7 +19,7 @@ from pacman_engine.rules import (
     successor,
 )
 from pacman_engine.state import State
-from tests.pacman_engine.playouts import corridor, random_actions
+from tests.pacman_engine.random_games import corridor, random_actions
 
 BOTH_RULE_SETS = pytest.mark.parametrize("rules", [CLASSIC, MODERN], ids=lambda r: r.name)
 given_seed = given(seed=st.integers(0, 10**6))

@@ -18,7 +18,7 @@ from pacman_engine.mazes import generate_maze
 from pacman_engine.observation import observe
 from pacman_engine.rules import MODERN, legal_actions, successor
 from pacman_engine.state import State
-from tests.pacman_engine.playouts import corridor, random_actions
+from tests.pacman_engine.random_games import corridor, random_actions
 
 SWAPPED = str.maketrans("1234", "2143")
 few_examples = settings(max_examples=25)

@@ -12,7 +12,7 @@ import pytest
 from django.db import connection, connections, transaction
 from django.test import Client
 
-from tests.tournament.core.database.locking import lock_order_violations
+from tests.tournament.core.database.lock_order_checker import lock_order_violations
 from tests.tournament.factories import (
     add_agent,
     enter_teams,

@@ -18,11 +18,11 @@ from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.selectors import completed_tournaments
 from tournament.pipeline.controls import finish_if_complete
-from tournament.pipeline.dispatch.assimilate import Claim, assimilate
 from tournament.pipeline.dispatch.claims import claim_jobs, has_waiting_jobs
-from tournament.pipeline.planning.jobs import add_due_jobs
+from tournament.pipeline.dispatch.result_storage import Claim, assimilate
+from tournament.pipeline.planning.job_creation import add_due_jobs
 from tournament.pipeline.planning.start import start_ready_tournaments
-from tournament.processes.periodic import run_due_actions
+from tournament.processes.periodic_tasks import run_due_actions
 from tournament.results.ratings import queue
 from tournament.results.ratings.models import Refresh
 

@@ -12,7 +12,7 @@ from pacman_engine.job_documents import SPEC_FORMAT
 from pacman_engine.pinned_runtime import ImageMissing, RuntimeMissing, image_for
 from pacman_engine.rules import RULES_VERSION
 from pacman_engine.versions import is_supported
-from tournament.core.files.images import MISSING_IMAGE_ADVICE
+from tournament.core.files.runtime_images import MISSING_IMAGE_ADVICE
 from tournament.core.sandbox_backends import disallowed_reason
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament

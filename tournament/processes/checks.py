@@ -13,10 +13,10 @@ from django.contrib.auth import get_user_model
 from django.core.checks import CheckMessage, Error, Info, Tags, Warning, register
 from django.db import DatabaseError, connection
 
-from tournament.core.bind import is_loopback
 from tournament.core.database.pool import LIMITS_QUERY, ConnectionLimit
-from tournament.core.files.images import MISSING_IMAGE_ADVICE, store
-from tournament.core.lab import LAB_INTERFACE
+from tournament.core.files.runtime_images import MISSING_IMAGE_ADVICE, store
+from tournament.core.lab_workers import LAB_INTERFACE
+from tournament.core.listen_address import is_loopback
 from tournament.core.sandbox_backends import backend_status
 from tournament.core.sandbox_backends import status_report as backend_lines
 from tournament.domain.tournaments.selectors import pinned_images

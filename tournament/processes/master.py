@@ -18,19 +18,19 @@ from django.db import OperationalError
 from pymw_bridge import InterfaceException, Master, get_interface
 from tournament.classroom.disputes.rerun import DisputeRunner
 from tournament.classroom.practice.runner import PracticeRunner
-from tournament.core.lab import LAB_INTERFACE
+from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.labels import PROJECT_INTERFACE
 from tournament.pipeline.dispatch.dispatcher import Dispatcher, MasterStopped
-from tournament.pipeline.dispatch.validate import Validator
-from tournament.processes.lab import lab_interface
-from tournament.processes.periodic import PeriodicTasks
+from tournament.pipeline.dispatch.validation import Validator
+from tournament.processes.lab_machines import lab_interface
+from tournament.processes.periodic_tasks import PeriodicTasks
 from tournament.volunteers.jobs.interface import (
     VOLUNTEER_INTERFACES,
     computed_by,
     volunteer_interface,
 )
-from tournament.volunteers.jobs.official import official_interface
+from tournament.volunteers.jobs.official_project import official_interface
 
 log = logging.getLogger(__name__)
 

@@ -14,7 +14,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from types import FrameType
 
-from tournament.processes.child import Child, describe_exit
+from tournament.processes.child_process import Child, describe_exit
 
 WriteLine = Callable[[str, str], None]
 """An output callback that takes a process label and one line of text without its newline."""

@@ -16,7 +16,7 @@ from django.db import transaction
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.visibility import SETTLED
 from tournament.results.ratings import queue
-from tournament.results.standings import aggregates, systems
+from tournament.results.standings import aggregates, tournament_formats
 from tournament.results.standings.models import (
     EntryTotals,
     SiteTotals,
@@ -89,7 +89,9 @@ def _compute_entry_totals(tournament: Tournament) -> list[EntryTotals]:
     """
     entries = {entry.pk: entry for entry in tournament.entries.select_related("team")}
     jobs = aggregates.counted_results(tournament)
-    places = {p.key: p for p in systems.rank_entries(tournament, [*entries.values()], jobs)}
+    places = {
+        p.key: p for p in tournament_formats.rank_entries(tournament, [*entries.values()], jobs)
+    }
     against: defaultdict[int, Numbers] = defaultdict(dict)
     for job in jobs:
         first, second = entries[job.first], entries[job.second]

@@ -10,11 +10,11 @@ from django.db.models import Exists, Q
 from pacman_engine.versions import VERSIONS
 from pymw_bridge.boinc.rows import AppFile, InputFile
 from pymw_bridge.boinc.settings import ProjectSettings
-from pymw_bridge.boinc.transfer.compressed import compress
+from pymw_bridge.boinc.transfer.compression import compress
 from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
 from pymw_bridge.interpreter.constants import WASMTIME
-from tournament.core.files import images, store
+from tournament.core.files import runtime_images, store
 
 from .account_keys import project_secret
 from .boinc_store import DjangoStore
@@ -113,7 +113,7 @@ def locate(file: InputFile | AppFile) -> Path:
     try:
         return store.path(file.sha256)
     except store.Missing as error:
-        image = images.store().get(file.sha256)
+        image = runtime_images.store().get(file.sha256)
         if image is None:
             raise FileNotFoundError(file.name) from error
         return image.path

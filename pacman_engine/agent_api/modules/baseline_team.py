@@ -8,8 +8,8 @@ import time
 from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.directions import Directions
-from pacman_engine.agent_api.geometry import nearestPoint
 from pacman_engine.agent_api.modules import distance_calculator, game, util
+from pacman_engine.agent_api.plane import nearestPoint
 from pacman_engine.agent_api.reflex_agents import (
     DefensiveReflexAgent,
     OffensiveReflexAgent,

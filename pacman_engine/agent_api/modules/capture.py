@@ -26,9 +26,10 @@ from pacman_engine.agent_api.game_state import (
     GameState,
     noisyDistance,
 )
-from pacman_engine.agent_api.geometry import manhattanDistance, nearestPoint
 from pacman_engine.agent_api.grid import Grid
-from pacman_engine.agent_api.matches import (
+from pacman_engine.agent_api.modules import util
+from pacman_engine.agent_api.plane import manhattanDistance, nearestPoint
+from pacman_engine.agent_api.simulated_game import (
     CaptureRules,
     Game,
     loadAgents,
@@ -37,7 +38,6 @@ from pacman_engine.agent_api.matches import (
     replayGame,
     runGames,
 )
-from pacman_engine.agent_api.modules import util
 from pacman_engine.agent_api.state_data import GameStateData
 
 add_snake_names(globals())

@@ -10,8 +10,8 @@ from pacman_engine.agent_api.capture_agent import (
     TimeoutAgent,
 )
 from pacman_engine.agent_api.directions import Actions, Directions
-from pacman_engine.agent_api.geometry import nearestPoint
 from pacman_engine.agent_api.modules import distance_calculator, util
+from pacman_engine.agent_api.plane import nearestPoint
 
 distanceCalculator = distance_calculator
 

@@ -13,7 +13,7 @@ from pacman_engine.agent_api.distancer import (
     getGrids2D,
     isInt,
 )
-from pacman_engine.agent_api.geometry import manhattanDistance
+from pacman_engine.agent_api.plane import manhattanDistance
 
 distanceMap: dict[object, object] = {}
 

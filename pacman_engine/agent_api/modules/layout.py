@@ -7,8 +7,8 @@ import random
 
 from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.boards import Layout
-from pacman_engine.agent_api.geometry import manhattanDistance
 from pacman_engine.agent_api.grid import Grid
+from pacman_engine.agent_api.plane import manhattanDistance
 from pacman_engine.layout import LayoutError, load_layout
 
 VISIBILITY_MATRIX_CACHE: dict[str, object] = {}

@@ -29,7 +29,7 @@ from pacman_engine.agent_api.containers import (
     Stack,
 )
 from pacman_engine.agent_api.counter import Counter
-from pacman_engine.agent_api.geometry import (
+from pacman_engine.agent_api.plane import (
     arrayInvert,
     manhattanDistance,
     matrixAsList,

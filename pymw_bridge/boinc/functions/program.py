@@ -12,9 +12,9 @@ from typing import Any
 
 import wit_world  # type: ignore[import-not-found]
 
-from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.boinc.functions import guest
 from pymw_bridge.boinc.functions.run import run_function
+from pymw_bridge.boinc.task_documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.codec import Limits
 from pymw_bridge.errors import CodecError
 from pymw_bridge.interpreter.errors import InterpreterError

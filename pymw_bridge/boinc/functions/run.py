@@ -12,8 +12,8 @@ from pathlib import Path
 from time import monotonic
 from typing import Any
 
-from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.functions.guest import PROGRESS
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 from pymw_bridge.interpreter.errors import Interrupted, OutOfFuel

@@ -9,7 +9,7 @@ import os
 import re
 
 from pymw_bridge.boinc.official.client import Client
-from pymw_bridge.boinc.official.names import batch_name
+from pymw_bridge.boinc.official.job_names import batch_name
 from pymw_bridge.boinc.official.replies import RequestRejected, ServerAway
 from pymw_bridge.boinc.official.transport import Transport
 from pymw_bridge.errors import InterfaceException

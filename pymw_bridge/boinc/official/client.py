@@ -10,7 +10,7 @@ from contextlib import suppress
 from enum import Enum
 
 from pymw_bridge.boinc.official import replies
-from pymw_bridge.boinc.official.names import job_prefix
+from pymw_bridge.boinc.official.job_names import job_prefix
 from pymw_bridge.boinc.official.replies import (
     BatchInfo,
     BrokenReply,

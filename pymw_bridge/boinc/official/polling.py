@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Sequence
 
 from pymw_bridge.boinc.official.client import Client
-from pymw_bridge.boinc.official.ledger import Batch, Ledger
+from pymw_bridge.boinc.official.job_ledger import Batch, Ledger
 from pymw_bridge.boinc.official.replies import Changes, RequestRejected
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from pymw_bridge.boinc.documents import read_output
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.replies import RequestRejected
+from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.boinc.validation.output_check import Finding, result_digest
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import CodecError, InterfaceException

@@ -7,8 +7,8 @@ from __future__ import annotations
 import time
 
 from pymw_bridge.boinc.official.client import Client
-from pymw_bridge.boinc.official.ledger import Batch, Ledger
-from pymw_bridge.boinc.official.names import is_pymw_batch
+from pymw_bridge.boinc.official.job_ledger import Batch, Ledger
+from pymw_bridge.boinc.official.job_names import is_pymw_batch
 from pymw_bridge.boinc.official.replies import BatchInfo, BatchState, ServerAway
 
 __all__ = ["Reconciler"]

@@ -14,9 +14,9 @@ from functools import partial
 from weakref import WeakKeyDictionary
 
 from pymw_bridge.boinc.official.client import Client, JobStatus
-from pymw_bridge.boinc.official.jobs import JobRequest, build_job_request
-from pymw_bridge.boinc.official.ledger import Attempt, Batch, Ledger
-from pymw_bridge.boinc.official.names import batch_name, job_name
+from pymw_bridge.boinc.official.job_builder import JobRequest, build_job_request
+from pymw_bridge.boinc.official.job_ledger import Attempt, Batch, Ledger
+from pymw_bridge.boinc.official.job_names import batch_name, job_name
 from pymw_bridge.boinc.official.quorum import QuorumSettings
 from pymw_bridge.boinc.official.reconcile import Reconciler
 from pymw_bridge.boinc.official.replies import BrokenReply, RequestRejected

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 
 from pymw_bridge.boinc.rows import AppVersion, Assignment, Host
 from pymw_bridge.boinc.scheduler.quota import Allowance, Refusal
-from pymw_bridge.boinc.scheduler.reports import still_needed
+from pymw_bridge.boinc.scheduler.report_rules import still_needed
 from pymw_bridge.boinc.scheduler.retries import already_tried
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import Outcome, Reach, ServerState

@@ -15,8 +15,7 @@ from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 from pymw_bridge.boinc.rows import AppVersion, Assignment, Device, Host
 from pymw_bridge.boinc.scheduler.clock_skew import skew_seconds, skew_warning
 from pymw_bridge.boinc.scheduler.dispatch import Selection, assign, versions_for
-from pymw_bridge.boinc.scheduler.hosts import Contact, TooManyHosts, identify
-from pymw_bridge.boinc.scheduler.intake import MAX_RESULTS_PER_REQUEST, Intake, process_reports
+from pymw_bridge.boinc.scheduler.host_identification import Contact, TooManyHosts, identify
 from pymw_bridge.boinc.scheduler.quota import Allowance, Refusal, day_of
 from pymw_bridge.boinc.scheduler.reply_builder import (
     GzippedNbytes,
@@ -24,7 +23,12 @@ from pymw_bridge.boinc.scheduler.reply_builder import (
     never_gzipped,
     output_name,
 )
-from pymw_bridge.boinc.scheduler.reports import ClientCommand, may_be_reported
+from pymw_bridge.boinc.scheduler.report_intake import (
+    MAX_RESULTS_PER_REQUEST,
+    Intake,
+    process_reports,
+)
+from pymw_bridge.boinc.scheduler.report_rules import ClientCommand, may_be_reported
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import OLDEST_CLIENT
 from pymw_bridge.boinc.store import Store, StoreUnavailable

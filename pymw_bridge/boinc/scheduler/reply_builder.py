@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from pymw_bridge.boinc.documents import RESULT_NAME
 from pymw_bridge.boinc.protocol.reply import (
     ExpectedFile,
     FileRef,
@@ -19,7 +18,8 @@ from pymw_bridge.boinc.protocol.reply import (
 )
 from pymw_bridge.boinc.rows import AppFile, AppVersion, Assignment, InputFile
 from pymw_bridge.boinc.settings import ProjectSettings
-from pymw_bridge.boinc.transfer.compressed import SUFFIX
+from pymw_bridge.boinc.task_documents import RESULT_NAME
+from pymw_bridge.boinc.transfer.compression import SUFFIX
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 
 __all__ = ["FLOPS", "GzippedNbytes", "add_work", "never_gzipped", "output_name"]

@@ -8,8 +8,8 @@ from typing import TypeVar
 
 from pymw_bridge.boinc.rows import Device
 from pymw_bridge.boinc.states import AssimilateState, ServerState
+from pymw_bridge.boinc.store.app_versions import AppVersions
 from pymw_bridge.boinc.store.hosts import Hosts
-from pymw_bridge.boinc.store.versions import AppVersions
 from pymw_bridge.boinc.store.workunits import Workunits
 
 __all__ = ["Store"]

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.boinc.documents import read_output
 from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.states import ErrorMask, Outcome
+from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import CodecError, TaskError, TaskTimeout, WorkerDied, WorkunitFailed
 from pymw_bridge.task import Task, TaskState

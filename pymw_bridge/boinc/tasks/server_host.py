@@ -19,10 +19,10 @@ from pathlib import Path
 from typing import Any
 
 from pymw_bridge.atomic_file import write_atomically
-from pymw_bridge.boinc.documents import IMAGE_NAME, TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.boinc.rows import Assignment, InputFile, Result
 from pymw_bridge.boinc.states import ClientState, Outcome, ServerState
 from pymw_bridge.boinc.store import Store, StoreUnavailable
+from pymw_bridge.boinc.task_documents import IMAGE_NAME, TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.interfaces.proxy_tasks import ProxyMaster, ProxyTasks
 from pymw_bridge.task import Task
 

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.functions.run import run_function
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.run import find_function
 from pymw_bridge.codec import ResultDocument

@@ -8,10 +8,10 @@ import secrets
 from collections.abc import Callable, Collection, Iterator
 from pathlib import Path
 
-from pymw_bridge.boinc.documents import IMAGE_NAME, TASK_NAME
 from pymw_bridge.boinc.rows import InputFile, Workunit
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import Reach
+from pymw_bridge.boinc.task_documents import IMAGE_NAME, TASK_NAME
 from pymw_bridge.boinc.tasks.payload import Hashes, Packer
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name

@@ -17,7 +17,7 @@ from pymw_bridge.boinc.rows import AppFile, InputFile
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import ServerState
 from pymw_bridge.boinc.store import Store
-from pymw_bridge.boinc.transfer.compressed import SUFFIX, compressed_copy
+from pymw_bridge.boinc.transfer.compression import SUFFIX, compressed_copy
 from pymw_bridge.boinc.transfer.tokens import constant_time_equal, download_token
 
 __all__ = ["ByteRange", "Download", "Downloads", "parse_range"]

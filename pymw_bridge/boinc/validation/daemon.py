@@ -21,7 +21,7 @@ from pymw_bridge.boinc.validation.output_check import Examiner, Finding, Judge
 from pymw_bridge.boinc.validation.quorum import QuorumContext
 from pymw_bridge.boinc.validation.transitioner import Transition, is_viable, transition
 from pymw_bridge.boinc.validation.trust import SERVER_OWNER, HostUpdate
-from pymw_bridge.boinc.validation.updates import apply_findings
+from pymw_bridge.boinc.validation.validator import apply_findings
 
 __all__ = ["Daemon", "Progress", "Workload"]
 

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
-from pymw_bridge.boinc.documents import read_output
 from pymw_bridge.boinc.rows import Result, Workunit
+from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.boinc.validation.transitioner import is_unchecked
 from pymw_bridge.codec import ResultDocument, canonical
 from pymw_bridge.errors import CodecError

@@ -7,7 +7,7 @@ import { sendRequest, withRetries } from "./http.js";
 import { md5 } from "./md5.js";
 import { ABORTED_BY_PROJECT, DONE, FAILED, readUploadReply, uploadRequest } from "./protocol.js";
 
-const TASK = "task", IMAGE = "image"; // File names from pymw_bridge/boinc/documents.py.
+const TASK = "task", IMAGE = "image"; // File names from pymw_bridge/boinc/task_documents.py.
 const MAX_STEP_SECONDS = 60; // A longer gap between progress reports is assumed to be sleep mode.
 
 export class Job {

@@ -1,5 +1,5 @@
 // Entry point for volunteer computing in a browser tab. Drives the controls in
-// templates/volunteers/_tab.html.
+// templates/volunteers/_browser_computing.html.
 import { requireSandbox } from "../host/images.js";
 import { SandboxError } from "../host/errors.js";
 import { Client } from "./client.js";

@@ -98,7 +98,7 @@ class Tab:
 
 class Host:
     """Runs the task in a slot folder in a browser. Mirrors
-    `tests/pacman_engine/in_image/host.py`.
+    `tests/pacman_engine/in_image/sandbox_runtime.py`.
     """
 
     def __init__(self, tab: Tab, slot: Path, image: Image) -> None:

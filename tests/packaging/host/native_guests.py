@@ -15,7 +15,7 @@ from unittest.mock import patch
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.nested import REPLACEMENTS
 
-from .native import LIBRARY, SANITIZERS, SOURCES, compiled, copy_machine_code
+from .native_host import LIBRARY, SANITIZERS, SOURCES, compiled, copy_machine_code
 
 
 class Refused(Exception):

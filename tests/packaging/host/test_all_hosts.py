@@ -13,8 +13,8 @@ import pytest
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.runners import wasm
-from tests.system.attacks.arena import LIMITS, hostile, play
 from tests.system.attacks.cases_interpreter import HOST_FUNCTIONS
+from tests.system.attacks.hostile_match import LIMITS, hostile, play
 from tests.system.attacks.table import TABLE
 
 from .native_guests import guest_class

@@ -17,7 +17,7 @@ from wasmtime import _ffi as kinds
 from pymw_bridge.interpreter import constants, engine, host_functions, wasm
 from pymw_bridge.interpreter.nested import REPLACEMENTS
 
-from .native import ROOT, SOURCES, c_compiler
+from .native_host import ROOT, SOURCES, c_compiler
 
 DEFINED = dict(
     re.findall(r"^ *#define (\w+) (.+?)(?: /\*.*)?$", (SOURCES / "constants.h").read_text(), re.M)

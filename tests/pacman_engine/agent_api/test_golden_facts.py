@@ -14,7 +14,7 @@ from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.directions import Actions
 from pacman_engine.agent_api.distancer import Distancer
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.geometry import nearestPoint
+from pacman_engine.agent_api.plane import nearestPoint
 from tests.pacman_engine.agent_api.boards import GOLDEN, golden_state, records
 
 FACTS: dict[str, Any] = json.loads((GOLDEN / "api_facts.json").read_text(encoding="utf-8"))

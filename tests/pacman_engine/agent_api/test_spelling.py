@@ -9,8 +9,8 @@ import pytest
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
 from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.containers import PriorityQueue
-from pacman_engine.agent_api.naming_style import is_camel, snake_case
 from pacman_engine.agent_api.reflex_agents import ReflexCaptureAgent
+from pacman_engine.agent_api.spelling import is_camel, snake_case
 from tests.pacman_engine.agent_api.boards import small_state
 
 
@@ -152,7 +152,7 @@ def test_a_snake_case_agent_may_keep_unused_camel_case_methods() -> None:
             return {"successorScore": -1}
 
     from pacman_engine.agent_api.hooks import HookedAgent
-    from pacman_engine.agent_api.naming_style import Spelling
+    from pacman_engine.agent_api.spelling import Spelling
 
     state = small_state()
     agent = HookedAgent(Contest(0), Spelling.SNAKE)

@@ -18,7 +18,7 @@ from pacman_engine.replay import play_through
 from pacman_engine.teams.interface import Output
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
-from tests.pacman_engine.playback.matches import match
+from tests.pacman_engine.playback.scripted_replays import match
 
 EMPTY = TeamLog().document()
 

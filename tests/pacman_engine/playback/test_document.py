@@ -11,8 +11,8 @@ from pacman_engine.playback import as_json, build_playback
 from pacman_engine.playback.frames import frames
 from pacman_engine.replay import ReplayError, play_through, verify
 from pacman_engine.rules import CLASSIC, MODERN
-from tests.pacman_engine.playback.matches import match
-from tests.pacman_engine.playouts import random_replay
+from tests.pacman_engine.playback.scripted_replays import match
+from tests.pacman_engine.random_games import random_replay
 
 RAID = "EEEEEESWW"  # eats two pieces of food and is home after nine steps
 

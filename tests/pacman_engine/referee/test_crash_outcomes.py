@@ -16,7 +16,7 @@ from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive
 
-from .scripted import Contestant, match, scripted
+from .scripted_teams import Contestant, match, scripted
 
 RECORDED = json.loads((Path(__file__).parents[2] / "data/golden/crash_outcomes.json").read_text())
 TIMED = {"slow": "warnings", "hang": "move_time", "hang_swallow": "move_time"}

@@ -15,7 +15,7 @@ from pacman_engine.teams.interface import Output, TeamFault
 from pacman_engine.teams.runners.rpc_client import RpcTeam
 from pacman_engine.teams.upload.archive import TeamArchive
 
-from .scripted import match, scripted
+from .scripted_teams import match, scripted
 
 CALLS = ("load", "create", "start", "act", "final")
 SECONDS = st.one_of(st.just(0.0), st.floats(0, 1e4), st.sampled_from([0.0, 1.5, 3.0, 1e308]))

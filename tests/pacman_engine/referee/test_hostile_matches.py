@@ -14,7 +14,7 @@ from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from tests.timeouts import GENEROUS_LIMITS
 
-from .scripted import match
+from .scripted_teams import match
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 

@@ -13,7 +13,7 @@ from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import find_team
 from tests.timeouts import GENEROUS_LIMITS
 
-from .scripted import fault, match, scripted
+from .scripted_teams import fault, match, scripted
 
 
 def play(red=None, blue=None, spec=None, **options):

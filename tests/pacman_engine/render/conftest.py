@@ -11,7 +11,7 @@ import pytest
 from pacman_engine.layout import STEPS, load_layout
 from pacman_engine.rules import MODERN, legal_actions, successor
 from pacman_engine.state import State
-from tests.pacman_engine.playouts import recorded
+from tests.pacman_engine.random_games import recorded
 
 
 @cache

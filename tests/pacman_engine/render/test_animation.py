@@ -8,7 +8,7 @@ from time import process_time
 import pytest
 from PIL import Image
 
-from benchmarks._original import calibration
+from benchmarks._original_engine import calibration
 from pacman_engine.faults import Fault, FaultKind, Side
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.mazes import generate_maze
@@ -17,7 +17,7 @@ from pacman_engine.render.frame import FrameRenderer
 from pacman_engine.replay import End, ReplayError, build_replay, play_through
 from pacman_engine.rules import CLASSIC, MODERN
 from pacman_engine.state import State
-from tests.pacman_engine.playouts import recorded
+from tests.pacman_engine.random_games import recorded
 
 # The colours are hard-coded so that the tests do not depend on the renderer's palette.
 FIRST, SECOND = ("ff6b6e", "6aa5ff"), ("ffa79c", "a4cdff")

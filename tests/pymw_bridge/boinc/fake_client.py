@@ -1,7 +1,7 @@
 """The protocol side of a fake BOINC client: its state, requests and result reports.
 
 Subclasses add the transport. `sqlite_project.Client` calls a project in this process, and
-`tests.tournament.volunteers.rpc` calls the Django site.
+`tests.tournament.volunteers.boinc_client` calls the Django site.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import pytest
 
 from pymw_bridge import Master, TaskError, WorkerDied
-from pymw_bridge.boinc.documents import WorkunitDocument, pack_output
+from pymw_bridge.boinc.task_documents import WorkunitDocument, pack_output
 from pymw_bridge.celery import server, wakeups
 from pymw_bridge.celery.broker import get_broker
 from pymw_bridge.celery.messages import Message, decode_bytes, encode_bytes
@@ -18,7 +18,7 @@ from pymw_bridge.celery.transport import Transport
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interfaces import celery as interface_module
 from pymw_bridge.interfaces.celery import CeleryInterface
-from tests.pymw_bridge.celery.lab import MEMORY, lab_machine, make_interface
+from tests.pymw_bridge.celery.in_process_worker import MEMORY, lab_machine, make_interface
 from tests.pymw_bridge.master import jobs
 from tests.pymw_bridge.master.conftest import wait_until
 

@@ -18,7 +18,7 @@ from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.recipe import Recipe
 from tests.subprocesses import Program
 
-from .echo import SOURCE, echo
+from .echo_recipe import SOURCE, echo
 
 WASM = b"\0asm and so on"
 BUILD = """
@@ -26,7 +26,7 @@ import sys
 from pathlib import Path
 from pymw_bridge.interpreter import build
 from pymw_bridge.interpreter.images import ImageStore
-from tests.pymw_bridge.interpreter.echo import echo
+from tests.pymw_bridge.interpreter.echo_recipe import echo
 build._build = lambda *_: Path(sys.argv[2]).read_bytes()
 image = build.ensure(echo(), ImageStore(Path(sys.argv[1])), lambda text: print(text, flush=True))
 print("has", image.sha256)

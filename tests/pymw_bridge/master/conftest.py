@@ -14,8 +14,8 @@ from pymw_bridge import Master, get_interface
 from pymw_bridge.local.process_tree import descendants
 from pymw_bridge.master import backlog
 from tests.pymw_bridge.boinc.official.hosts import on_official_project
-from tests.pymw_bridge.boinc.scripted import HostLoop, ScriptedProject
-from tests.pymw_bridge.celery.lab import lab_machine, make_interface
+from tests.pymw_bridge.boinc.scripted_hosts import HostLoop, ScriptedProject
+from tests.pymw_bridge.celery.in_process_worker import lab_machine, make_interface
 from tests.pymw_bridge.master.manual_interface import ManualInterface
 
 PLAIN = ["inline", "generic", "multicore", "simulator"]

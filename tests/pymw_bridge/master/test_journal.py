@@ -21,7 +21,7 @@ from hypothesis import strategies as st
 from pymw_bridge import FileJournal, JournalError, Master, TaskError, get_interface
 from pymw_bridge.call import CallFactory
 from pymw_bridge.journal import Entry
-from pymw_bridge.master.keys import ContentKeys
+from pymw_bridge.master.content_keys import ContentKeys
 from tests.pymw_bridge.master import jobs
 
 ROOT = Path(__file__).resolve().parents[3]

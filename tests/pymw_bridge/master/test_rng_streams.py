@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from pymw_bridge.shipping.rng_streams import just_seeded
 from tests.live_site import ROOT
-from tests.pymw_bridge.master.test_everyday import results_of
+from tests.pymw_bridge.master.test_typical_programs import results_of
 from tests.subprocesses import Program
 
 HEAD = """

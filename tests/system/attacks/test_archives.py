@@ -11,7 +11,7 @@ import pytest
 from pacman_engine.teams.upload.archive import read_upload
 from pacman_engine.teams.upload.errors import ArchiveError
 
-from .arena import hostile, play
+from .hostile_match import hostile, play
 
 BOMB = """
 import zipfile

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from .arena import hostile, play
-from .meter import peak_within
+from .hostile_match import hostile, play
+from .resource_usage import peak_within
 
 MAX_LOG_LENGTH = 2 * 64_000 + 100
 

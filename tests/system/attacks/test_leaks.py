@@ -10,8 +10,8 @@ import pytest
 from pymw_bridge.interpreter.wasm import Guest
 from tests.subprocesses import descendants
 
-from .arena import LIMITS, hostile, play
-from .meter import count_descriptors, guest_threads, resident_megabytes
+from .hostile_match import LIMITS, hostile, play
+from .resource_usage import count_descriptors, guest_threads, resident_megabytes
 
 ENDINGS = (
     "return 'Stop'",

@@ -13,8 +13,8 @@ import pytest
 from pacman_engine.replay import verify
 from pacman_engine.teams.backends import require_backend
 
-from .arena import LENGTH, LIMITS, SHORT_LIMITS, assert_no_side_effects, hostile, play
 from .expected import Stopped
+from .hostile_match import LENGTH, LIMITS, SHORT_LIMITS, assert_no_side_effects, hostile, play
 from .table import TABLE
 
 CASES = [

@@ -12,7 +12,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.system.browser.conftest import OpenPage, screenshot, sign_in
-from tests.tournament.pipeline.submissions.uploads import SOURCE
+from tests.tournament.pipeline.submissions.upload_factories import SOURCE
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 

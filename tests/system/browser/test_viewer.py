@@ -16,7 +16,7 @@ from pacman_engine.playback import build_debug_log, build_playback
 from pacman_engine.playback.html_export import side_by_side_page
 from pacman_engine.playback.html_export import viewer_page as page_of
 from pacman_engine.teams.interface import CallOutput, Output, TeamFault
-from tests.pacman_engine.playback.matches import match
+from tests.pacman_engine.playback.scripted_replays import match
 from tests.system.browser.conftest import screenshot, watch_page
 
 pytestmark = [pytest.mark.browser, pytest.mark.xdist_group("viewer")]

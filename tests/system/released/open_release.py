@@ -38,8 +38,8 @@ from django.apps import apps
 from django.test import Client
 
 from pacman_engine.runtime import images_folder
-from tests.system.released.comparing import applies_today, csv_difference, difference, stored_rows
-from tests.system.released.resuming import resume_everything, resume_work
+from tests.system.released.comparison import applies_today, csv_difference, difference, stored_rows
+from tests.system.released.unfinished_work import resume_everything, resume_work
 
 PASSWORD = "correct horse battery"
 HOST = {"host": "127.0.0.1:8000"}

@@ -10,7 +10,7 @@ import pytest
 
 from tests import mariadb
 from tests.packaging.native_worker import native_worker
-from tests.system.volunteers.project import ProjectSite
+from tests.system.volunteers.project_site import ProjectSite
 
 FAST = {"VOLUNTEER_POLL": "5", "VOLUNTEER_REPLAY_PERCENT": "0"}
 

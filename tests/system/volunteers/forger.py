@@ -14,7 +14,7 @@ from typing import Any
 
 from pacman_engine.fuel import fuel_document
 from pacman_engine.result_check import check_result, evidence_of
-from pymw_bridge.boinc.documents import WorkunitDocument, pack_output, read_output
+from pymw_bridge.boinc.task_documents import WorkunitDocument, pack_output, read_output
 from pymw_bridge.codec import ResultDocument
 from tests.live_site import ROOT
 

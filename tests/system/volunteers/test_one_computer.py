@@ -8,8 +8,8 @@ import re
 import pytest
 
 from tests.pymw_bridge.boinc.real_client import RealClient
-from tests.system.volunteers.computers import attach
-from tests.system.volunteers.project import ProjectSite
+from tests.system.volunteers.client_helpers import attach
+from tests.system.volunteers.project_site import ProjectSite
 from tests.system.volunteers.visitor import Visitor
 
 pytestmark = [pytest.mark.stack, pytest.mark.journey, pytest.mark.long]

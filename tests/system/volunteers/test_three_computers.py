@@ -19,9 +19,9 @@ from pymw_bridge.boinc.transfer.tokens import public_name
 from pymw_bridge.boinc.worker_folder import WorkerFolder
 from tests.packaging.native_worker import LINUX
 from tests.pymw_bridge.boinc.real_client import RealClient, Task
-from tests.system.volunteers.computers import attach, project_folder, task_in_progress
+from tests.system.volunteers.client_helpers import attach, project_folder, task_in_progress
 from tests.system.volunteers.forger import corrupt
-from tests.system.volunteers.project import ProjectSite
+from tests.system.volunteers.project_site import ProjectSite
 from tests.system.volunteers.visitor import Visitor
 from tournament.volunteers.project import APP_NAME
 

@@ -26,7 +26,7 @@ from tests.tournament.permission_matrix import (
     cross_course_violations,
     uncovered_patterns,
 )
-from tests.tournament.pipeline.submissions.uploads import ready_agent
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tournament.classroom.teams.invitations import invite
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Invitation, Membership

@@ -13,7 +13,7 @@ from tests.tournament.threads import BLOCKED_AFTER, run_concurrently
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 from tournament.pipeline import controls
-from tournament.pipeline.dispatch import assimilate, claims
+from tournament.pipeline.dispatch import claims, result_storage
 
 pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
 
@@ -24,7 +24,7 @@ def test_a_team_can_be_removed_while_a_rerun_job_is_being_stored(ada, monkeypatc
     Job.objects.update(former={"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []})
     job, *_ = claims.claim_jobs(owner="master", limit=1)
     written, locks = threading.Event(), threading.Event()
-    compared, refuse = assimilate.describe_change, controls.reject_if_cancelled
+    compared, refuse = result_storage.describe_change, controls.reject_if_cancelled
 
     def slowly(job):
         written.set()
@@ -36,14 +36,14 @@ def test_a_team_can_be_removed_while_a_rerun_job_is_being_stored(ada, monkeypatc
         refuse(tournament)
 
     def write() -> None:
-        claim = assimilate.Claim.of(job)
-        assert assimilate.assimilate(claim=claim, result=made_up_result(job), seconds=1.0)
+        claim = result_storage.Claim.of(job)
+        assert result_storage.assimilate(claim=claim, result=made_up_result(job), seconds=1.0)
 
     def take_out() -> None:
         written.wait(LONG_TIMEOUT)
         controls.remove_entry(entry=job.first, state=EntryState.WITHDRAWN, reason="", actor=ada)
 
-    monkeypatch.setattr(assimilate, "describe_change", slowly)
+    monkeypatch.setattr(result_storage, "describe_change", slowly)
     monkeypatch.setattr(controls, "reject_if_cancelled", announced)
     run_concurrently(write, take_out)
     job.refresh_from_db()

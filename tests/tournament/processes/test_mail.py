@@ -15,7 +15,7 @@ from aiosmtpd.smtp import AuthResult, LoginPassword
 from django.test import Client
 
 from tests.certificate import certificate
-from tests.tournament.core.mail.server import MailServer, configure_site, running
+from tests.tournament.core.mail.smtp_server import MailServer, configure_site, running
 from tests.tournament.core.test_env import load_settings
 from tournament.classroom.password_reset import send_password_reset
 from tournament.processes.doctor import mail

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from django.utils import timezone
 
 from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
-from tests.tournament.volunteers.project import (
+from tests.tournament.volunteers.boinc_factories import (
     make_app_version,
     make_device,
     make_failed_result,

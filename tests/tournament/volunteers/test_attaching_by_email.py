@@ -7,7 +7,7 @@ import re
 import pytest
 
 from pymw_bridge.boinc.protocol.account_rpc import find_schedulers, passwd_hash
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
+from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
 from tournament.volunteers.account_keys import email_password
 from tournament.volunteers.models import Device
 from tournament.volunteers.services.people import reset_password, volunteer_of

@@ -24,14 +24,14 @@ from tests.tournament.factories import (
     make_tournament,
 )
 from tests.tournament.threads import BLOCKED_AFTER, run_concurrently
-from tests.tournament.volunteers.project import (
+from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
+from tests.tournament.volunteers.boinc_factories import (
     make_host,
     make_result,
     make_returned_result,
     make_sent_result,
     make_workunit,
 )
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
 from tournament.classroom.teams import membership
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import JobState, TournamentState
@@ -39,8 +39,8 @@ from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Result, Workunit
 from tournament.volunteers.project import project_settings
 from tournament.volunteers.services import hosts, people
-from tournament.volunteers.services.abandon import abandon_results
-from tournament.volunteers.services.conflicts import exclude_from_team_jobs
+from tournament.volunteers.services.abandoned_results import abandon_results
+from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
 from tournament.volunteers.states import Outcome, ServerState
 
 pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]

@@ -9,7 +9,7 @@ import pytest
 from django.db import OperationalError
 
 from tests.pymw_bridge.boinc.fake_client import OUTPUT
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
+from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
 from tournament.core.http.concurrency import BOINC_DOWNLOADS, Slots, slots
 from tournament.volunteers import account_keys, project
 from tournament.volunteers.models import Result

@@ -7,8 +7,8 @@ import time
 import pytest
 
 from pymw_bridge.boinc.validation.purge import Purger
+from tests.tournament.volunteers.boinc_client import BoincClient
 from tests.tournament.volunteers.busy_project import make_busy_project
-from tests.tournament.volunteers.rpc import BoincClient
 from tournament.domain.accounts.models import User
 from tournament.results.standings.selectors import standings
 from tournament.volunteers.boinc_store import DjangoStore
@@ -16,9 +16,9 @@ from tournament.volunteers.events import record
 from tournament.volunteers.models import Host, ProjectEvent, Result, Workunit, WorkunitFile
 from tournament.volunteers.project import project_settings
 from tournament.volunteers.states import AssimilateState, FileDeleteState
-from tournament.web.volunteers.queries.mine import contribution_of
-from tournament.web.volunteers.queries.of_job import job_attempts
-from tournament.web.volunteers.queries.public import contributors, rank_of, totals
+from tournament.web.volunteers.queries.job_hosts import job_attempts
+from tournament.web.volunteers.queries.own_hosts import contribution_of
+from tournament.web.volunteers.queries.public_stats import contributors, rank_of, totals
 from tournament.web.volunteers.queries.staff import open_workunits
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]

@@ -16,8 +16,8 @@ from pymw_bridge.boinc.protocol.reply import SchedulerReply
 from pymw_bridge.boinc.rows import InputFile
 from pymw_bridge.boinc.signing import SigningKey, verify, verify_file, verify_successor
 from tests.pymw_bridge.boinc.fake_client import LINUX
-from tests.pymw_bridge.boinc.workers import write_worker
-from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit_workunits
+from tests.pymw_bridge.boinc.fake_worker_folder import write_worker
+from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
 from tournament.core.files import store
 from tournament.volunteers import project
 from tournament.volunteers.boinc_store import DjangoStore

@@ -14,7 +14,7 @@ from pymw_bridge.boinc.protocol.request import ReportedResult
 from pymw_bridge.boinc.signing import SigningKey
 from pymw_bridge.boinc.states import ClientState, ServerState
 from tests.pymw_bridge.boinc.fake_client import is_deferred
-from tests.tournament.volunteers.rpc import (
+from tests.tournament.volunteers.boinc_client import (
     SCHEDULER,
     BoincClient,
     make_volunteer_device,

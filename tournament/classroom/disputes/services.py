@@ -16,9 +16,9 @@ from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
-from tournament.results.notices.results import notify_job_change
+from tournament.results.notices.result_notifications import notify_job_change
 from tournament.results.replays.models import Gif
-from tournament.results.standings import aggregates, systems
+from tournament.results.standings import aggregates, tournament_formats
 from tournament.results.standings.points import RankedTeam
 
 from .models import Contest
@@ -81,8 +81,13 @@ def preview(match: Match, ruling: str) -> Preview:
     after = [one for one in before if (one.round, one.first, one.second) != this]
     if job.counts:
         after.append(aggregates.job_result(job))
-    old = {place.key: place for place in systems.rank_entries(tournament, entries, before)}
-    both = ((old[place.key], place) for place in systems.rank_entries(tournament, entries, after))
+    old = {
+        place.key: place for place in tournament_formats.rank_entries(tournament, entries, before)
+    }
+    both = (
+        (old[place.key], place)
+        for place in tournament_formats.rank_entries(tournament, entries, after)
+    )
     return Preview(job, [(a, b) for a, b in both if (a.rank, a.tally) != (b.rank, b.tally)])
 
 

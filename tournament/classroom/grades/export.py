@@ -15,14 +15,14 @@ from tournament.domain.courses.models import Enrolment
 from tournament.results.exports.people import enrolled
 
 from . import moodle, selectors
-from .cells import is_text_column
+from .calculation import rounded
 from .feedback import Feedback, cannot_keep_comments
 from .gradebook import NEW, Sheet
+from .gradebook_cells import is_text_column
 from .gradebook_fill import PERCENT, Row, fill
-from .matching import has_title, may_be_total
+from .gradebook_matching import has_title, may_be_total
 from .models import Grading
 from .platforms import MOODLE
-from .rule import rounded
 
 _STATUSES = ("ex", "needs grading", "in progress")
 """Status texts that learning platforms write in an otherwise numeric grade column."""

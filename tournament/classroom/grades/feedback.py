@@ -9,9 +9,9 @@ from django.db import models
 from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
-from .cells import raw_cell
+from .calculation import ABSENT
 from .gradebook import Sheet
-from .rule import ABSENT
+from .gradebook_cells import raw_cell
 
 
 class Feedback(models.TextChoices):

@@ -14,12 +14,18 @@ from decimal import Decimal
 from functools import cached_property
 
 from tournament.classroom.rosters.headings import Meaning, meaning_of, normalise
-from tournament.classroom.rosters.table import MAX_LINES, Rows, Unreadable, cell_text, read_rows
+from tournament.classroom.rosters.table_reader import (
+    MAX_LINES,
+    Rows,
+    Unreadable,
+    cell_text,
+    read_rows,
+)
 from tournament.core.number_parsing import as_thousands, format_number, parse_number
 from tournament.results.exports.tables import escape_formula
 
 from . import moodle
-from .cells import column_of, is_email_column, is_number, values_in
+from .gradebook_cells import column_of, is_email_column, is_number, values_in
 from .platforms import (
     BLACKBOARD,
     BLACKBOARD_USERNAME,

@@ -11,18 +11,18 @@ from decimal import Decimal
 from django.utils.text import Truncator
 
 from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.table import cell_text
+from tournament.classroom.rosters.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
-from .cells import NO_GRADE, raw_cell
+from .calculation import rounded
 from .feedback import Feedback, combine, teachers_comment
 from .gradebook import NEW, Sheet
-from .matching import PersonIndex
+from .gradebook_cells import NO_GRADE, raw_cell
+from .gradebook_matching import PersonIndex
 from .models import Grade
 from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
-from .rule import rounded
 
 PERCENT = Decimal(100)
 _SCIENTIFIC_NOTATION = re.compile(r"\d([.,]\d+)?E\+\d+", re.IGNORECASE)

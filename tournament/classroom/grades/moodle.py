@@ -14,10 +14,17 @@ from decimal import Decimal
 from enum import Enum, auto
 
 from tournament.classroom.rosters.headings import normalise
-from tournament.classroom.rosters.table import Rows, cell_text
+from tournament.classroom.rosters.table_reader import Rows, cell_text
 from tournament.core.number_parsing import parse_number
 
-from .cells import column_of, is_number, is_text_column, is_timestamp_column, raw_cell, values_in
+from .gradebook_cells import (
+    column_of,
+    is_number,
+    is_text_column,
+    is_timestamp_column,
+    raw_cell,
+    values_in,
+)
 
 DEFAULT_MAXIMUM = Decimal(100)
 """Moodle's maximum for a new grade item, and the highest grade that it imports by default."""

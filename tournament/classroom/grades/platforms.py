@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from tournament.classroom.rosters.headings import Meaning, meaning_of, normalise
-from tournament.classroom.rosters.table import Rows, Unreadable
+from tournament.classroom.rosters.table_reader import Rows, Unreadable
 
 from . import moodle
-from .cells import column_of, is_email_column, values_in
+from .gradebook_cells import column_of, is_email_column, values_in
 
 
 @dataclass(frozen=True)

@@ -16,8 +16,8 @@ from tournament.domain.tournaments.models import AuditEvent
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 
+from .calculation import calculate_grades, source_tournaments
 from .models import Grade, Grading
-from .rule import calculate_grades, source_tournaments
 
 _GRADE_CHANGING_ACTIONS = (
     "rule",

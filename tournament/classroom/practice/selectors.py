@@ -16,12 +16,12 @@ from pacman_engine.comparison import TYPICAL_MATCHES, Comparison, Setup
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.estimate import DEFAULT_SECONDS_PER_MOVE, parallel_jobs
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.time_estimates import DEFAULT_SECONDS_PER_MOVE, parallel_jobs
 
 from . import opponents
 from .models import PUBLIC, Practice, PracticeMatch, PracticeState

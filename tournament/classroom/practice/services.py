@@ -15,7 +15,7 @@ from tournament.core.sandbox_backends import backend_status
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.models import Backend
 from tournament.domain.tournaments.transitions import move_all
-from tournament.pipeline.planning.pins import pins_for
+from tournament.pipeline.planning.pinned_versions import pins_for
 
 from .models import Practice, PracticeState
 from .opponents import Opponent

@@ -25,7 +25,7 @@ from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.models import AuditEvent, Extension, Participant, Tournament
 from tournament.results.notices.models import Notice
 from tournament.volunteers.models import ProjectEvent, Result, Volunteer
-from tournament.volunteers.services.abandon import abandon_results
+from tournament.volunteers.services.abandoned_results import abandon_results
 
 DELETED_PERSON = "a deleted person"
 # The part of a dispute's entry in the activity log that comes before the reason.

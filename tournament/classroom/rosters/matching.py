@@ -15,11 +15,11 @@ from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 
-from .grouping import unnamed_teams, with_suffix
 from .headings import normalised_words
-from .questions import Questions, examples
-from .rows import IDENTIFIERS, Line, LineAction, without_leading_zeros
+from .import_questions import Questions, examples
+from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
 from .team_cells import DATE, is_numbered, team_key
+from .team_grouping import unnamed_teams, with_suffix
 
 
 @dataclass(frozen=True)

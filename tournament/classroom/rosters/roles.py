@@ -9,10 +9,10 @@ from enum import StrEnum
 
 from tournament.core.plurals import counted
 
+from .heading_phrases import ENROLMENT_WORDS, FLAGS, PARTNERS, SECTION_WORDS, TEAM_WORDS
 from .headings import NAMES, Meaning, meaning_of, normalise, normalised_words, word_set
-from .phrases import ENROLMENT_WORDS, FLAGS, PARTNERS, SECTION_WORDS, TEAM_WORDS
-from .questions import Question, Questions, examples, field_name
-from .table import Table
+from .import_questions import Question, Questions, examples, field_name
+from .table_reader import Table
 
 
 class Treatment(StrEnum):

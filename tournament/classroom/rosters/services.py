@@ -17,7 +17,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import Course, CourseRole, Enrolment, InvitationMail
 
-from .plan import Plan, Step
+from .import_plan import Plan, Step
 
 PREVIEW_OUTDATED = (
     "Nothing was imported, because the preview was out of date. Either you changed an option or"

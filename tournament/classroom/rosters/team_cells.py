@@ -15,11 +15,11 @@ from itertools import pairwise
 from tournament.core.plurals import counted
 from tournament.domain.accounts.names import same_name_key
 
+from .heading_phrases import SECTION_WORDS, TEAM_WORDS
 from .headings import IDENTIFYING, Meaning, is_total, normalise, normalised_words
-from .phrases import SECTION_WORDS, TEAM_WORDS
-from .questions import Questions, examples, field_name
+from .import_questions import Questions, examples, field_name
 from .roles import is_exclusion
-from .table import Table
+from .table_reader import Table
 
 _NO_TEAM = re.compile(
     r"(no|notina?|without|keine?|keiner|ohne|aucune?|sans|pasde|sin|geen|needs?a?|lookingfora?)"

@@ -14,7 +14,7 @@ from datetime import date, timedelta
 
 from django.core.exceptions import ValidationError
 
-from .date_text import MONTHS, WEEKDAYS, normalise_dates
+from .date_normalisation import MONTHS, WEEKDAYS, normalise_dates
 
 # If no years are given, a longer range across New Year was probably typed in reverse order.
 _MAX_WRAPPED = timedelta(days=183)

@@ -24,7 +24,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
 
-from .feed import CALENDAR_ACTIONS
+from .calendar_feed import CALENDAR_ACTIONS
 from .models import Series
 
 _DEADLINE = "submissions_close_at"

@@ -18,8 +18,8 @@ from tournament.domain.agents.models import Agent
 from tournament.domain.agents.public_sources import baselines
 from tournament.domain.tournaments.models import Entry, Tournament
 
-from .passages import Pair, compare, fingerprints_of
-from .selection import Selection, select
+from .code_selection import Selection, select
+from .fingerprints import Pair, compare, fingerprints_of
 
 
 def entries_of(tournament: Tournament) -> QuerySet[Entry]:

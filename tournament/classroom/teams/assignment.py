@@ -23,8 +23,8 @@ from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.states import LIVE_STATES
-from tournament.volunteers.services.abandon import lock_hosts
-from tournament.volunteers.services.conflicts import exclude_from_team_jobs
+from tournament.volunteers.services.abandoned_results import lock_hosts
+from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
 
 from . import membership
 

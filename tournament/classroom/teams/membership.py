@@ -16,8 +16,8 @@ from tournament.domain.agents.selectors import lock_team
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, AnyCourse, Course
 from tournament.domain.permissions import Resource, allowed
-from tournament.volunteers.services.abandon import lock_hosts
-from tournament.volunteers.services.conflicts import exclude_from_team_jobs
+from tournament.volunteers.services.abandoned_results import lock_hosts
+from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
 
 MAX_MEMBERS = 5
 REJOIN_PERIOD = timedelta(days=365)

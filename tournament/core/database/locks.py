@@ -7,7 +7,7 @@ audit event locks its tournament, job and actor.
 Within one table, rows are locked in ascending primary key order. A transaction may lock a row that
 it already holds again at any time.
 
-`tests/tournament/core/database/locking.py` checks every transaction in the site's tests against
+`tests/tournament/core/database/lock_order_checker.py` checks every transaction in the site's tests against
 this order.
 """
 

@@ -35,7 +35,7 @@ def download(
     try:
         free.acquire()
     except TooBusy:
-        response = render(request, "crowded.html", status=503)
+        response = render(request, "too_many_downloads.html", status=503)
         response["Retry-After"] = str(RETRY_AFTER)
         return response
     try:

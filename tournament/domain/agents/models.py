@@ -232,7 +232,7 @@ class Trial(Work):
     """
 
     agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="trial")
-    report = models.JSONField(default=dict)  # in the format of `pacman_engine.trial`
+    report = models.JSONField(default=dict)  # in the format of `pacman_engine.trial_matches`
 
     def __str__(self) -> str:
         return f"trial matches of {self.agent}"

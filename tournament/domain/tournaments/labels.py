@@ -8,8 +8,8 @@ from __future__ import annotations
 from django.conf import settings
 from django.db.models import Q
 
-from tournament.domain.tournaments.estimate import Estimate
 from tournament.domain.tournaments.models import Backend, ComputedBy, Tournament
+from tournament.domain.tournaments.time_estimates import Estimate
 
 VOLUNTEER_INTERFACES = frozenset({"boinc", "fallback"})
 """The PyMW interfaces that send jobs to volunteers' hosts."""

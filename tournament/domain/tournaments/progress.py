@@ -7,10 +7,14 @@ from dataclasses import dataclass
 from django.db.models import Count, Subquery, Sum
 
 from tournament.domain.courses.models import FIRST, AnyCourse
-from tournament.domain.tournaments.estimate import MATCHES_PER_JOB, Estimate, estimate_remaining
 from tournament.domain.tournaments.labels import format_estimate
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.domain.tournaments.time_estimates import (
+    MATCHES_PER_JOB,
+    Estimate,
+    estimate_remaining,
+)
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.blockers import pause
 from tournament.pipeline.dispatch import claims
-from tournament.pipeline.dispatch.assimilate import Claim
+from tournament.pipeline.dispatch.result_storage import Claim
 
 
 def pause_and_requeue(*, claim: Claim, reason: str) -> None:

@@ -12,7 +12,7 @@ from django.utils import timezone
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.transitions import move, move_all
-from tournament.pipeline.dispatch.assimilate import UNOWNED_FIELDS
+from tournament.pipeline.dispatch.result_storage import UNOWNED_FIELDS
 
 LEASE = timedelta(seconds=60)
 

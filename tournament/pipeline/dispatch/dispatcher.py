@@ -33,7 +33,7 @@ from tournament.domain.tournaments.selectors import completed_tournaments
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import finish_if_complete
 from tournament.pipeline.dispatch import auto_pause, claims
-from tournament.pipeline.dispatch.assimilate import Claim, assimilate, record_failure
+from tournament.pipeline.dispatch.result_storage import Claim, assimilate, record_failure
 from tournament.pipeline.dispatch.starter import Starter
 from tournament.pipeline.planning.start import has_pending_start
 

@@ -9,7 +9,7 @@ from threading import Thread
 
 from django.db import connections
 
-from tournament.pipeline.planning.jobs import add_due_jobs, tournaments_needing_jobs
+from tournament.pipeline.planning.job_creation import add_due_jobs, tournaments_needing_jobs
 from tournament.pipeline.planning.start import ready_to_start, start_ready_tournaments
 
 SHUTDOWN_TIMEOUT = 10.0

@@ -29,8 +29,8 @@ from tournament.pipeline import controls
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import Actor
 from tournament.pipeline.job_specs import layouts_of, spec_of
-from tournament.pipeline.planning.jobs import add_jobs
-from tournament.pipeline.planning.pins import pins_for
+from tournament.pipeline.planning.job_creation import add_jobs
+from tournament.pipeline.planning.pinned_versions import pins_for
 from tournament.pipeline.planning.start import record_participants
 from tournament.pipeline.submissions import in_flight
 from tournament.pipeline.submissions.checks import HAD_NUMPY

@@ -21,7 +21,7 @@ from tournament.pipeline.planning import swiss
 from tournament.results.ratings.bradley_terry import UNKNOWN, Fit
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.ratings.pair_counts import count_job_outcomes
-from tournament.results.standings import aggregates, systems
+from tournament.results.standings import aggregates, tournament_formats
 
 
 class PlannedPairing(NamedTuple):
@@ -115,7 +115,7 @@ class Pairer:
         by_key = {entry.pk: entry for entry in self.teams}
         best: list[Entry] = []
         played = aggregates.counted_results(self.tournament)
-        for places in systems.stages(self.tournament, self.teams, played).values():
+        for places in tournament_formats.stages(self.tournament, self.teams, played).values():
             places.sort(
                 key=lambda one: (one.rank, _tiebreaker(self.tournament, by_key[one.key].number))
             )
@@ -181,7 +181,7 @@ class Pairer:
         """
         played = aggregates.counted_results(self.tournament)
         jobs = [job for job in played if job.round < before or job.second not in active]
-        table = systems.swiss_tallies(self.tournament, self.entries, jobs, before)
+        table = tournament_formats.swiss_tallies(self.tournament, self.entries, jobs, before)
         strengths = Fit(count_job_outcomes(jobs)).strengths
 
         def sort_key(key: int) -> tuple[int, float, int]:

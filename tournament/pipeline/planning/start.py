@@ -31,10 +31,10 @@ from tournament.domain.tournaments.transitions import IllegalTransition, check_t
 from tournament.pipeline import controls
 from tournament.pipeline.errors import TOO_FEW_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
-from tournament.pipeline.planning.jobs import add_jobs
+from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
-from tournament.pipeline.planning.pins import Pins, pins_for
-from tournament.pipeline.planning.plan import Plan, plan_of
+from tournament.pipeline.planning.pinned_versions import Pins, pins_for
+from tournament.pipeline.planning.start_plan import Plan, plan_of
 from tournament.pipeline.submissions.in_flight import stored_count
 
 log = logging.getLogger(__name__)

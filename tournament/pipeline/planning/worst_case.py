@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from pacman_engine.state import AGENTS
-from tournament.domain.tournaments.estimate import MATCHES_PER_JOB
+from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB
 
 SECONDS_PER_HOUR = 3600
 

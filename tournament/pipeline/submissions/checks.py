@@ -14,7 +14,7 @@ from pacman_engine.check_report import Report
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from pacman_engine.worker_tasks import report_at
-from tournament.core import lab
+from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.core.background.transient_errors import transient_cause
 from tournament.core.errors import Refusal
@@ -89,9 +89,9 @@ def _run_engine_check(
     image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
     layouts = upcoming_layouts(agent.team.course_id)
     if image is not None and not offers_native():
-        with suppress(lab.LabUnavailable):
-            report: Report = lab.run_in_lab(
-                lab.CHECK,
+        with suppress(lab_workers.LabUnavailable):
+            report: Report = lab_workers.run_in_lab(
+                lab_workers.CHECK,
                 agent.sha256,
                 image.sha256,
                 [[layout.name, layout.text] for layout in layouts],

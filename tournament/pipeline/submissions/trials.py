@@ -42,7 +42,7 @@ def queue(*, agent: Agent) -> None:
 
     Call this in the transaction that marks the submission as ready.
     """
-    from pacman_engine.trial import new_trial
+    from pacman_engine.trial_matches import new_trial
 
     trial = Trial.objects.create(
         agent=agent, report=new_trial(upcoming_layouts(agent.team.course_id))
@@ -78,7 +78,7 @@ def is_superseded(agent: Agent) -> bool:
 def run_trial(trial: Trial) -> None:
     """Play the trial's next match, then requeue the trial or, after the last match, finish it."""
     # Imported late, because every process loads this module but only workers need the game engine.
-    from pacman_engine.trial import unplayed_indices
+    from pacman_engine.trial_matches import unplayed_indices
 
     remaining = unplayed_indices(trial.report)
     if not remaining or is_superseded(trial.agent) or disallowed_reason(_backend(trial)):
@@ -101,7 +101,7 @@ def run_trial(trial: Trial) -> None:
 
 def _play_match(trial: Trial, index: int) -> dict[str, object]:
     """Play one match of the trial and return the updated report. Raise Preempted if interrupted."""
-    from pacman_engine.trial import play
+    from pacman_engine.trial_matches import play
 
     def watch(share: float) -> None:
         if higher_priority_work() or is_superseded(trial.agent):

@@ -11,7 +11,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.processes.demo import entrants
 from tournament.processes.demo import tournament as demo_tournament
-from tournament.processes.demo.site import SiteProcess
+from tournament.processes.demo.site_process import SiteProcess
 
 POLL_INTERVAL = 0.5
 STALL_TIMEOUT = 300.0

@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 from django.conf import settings
 from django.core.checks import CheckMessage, Info, Warning
 
-from tournament.core.bind import is_loopback
+from tournament.core.listen_address import is_loopback
 from tournament.volunteers.checks import BOINC_INTERFACES
 from tournament.volunteers.project import PREFIX
 from tournament.web.pages import proxy_check

@@ -8,7 +8,7 @@ from django.db import transaction
 from django.db.models import F, QuerySet
 
 from pacman_engine.replay import Replay, parse_replay
-from tournament.core import lab
+from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.tournaments.models import Match, Tournament
@@ -82,9 +82,9 @@ def run_gif(gif: Gif) -> None:
 def _render(replay: Replay) -> tuple[bytes, bytes]:
     """Return the `(GIF, still)` bytes for a replay, rendered on a lab machine if one is free."""
     try:
-        rendered = lab.run_in_lab(lab.DRAW, replay)
+        rendered = lab_workers.run_in_lab(lab_workers.DRAW, replay)
         return base64.b64decode(rendered["gif"]), base64.b64decode(rendered["still"])
-    except lab.LabUnavailable:
+    except lab_workers.LabUnavailable:
         # Imported late, because every process loads this module but only the worker renders.
         from pacman_engine.render import render_gif, render_still
 

@@ -15,7 +15,7 @@ from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility import not_hidden, unsettled_tournaments
-from tournament.results.standings import aggregates, systems
+from tournament.results.standings import aggregates, tournament_formats
 from tournament.results.standings.models import TeamTotals
 from tournament.results.standings.points import JobResult, Tally
 
@@ -62,7 +62,9 @@ def standings(tournament: Tournament) -> list[StandingsLine]:
         )
         faults = {entry.pk: entry.totals.faults for entry in entries}
     else:
-        places = systems.rank_entries(tournament, entries, aggregates.counted_results(tournament))
+        places = tournament_formats.rank_entries(
+            tournament, entries, aggregates.counted_results(tournament)
+        )
         faults = aggregates.fault_counts(tournament)
     by_key = {entry.pk: entry for entry in entries}
     lines = [
@@ -88,7 +90,9 @@ def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
     found = {"": [line for line in lines if line.rank]}
     if tournament.system == System.GROUPS:
         by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]
-        stages = systems.stages(tournament, entries, aggregates.counted_results(tournament))
+        stages = tournament_formats.stages(
+            tournament, entries, aggregates.counted_results(tournament)
+        )
         found = {
             f"Group {number}" if number else "Final": [
                 replace(by_key[place.key], tally=place.tally) for place in places
@@ -104,7 +108,9 @@ def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tal
     """Return each entry's group-stage tally by entry ID, or {} for a format without groups."""
     if tournament.system != System.GROUPS:
         return {}
-    return systems.group_tallies(tournament, entries, aggregates.counted_results(tournament))
+    return tournament_formats.group_tallies(
+        tournament, entries, aggregates.counted_results(tournament)
+    )
 
 
 def entries_of(team: Team) -> QuerySet[Entry]:
@@ -153,7 +159,7 @@ def _has_totals(entry: Entry) -> bool:
 
 def _live_participation(entry: Entry, field: list[Entry], jobs: list[JobResult]) -> Participation:
     keys = {one.pk for one in field}
-    places = systems.rank_entries(
+    places = tournament_formats.rank_entries(
         entry.tournament, field, [job for job in jobs if job.first in keys]
     )
     ranks = {place.key: place.rank for place in places}

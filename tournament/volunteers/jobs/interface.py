@@ -13,14 +13,14 @@ from django.conf import settings
 
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.functions.image import function_image
-from pymw_bridge.boinc.tasks.project import Resources
+from pymw_bridge.boinc.tasks.project_resources import Resources
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.boinc.transfer.uploads import discard
 from pymw_bridge.interfaces.boinc import BoincInterface
 from pymw_bridge.task import Task
-from tournament.core.files import images
+from tournament.core.files import runtime_images
 from tournament.domain.accounts.models import User
-from tournament.pipeline.dispatch.validate import Validator
+from tournament.pipeline.dispatch.validation import Validator
 from tournament.volunteers import project
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Host, Result, Workunit
@@ -30,8 +30,8 @@ from tournament.volunteers.services.hosts import after_distrust
 from tournament.volunteers.services.workunits import cancel_orphaned_workunits
 from tournament.volunteers.states import ValidateState
 
-from .terms import terms_of
 from .validator import MatchJudge
+from .workunit_terms import terms_of
 
 ENTRIES = ("pacman_engine.job:play_job",)
 VOLUNTEER_INTERFACES = ("boinc", "fallback")
@@ -65,7 +65,7 @@ def resources(judge: MatchJudge) -> Resources:
         uploads=project.uploads_folder(),
         locate=project.locate,
         stage=project.stage,
-        function_image=lambda: function_image(images.store()),
+        function_image=lambda: function_image(runtime_images.store()),
         judge=judge,
         app_name=APP_NAME,
         entries=ENTRIES,

@@ -12,7 +12,7 @@ from typing import Any
 
 from pacman_engine.digests import canonical_json
 from pacman_engine.job import check_result
-from pymw_bridge.boinc.documents import read_output
+from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.boinc.validation.output_check import Finding
 from pymw_bridge.errors import CodecError
 

@@ -11,7 +11,7 @@ from typing import Any
 from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.validation.output_check import Finding
 from tournament.domain.tournaments.models import Job
-from tournament.pipeline.dispatch.validate import Validator
+from tournament.pipeline.dispatch.validation import Validator
 
 from .output_check import validate_output_file
 

@@ -11,7 +11,7 @@ from tournament.domain.accounts.names import clean_title
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.models import BY_EMAIL, FOR_TABS, MAX_DEVICE_NAME, Device
 
-from .abandon import abandon_results, lock_hosts
+from .abandoned_results import abandon_results, lock_hosts
 from .people import volunteer_of
 
 MAX_DEVICES = 20

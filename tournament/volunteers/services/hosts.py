@@ -20,7 +20,7 @@ from tournament.volunteers.events import record
 from tournament.volunteers.models import Host
 from tournament.volunteers.states import Reach
 
-from .abandon import abandon_results
+from .abandoned_results import abandon_results
 
 Actor = User | None
 REQUEUEABLE_STATES = (*OPEN_JOB_STATES, JobState.DONE)

@@ -15,8 +15,8 @@ from tournament.volunteers.events import record
 from tournament.volunteers.models import Volunteer, Workunit
 from tournament.volunteers.selectors import admitted_to, other_courses_batches
 
-from .abandon import abandon_results, lock_hosts
-from .conflicts import exclude_from_workunits
+from .abandoned_results import abandon_results, lock_hosts
+from .conflicts_of_interest import exclude_from_workunits
 
 
 def volunteer_of(*, user: User) -> Volunteer:

@@ -12,7 +12,7 @@ from django.db import transaction
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.releases import API_VERSION, next_number, versions_of
 from pymw_bridge.boinc.signing import UnusableKey, verify, verify_successor
-from pymw_bridge.boinc.transfer.compressed import compress
+from pymw_bridge.boinc.transfer.compression import compress
 from pymw_bridge.boinc.worker_folder import WorkerFolder
 from tournament.core.files import store
 from tournament.volunteers.boinc_store import DjangoStore

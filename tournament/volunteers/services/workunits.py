@@ -16,7 +16,7 @@ from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Workunit
 
-from .abandon import abandon_results
+from .abandoned_results import abandon_results
 
 
 class WorkunitEnded(Exception):

@@ -5,10 +5,10 @@ from django.urls import path
 from tournament.web.common import match_viewer
 from tournament.web.courses.views import people
 
-from .views import baselines, instructor, invitations, matches, placing, team, uploads
+from .views import baselines, instructor, invitations, team, team_management, trial_matches, uploads
 
 _MATCH = "agents/<int:pk>/matches/<int:number>/"
-_FIND = {"find": matches.find}
+_FIND = {"find": trial_matches.find}
 
 app_name = "agents"
 urlpatterns = [
@@ -25,11 +25,11 @@ urlpatterns = [
     path("invitations/<str:token>/", invitations.open_link, name="invitation"),
     path("teams/<slug:slug>/", team.team, name="team"),
     path("teams/<slug:slug>/give/", invitations.invite_to_empty_team, name="give"),
-    path("teams/<slug:slug>/add/", placing.add_member, name="add"),
-    path("teams/<slug:slug>/rename/", placing.rename, name="rename"),
-    path("teams/<slug:slug>/merge/", placing.merge, name="merge"),
+    path("teams/<slug:slug>/add/", team_management.add_member, name="add"),
+    path("teams/<slug:slug>/rename/", team_management.rename, name="rename"),
+    path("teams/<slug:slug>/merge/", team_management.merge, name="merge"),
     path("teams/<slug:slug>/retire/", baselines.retire, name="retire"),
-    path("memberships/<int:pk>/lead/", placing.make_lead, name="make_lead"),
+    path("memberships/<int:pk>/lead/", team_management.make_lead, name="make_lead"),
     path("agents/<int:pk>/", uploads.report, name="agent"),
     path("agents/<int:pk>/report/", uploads.report_fragment, name="report"),
     path("agents/<int:pk>/source/", uploads.source, name="source"),
@@ -37,14 +37,14 @@ urlpatterns = [
     path("agents/<int:pk>/choose/", team.activate, name="choose"),
     path("agents/<int:pk>/again/", uploads.retry, name="again"),
     path("agents/<int:pk>/publish/", uploads.publish, name="publish"),
-    path(_MATCH, matches.match, name="match"),
+    path(_MATCH, trial_matches.match, name="match"),
     path(f"{_MATCH}film.json", match_viewer.playback, _FIND, name="match_film"),
     path(f"{_MATCH}notes-<str:side>.json", match_viewer.debug_log, _FIND, name="match_notes"),
     path(f"{_MATCH}proof.json", match_viewer.verification, _FIND, name="match_proof"),
     path("instructor/", instructor.overview, name="instructor"),
     path("instructor/work/again/", instructor.retry_failed_work, name="work_again"),
     path("instructor/teams/", instructor.teams, name="teams"),
-    path("instructor/teams/draw/", placing.assign_randomly, name="draw"),
+    path("instructor/teams/draw/", team_management.assign_randomly, name="draw"),
     path("instructor/baselines/", baselines.index, name="baselines"),
     path("instructor/teams.csv", instructor.export_teams, {"form": "csv"}, name="teams_csv"),
     path("instructor/teams.xlsx", instructor.export_teams, {"form": "xlsx"}, name="teams_xlsx"),

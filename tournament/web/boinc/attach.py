@@ -29,7 +29,7 @@ from tournament.volunteers.account_keys import device_key, email_password
 from tournament.volunteers.models import AppVersion, Volunteer
 from tournament.volunteers.project import project_settings
 from tournament.volunteers.services.devices import TooManyDevices, device_for_email
-from tournament.web.volunteers.instructions import PLATFORMS
+from tournament.web.volunteers.setup_instructions import PLATFORMS
 
 LOOKUP_PER_EMAIL_AND_IP = throttle.Limit("BOINC look-up of an address from a place", 10)
 LOOKUP_PER_IP = throttle.Limit("BOINC look-up from a place", 60, timedelta(hours=1))

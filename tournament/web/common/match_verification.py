@@ -15,7 +15,7 @@ from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.replay import Replay
 from pacman_engine.rerun import unsupported_version_error
 from pymw_bridge.interpreter.constants import WASMTIME
-from tournament.core.files.images import store
+from tournament.core.files.runtime_images import store
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent
 from tournament.domain.permissions import Resource, allowed

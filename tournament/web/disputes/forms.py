@@ -8,7 +8,7 @@ from django import forms
 
 from tournament.classroom.disputes.models import MAX_TEXT
 from tournament.domain.tournaments.models import Match, Ruling
-from tournament.web.common.fields import ReasonField
+from tournament.web.common.form_fields import ReasonField
 
 
 class DisputeForm(forms.Form):

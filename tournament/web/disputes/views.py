@@ -15,8 +15,8 @@ from tournament.domain.permissions import Resource, allowed, require
 from tournament.domain.tournaments.models import Match
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.lookups import get_match
-from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.common.flash_messages import flash_result, validated_data
+from tournament.web.common.tournament_lookups import get_match
 from tournament.web.tournaments.views.job import verdict_of
 
 from .forms import DisputeForm, RulingForm
@@ -47,7 +47,7 @@ def dispute_context(request: HttpRequest, match: Match) -> dict[str, Any]:
 def live(request: HttpRequest, pk: int) -> HttpResponse:
     match = get_match(request, pk)
     return render(
-        request, "disputes/_answers.html", {"match": match, **dispute_context(request, match)}
+        request, "disputes/_rerun_results.html", {"match": match, **dispute_context(request, match)}
     )
 
 

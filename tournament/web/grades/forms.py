@@ -12,17 +12,17 @@ from django.core import signing
 from django.http import QueryDict
 
 from tournament.classroom.grades import moodle
-from tournament.classroom.grades.cells import is_text_column
 from tournament.classroom.grades.feedback import Feedback
 from tournament.classroom.grades.gradebook import NEW, Sheet
+from tournament.classroom.grades.gradebook_cells import is_text_column
 from tournament.classroom.grades.gradebook_fill import PERCENT
-from tournament.classroom.grades.matching import suggest_column
+from tournament.classroom.grades.gradebook_matching import suggest_column
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.platforms import CANVAS, MOODLE, SAKAI
-from tournament.classroom.rosters.table import MAX_BYTES, Unreadable
+from tournament.classroom.rosters.table_reader import MAX_BYTES, Unreadable
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.accounts.names import clean_title
-from tournament.web.common.fields import FastCheckboxSelect
+from tournament.web.common.form_fields import FastCheckboxSelect
 from tournament.web.common.number_fields import DecimalField, IntegerField
 
 _SALT = "tournament.grades"

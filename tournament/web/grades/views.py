@@ -30,7 +30,7 @@ from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.results.exports import tables
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.common.flash_messages import flash_result, validated_data
 
 from .forms import FillForm, GradebookUploadForm, GradingForm
 
@@ -136,7 +136,7 @@ def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase
 @requires(Resource.ACCOUNT)
 def own_grades(request: SignedInRequest) -> HttpResponse:
     grades = selectors.own_grades(request.user.pk, course_of(request))
-    return render(request, "grades/own.html", {"grades": grades})
+    return render(request, "grades/my_grades.html", {"grades": grades})
 
 
 def _get_grading(pk: int) -> Grading:
@@ -176,7 +176,7 @@ def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpRespo
             "seal": export.digest,
             "doubt": selectors.export_warning(grading),
         }
-    return render(request, "grades/fill.html", context)
+    return render(request, "grades/gradebook_export.html", context)
 
 
 def _file_name(grading: Grading, extension: str) -> str:

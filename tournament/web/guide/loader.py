@@ -16,7 +16,9 @@ def load_page(name: str) -> GuidePage:
     """Return the parsed guide page called `name`. Raise `KeyError` if there is no such page."""
     if name not in NAMES:
         raise KeyError(name)
-    from tournament.web.guide.markup import parse_page  # only web processes need the parser
+    from tournament.web.guide.markdown_parser import (
+        parse_page,  # only web processes need the parser
+    )
 
     return parse_page((FOLDER / f"{name}.md").read_text(encoding="utf-8"))
 

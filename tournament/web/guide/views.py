@@ -43,7 +43,7 @@ def _table_of_contents() -> SafeString:
     The result is cached, because it is the same for every visitor and contains about a hundred
     URLs.
     """
-    return render_to_string("guide/_shelves.html", {"shelves": loader.pages_by_reader()})
+    return render_to_string("guide/_contents.html", {"shelves": loader.pages_by_reader()})
 
 
 @require_safe
@@ -61,7 +61,7 @@ def page(request: HttpRequest, name: str) -> HttpResponse:
         "shelves": loader.pages_by_reader(),
         "moved": moved_sections(name),
     }
-    return render(request, "guide/text.html", context)
+    return render(request, "guide/page.html", context)
 
 
 @require_safe

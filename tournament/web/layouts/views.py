@@ -94,7 +94,7 @@ def preview(request: HttpRequest) -> HttpResponse:
     """Render a live preview of the layout being edited, with its errors and warnings."""
     return render(
         request,
-        "layouts/_look.html",
+        "layouts/_preview.html",
         _preview_context(LayoutForm(request.POST, request.FILES, course_of(request))),
     )
 

@@ -2,7 +2,7 @@
 
 from django import forms
 
-from tournament.results.notices.deadlines import REMINDER_LEAD_TIME
+from tournament.results.notices.deadline_reminders import REMINDER_LEAD_TIME
 
 
 class EmailSettingsForm(forms.Form):

@@ -8,13 +8,13 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.classroom.series.feed import feed_url
+from tournament.classroom.series.calendar_feed import feed_url
 from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
 from tournament.results.notices.selectors import notices_of
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of, current_access
-from tournament.web.common.messages import validated_data
+from tournament.web.common.flash_messages import validated_data
 
 from .forms import EmailSettingsForm
 

@@ -27,7 +27,7 @@ from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
 from tournament.web.common.todo import todo_items
 from tournament.web.stalls.background import failures
-from tournament.web.volunteers.queries.public import online_capacity
+from tournament.web.volunteers.queries.public_stats import online_capacity
 
 MAX_TOP_TEAMS = 10
 MAX_UPCOMING = 3

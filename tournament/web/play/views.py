@@ -21,7 +21,7 @@ from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.permissions import Resource, require
 from tournament.web.agents.check_progress import STEP_TITLES
 from tournament.web.agents.forms import UploadForm
-from tournament.web.agents.views.matches import TEAM_ONLY_REASON
+from tournament.web.agents.views.trial_matches import TEAM_ONLY_REASON
 from tournament.web.common.access import requires, sign_in_reason
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.guide.hint_links import hint_urls

@@ -13,7 +13,7 @@ from pacman_engine.comparison import MAX_PAIRS, OPPONENTS, TYPICAL_MATCHES
 from pacman_engine.layout import Layout
 from tournament.classroom.practice.opponents import BASELINES, PARTNERS, Opponent
 from tournament.domain.agents.models import Agent
-from tournament.web.common.fields import FastCheckboxSelect
+from tournament.web.common.form_fields import FastCheckboxSelect
 from tournament.web.common.number_fields import IntegerField
 
 Offered = Mapping[str, Sequence[Opponent]]

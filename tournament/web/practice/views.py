@@ -22,7 +22,7 @@ from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.permissions import Resource, allowed, is_member, require
 from tournament.web.common.access import SignedInRequest, may, requires, sign_in_reason
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.common.flash_messages import flash_result, validated_data
 
 from .forms import ComparisonForm, PracticeForm, PracticeLimitsForm
 

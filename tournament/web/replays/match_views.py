@@ -15,8 +15,8 @@ from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Match
 from tournament.web.common.access import requires
-from tournament.web.common.lookups import get_match
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
+from tournament.web.common.tournament_lookups import get_match
 from tournament.web.disputes.views import dispute_context
 
 

@@ -19,7 +19,7 @@ from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.replays.models import Gif
 from tournament.results.replays.services import regenerate_gif
 from tournament.web.common.access import requires
-from tournament.web.common.lookups import get_match
+from tournament.web.common.tournament_lookups import get_match
 
 CACHE_IMMUTABLE = "public, max-age=31536000, immutable"
 

@@ -15,12 +15,12 @@ from django.core import signing
 from django.core.exceptions import ValidationError
 from django.http import QueryDict
 
-from tournament.classroom.rosters.columns import duplicate_meaning, guess_meanings
+from tournament.classroom.rosters.column_detection import duplicate_meaning, guess_meanings
 from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.plan import Plan, plan_import
-from tournament.classroom.rosters.questions import Questions
-from tournament.classroom.rosters.rows import extract_email, read_lines
-from tournament.classroom.rosters.table import (
+from tournament.classroom.rosters.import_plan import Plan, plan_import
+from tournament.classroom.rosters.import_questions import Questions
+from tournament.classroom.rosters.row_parser import extract_email, read_lines
+from tournament.classroom.rosters.table_reader import (
     ENCODINGS,
     MAX_BYTES,
     TOO_LARGE,

@@ -10,8 +10,8 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
-from tournament.classroom.rosters.columns import column_warnings
-from tournament.classroom.rosters.rows import LineAction
+from tournament.classroom.rosters.column_detection import column_warnings
+from tournament.classroom.rosters.row_parser import LineAction
 from tournament.classroom.rosters.services import import_roster
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
@@ -33,7 +33,9 @@ def import_page(request: SignedInRequest) -> HttpResponse:
     form = RosterUploadForm(*data, upload_too_large=getattr(request, "upload_too_large", False))
     if form.is_valid():
         return _review(request, ReviewForm.of(form.cleaned_data["table"]))
-    return render(request, "rosters/list.html", {"form": form}, status=422 if form.errors else 200)
+    return render(
+        request, "rosters/upload.html", {"form": form}, status=422 if form.errors else 200
+    )
 
 
 def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:

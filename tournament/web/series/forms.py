@@ -9,13 +9,13 @@ from typing import Any
 from django import forms
 from django.utils import timezone
 
-from tournament.classroom.series.dates import MAX_DAYS, TOO_LONG, read_dates, write_dates
 from tournament.classroom.series.models import MAX_NAME, Series
+from tournament.classroom.series.schedule_text import MAX_DAYS, TOO_LONG, read_dates, write_dates
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.models import Tournament
-from tournament.web.common.fields import FastCheckboxSelect
+from tournament.web.common.form_fields import FastCheckboxSelect
 from tournament.web.tournaments.forms import TournamentForm, initial_data
 
 SCHEDULE_FIELDS = ("at", "first_day", "last_day", "weekdays", "also", "without")

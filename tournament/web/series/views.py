@@ -9,15 +9,15 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.classroom.series import feed, services
-from tournament.classroom.series.dates import describe_schedule
+from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
+from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.selectors import visible_tournaments
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import flash_result
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.tournaments.views.manage import copied_settings
 
 from .forms import SeriesForm
@@ -125,7 +125,7 @@ def end(request: HttpRequest, pk: int) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def calendar(request: HttpRequest) -> HttpResponse:
-    content = feed.render_calendar(
-        course_of(request), feed.team_from_token(request.GET.get("team", ""))
+    content = calendar_feed.render_calendar(
+        course_of(request), calendar_feed.team_from_token(request.GET.get("team", ""))
     )
     return HttpResponse(content, content_type="text/calendar; charset=utf-8")

@@ -11,7 +11,7 @@ from django.shortcuts import get_object_or_404, render
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
 
-from tournament.classroom.similarity.passages import (
+from tournament.classroom.similarity.fingerprints import (
     Files,
     Passage,
     fingerprints_of,
@@ -22,7 +22,7 @@ from tournament.core.files.downloads import build_temp_file, download
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Entry
 from tournament.web.common.access import requires
-from tournament.web.common.lookups import get_tournament
+from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.views.pages import PER_PAGE, render_tab
 
 MAX_PASSAGES, MAX_PASSAGE_LENGTH = 30, 20_000  # on the page that compares two teams

@@ -20,7 +20,7 @@ from tournament.classroom.sso.claims import Claims
 from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.messages import flash_result
+from tournament.web.common.flash_messages import flash_result
 
 log = logging.getLogger(__name__)
 

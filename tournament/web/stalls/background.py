@@ -10,8 +10,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from tournament.core.background import work
+from tournament.core.background.backlog import Backlog, unfinished
 from tournament.core.background.mail import Mail
-from tournament.core.background.stalled import Backlog, unfinished
 from tournament.core.background.work import WorkState
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import QueueSweep

@@ -15,8 +15,8 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.selectors import course_todos
 from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
 
-from . import background, hosts, tournaments
-from .duties import MasterTask, master_tasks
+from . import background, host_shortage, tournaments
+from .master_work import MasterTask, master_tasks
 from .stall import ASK_TO_RESTART_MASTER, FOR_INSTRUCTORS, RESTART_MASTER, Stall, age, elapsed
 
 MASTER_TIMEOUT = timedelta(seconds=30)
@@ -58,7 +58,7 @@ def master_stalls(course: Course) -> list[Stall]:
     has_master = not waiting or current_master() is not None
     found = _master_task_stalls(others) if has_master else [_no_master(waiting)]
     for tournament, since in due.items():
-        stall = hosts.host_shortage_stall(tournament, only_urgent=True)
+        stall = host_shortage.host_shortage_stall(tournament, only_urgent=True)
         for one in _shortage_and_progress_stalls(tournament, since if has_master else None, stall):
             found.append(replace(one, sentence=f"{tournament.name}: {one.sentence}"))
     return found
@@ -73,7 +73,7 @@ def tournament_stalls(tournament: Tournament) -> list[Stall]:
         return [_no_master([tournament.name])]
     is_running = tournament.state == TournamentState.RUNNING
     return _shortage_and_progress_stalls(
-        tournament, since, hosts.host_shortage_stall(tournament) if is_running else None
+        tournament, since, host_shortage.host_shortage_stall(tournament) if is_running else None
     )
 
 

@@ -12,14 +12,14 @@ from django.db.models import Max, Q
 from django.urls import reverse
 
 from pacman_engine.teams.limits import TimeLimits
-from tournament.core.lab import LAB_INTERFACE
+from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Check
 from tournament.domain.tournaments.entrants import awaited_agents
-from tournament.domain.tournaments.estimate import MATCHES_PER_JOB
 from tournament.domain.tournaments.labels import REASSIGNED, effective_computed_by, uses_volunteers
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
+from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB
 from tournament.web.volunteers.queries.availability import count_working_hosts
 
 from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, elapsed, latest

@@ -42,7 +42,7 @@ def compare_teams(request: HttpRequest) -> HttpResponse:
         duel, axis = ratings.compare_teams(chosen), Axis.around(chosen, 0.1)
         context["duel"] = duel
         context["both"] = [(one, axis.interval(one)) for one in (duel.one, duel.other)]
-    return render(request, "ratings/two.html", context)
+    return render(request, "ratings/compare_teams.html", context)
 
 
 @require_safe

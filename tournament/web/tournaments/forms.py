@@ -37,7 +37,7 @@ from tournament.domain.tournaments.models import (
 from tournament.pipeline.errors import TOO_FEW_TEAMS, backend_unavailable_message, size_error
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.web.common import number_fields
-from tournament.web.common.fields import CourseDateTimeField, FastCheckboxSelect, ReasonField
+from tournament.web.common.form_fields import CourseDateTimeField, FastCheckboxSelect, ReasonField
 from tournament.web.tournaments.visibility_form import VisibilityForm, initial_visibility
 
 MAX_MAZES = 20

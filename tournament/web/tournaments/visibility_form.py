@@ -8,7 +8,7 @@ from django import forms
 from django.utils import timezone
 
 from tournament.domain.tournaments.models import HIDDEN, Tournament
-from tournament.web.common.fields import CourseDateTimeField
+from tournament.web.common.form_fields import CourseDateTimeField
 
 
 class VisibilityForm(forms.Form):

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from pacman_engine.runtime import WASMTIME_VERSION, store
-from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.functions.image import function_image
 from pymw_bridge.boinc.functions.run import run_function
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 

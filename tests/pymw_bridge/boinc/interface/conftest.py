@@ -10,7 +10,7 @@ import pytest
 
 from pymw_bridge import Master
 from pymw_bridge.interfaces.boinc import BoincInterface
-from tests.pymw_bridge.boinc.scripted import HostLoop, ScriptedProject
+from tests.pymw_bridge.boinc.scripted_hosts import HostLoop, ScriptedProject
 
 
 @pytest.fixture

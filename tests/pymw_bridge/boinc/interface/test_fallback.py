@@ -10,7 +10,7 @@ from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.interfaces.boinc import BoincInterface
 from pymw_bridge.interfaces.fallback import FallbackInterface
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
-from tests.pymw_bridge.boinc.scripted import HostLoop
+from tests.pymw_bridge.boinc.scripted_hosts import HostLoop
 from tests.pymw_bridge.master import jobs
 from tests.timeouts import LONG_TIMEOUT
 

@@ -8,17 +8,17 @@ import pytest
 
 from pacman_engine.runtime import store
 from pymw_bridge import Master
-from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.functions.image import function_image
 from pymw_bridge.boinc.functions.run import run_function
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.boinc.tasks.payload import function_and_source
 from pymw_bridge.boinc.tasks.server_task import compute
 from pymw_bridge.call import CallFactory
 from pymw_bridge.interpreter.constants import WASMTIME
-from tests.pymw_bridge.boinc.interface import test_shipping as shipping
-from tests.pymw_bridge.boinc.interface.test_programs import EXAMPLES
+from tests.pymw_bridge.boinc.interface import test_payload as shipping
+from tests.pymw_bridge.boinc.interface.test_example_programs import EXAMPLES
 from tests.pymw_bridge.master import jobs
-from tests.pymw_bridge.master.test_everyday import PROGRAMS, check_results, results_of
+from tests.pymw_bridge.master.test_typical_programs import PROGRAMS, check_results, results_of
 
 
 @pytest.fixture(scope="module")

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge import TaskError, TaskTimeout, WorkerDied, WorkunitFailed
-from pymw_bridge.boinc.documents import write_output
 from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.states import ErrorMask, Outcome
+from pymw_bridge.boinc.task_documents import write_output
 from pymw_bridge.boinc.tasks.outcome import outcome_of_workunit
 from pymw_bridge.codec import ResultDocument
 

@@ -11,10 +11,10 @@ from pacman_engine.runtime import store
 from pymw_bridge.boinc.functions.image import function_image
 from tests.live_site import free_port
 from tests.packaging.native_worker import native_worker
-from tests.pymw_bridge.boinc.interface.test_programs import EXAMPLES
+from tests.pymw_bridge.boinc.interface.test_example_programs import EXAMPLES
 from tests.pymw_bridge.boinc.real_client import RealClient
 from tests.subprocesses import Program
-from tests.system.volunteers.computers import attach
+from tests.system.volunteers.client_helpers import attach
 
 pytestmark = pytest.mark.stack
 LIMIT = 600.0  # the runtime image is compiled during the test, and the machine may be busy

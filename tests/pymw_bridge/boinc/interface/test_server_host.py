@@ -9,10 +9,10 @@ import threading
 import pytest
 
 from pymw_bridge import TaskError, WorkunitFailed
-from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.rows import Result
 from pymw_bridge.boinc.states import Outcome, ServerState, ValidateState
 from pymw_bridge.boinc.store import StoreUnavailable
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.boinc.tasks import server_host
 from pymw_bridge.boinc.tasks.server_host import ServerHost
 from pymw_bridge.boinc.tasks.server_task import compute

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from pymw_bridge import TaskException
-from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.functions.run import MAX_REPLY_LENGTH
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import Reach
+from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.boinc.tasks.submission import Submitter, Terms
 from pymw_bridge.boinc.transfer.tokens import private_name
 from pymw_bridge.call import CallFactory

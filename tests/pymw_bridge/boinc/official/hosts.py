@@ -9,11 +9,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
+from pymw_bridge.boinc.task_documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.interfaces.official import OfficialInterface
 from pymw_bridge.interpreter.images import Image
 from tests.pymw_bridge.boinc.official.fake_server import KEY, Job, Project, served
-from tests.pymw_bridge.boinc.scripted import StepLoop, compute
+from tests.pymw_bridge.boinc.scripted_hosts import StepLoop, compute
 
 
 def play(project: Project, job: Job) -> None:

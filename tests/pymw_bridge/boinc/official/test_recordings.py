@@ -12,7 +12,6 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from pymw_bridge.boinc.documents import read_output
 from pymw_bridge.boinc.official.client import Client, JobStatus
 from pymw_bridge.boinc.official.replies import (
     AccessDenied,
@@ -23,6 +22,7 @@ from pymw_bridge.boinc.official.replies import (
     ServerAway,
     has_php_messages,
 )
+from pymw_bridge.boinc.task_documents import read_output
 from tests.pymw_bridge.boinc.official.fake_server import KEY, Batch, Project
 from tests.pymw_bridge.boinc.protocol.recordings import FOLDER
 

@@ -16,8 +16,8 @@ from pymw_bridge import (
     WorkunitFailed,
     get_interface,
 )
-from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.boinc.official import polling, reconcile
+from pymw_bridge.boinc.task_documents import pack_output
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.boinc.validation.output_check import Finding
 from pymw_bridge.codec import ResultDocument

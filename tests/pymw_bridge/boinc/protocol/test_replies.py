@@ -21,8 +21,8 @@ from pymw_bridge.boinc.protocol.reply import (
     ServerMessage,
 )
 from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, parse
-from tests.pymw_bridge.boinc.protocol.messages import scheduler_replies
 from tests.pymw_bridge.boinc.protocol.recordings import REPLIES, recorded
+from tests.pymw_bridge.boinc.protocol.strategies import scheduler_replies
 
 SERVER = "http://127.0.0.1:18080"
 # Elements that the official server sends but this server omits.

@@ -23,8 +23,8 @@ from pymw_bridge.boinc.protocol.request import (
 )
 from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, parse
 from pymw_bridge.boinc.states import ClientState
-from tests.pymw_bridge.boinc.protocol.messages import scheduler_requests
 from tests.pymw_bridge.boinc.protocol.recordings import REQUESTS, recorded
+from tests.pymw_bridge.boinc.protocol.strategies import scheduler_requests
 
 # For each recording: the RPC sequence number, seconds of work requested, idle CPUs, reported
 # results and other results.

@@ -19,8 +19,8 @@ from pymw_bridge.boinc.protocol.upload import (
     write_upload_reply,
 )
 from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
-from tests.pymw_bridge.boinc.protocol.messages import uploads
 from tests.pymw_bridge.boinc.protocol.recordings import recorded
+from tests.pymw_bridge.boinc.protocol.strategies import uploads
 
 NAME = "py_wu_1_0_r20324583_0"
 RECORDED = Upload(NAME, 5_000_000, 20_076, "1796806e6114be8cc5c174384600d587")

@@ -13,7 +13,7 @@ from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import ServerState
 from tests.pymw_bridge.boinc.fake_client import LINUX, PC, success_report
 from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, SqliteProject
-from tests.pymw_bridge.boinc.stores import NoOutputs, UnavailableStore
+from tests.pymw_bridge.boinc.stub_stores import NoOutputs, UnavailableStore
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project
 from pymw_bridge.boinc.standalone.routes import Router
 from tests.live_site import free_port
-from tests.pymw_bridge.boinc.standalone.volunteer import (
+from tests.pymw_bridge.boinc.standalone.http_client import (
     Volunteer,
     connected,
     publish,

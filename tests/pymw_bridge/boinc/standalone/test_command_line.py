@@ -14,8 +14,8 @@ from pymw_bridge.boinc.__main__ import main
 from pymw_bridge.boinc.signing import verify_file
 from pymw_bridge.boinc.standalone.project import Project
 from tests.live_site import free_port
-from tests.pymw_bridge.boinc.standalone.volunteer import LINUX
-from tests.pymw_bridge.boinc.workers import write_worker
+from tests.pymw_bridge.boinc.fake_worker_folder import write_worker
+from tests.pymw_bridge.boinc.standalone.http_client import LINUX
 from tests.subprocesses import WAIT_TIMEOUT, Program
 
 WINDOWS = "windows_x86_64"

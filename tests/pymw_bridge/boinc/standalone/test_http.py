@@ -9,7 +9,7 @@ from contextlib import closing, suppress
 
 import pytest
 
-from tests.pymw_bridge.boinc.standalone.volunteer import read_until_closed
+from tests.pymw_bridge.boinc.standalone.http_client import read_until_closed
 from tests.subprocesses import WAIT_TIMEOUT
 
 

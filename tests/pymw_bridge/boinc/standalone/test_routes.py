@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.protocol.account_rpc import find_schedulers
-from tests.pymw_bridge.boinc.standalone.volunteer import LINUX, publish, read_until_closed
+from tests.pymw_bridge.boinc.standalone.http_client import LINUX, publish, read_until_closed
 
 
 def test_the_master_page_leads_to_the_scheduler(project, ask):

@@ -11,7 +11,7 @@ import pytest
 from pymw_bridge.boinc.protocol.upload import UploadStatus, write_size_query
 from pymw_bridge.boinc.states import Outcome, ServerState
 from tests.pymw_bridge.boinc.fake_client import is_deferred
-from tests.pymw_bridge.boinc.standalone.volunteer import (
+from tests.pymw_bridge.boinc.standalone.http_client import (
     IMAGE,
     OUTPUT,
     PROGRAM,

@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pymw_bridge.boinc.rows import InputFile
-from pymw_bridge.boinc.transfer.compressed import compress, compressed_copy
+from pymw_bridge.boinc.transfer.compression import compress, compressed_copy
 from pymw_bridge.boinc.transfer.downloads import ByteRange, Downloads, parse_range
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, SqliteProject, an_app, task_file

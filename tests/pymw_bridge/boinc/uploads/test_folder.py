@@ -10,7 +10,7 @@ from pymw_bridge.boinc.states import Outcome
 from pymw_bridge.boinc.transfer.uploads import discard, output_path
 from tests.pymw_bridge.boinc.fake_client import OUTPUT, md5
 from tests.pymw_bridge.boinc.sqlite_project import SqliteProject
-from tests.pymw_bridge.boinc.uploads.sending import OK, header, partial_files, send, stored
+from tests.pymw_bridge.boinc.uploads.helpers import OK, header, partial_files, send, stored
 
 
 @pytest.mark.parametrize("name", ["../x", "a/b", "", ".", "x" * 300, "\x00"])

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
-from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.boinc.rows import Host, InputFile, Result, Workunit
 from pymw_bridge.boinc.sqlite import SqliteStore
 from pymw_bridge.boinc.states import Outcome, ServerState
+from pymw_bridge.boinc.task_documents import pack_output
 from pymw_bridge.boinc.validation.daemon import Daemon, Progress, Workload
 from pymw_bridge.boinc.validation.output_check import DocumentJudge
 from pymw_bridge.boinc.validation.transitioner import assimilated

@@ -6,7 +6,7 @@ import gzip
 
 import pytest
 
-from pymw_bridge.boinc.documents import pack_output
+from pymw_bridge.boinc.task_documents import pack_output
 from pymw_bridge.boinc.validation.output_check import DocumentJudge, Finding, result_digest
 from pymw_bridge.codec import ResultDocument
 from tests.pymw_bridge.boinc.validation.factories import a_success, a_workunit

@@ -26,8 +26,8 @@ from pymw_bridge.interpreter.native.frames import BadFrame
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from pymw_bridge.interpreter.native.process import BRIDGE, NotIsolated, NotStarted, TooFull
 
-from .kills import SIGKILL_BY
 from .probing import LONG_TIMEOUT, PROGRAM, ask
+from .sigkill_attempts import SIGKILL_BY
 
 pytestmark = pytest.mark.system
 

@@ -13,8 +13,8 @@ from tests.tournament.factories import (
     store_totals,
 )
 from tournament.classroom.courses.lifecycle import create_course
+from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rule import calculate_grades
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import HIDDEN, Tournament

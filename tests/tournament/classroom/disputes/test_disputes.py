@@ -21,7 +21,7 @@ from tournament.domain.tournaments.models import Job, Match
 from tournament.pipeline import controls
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.replays.models import Gif
-from tournament.volunteers.jobs.terms import terms_of
+from tournament.volunteers.jobs.workunit_terms import terms_of
 
 REPLAY = {"moves": "NS", "starter": 0, "end": "length", "faults": [], "score": 3, "digest": "d"}
 REPLAY["evidence"] = {"fuel": None, "evidence_digest": "e"}

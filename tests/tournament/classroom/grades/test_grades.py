@@ -3,7 +3,7 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from tests.tournament.classroom.rosters.importing import import_roster, roster_entry
+from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import (
@@ -14,8 +14,8 @@ from tests.tournament.simulated_term import (
     play_to_completion,
 )
 from tournament.classroom.courses.members import claim_roster_entry
+from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rule import calculate_grades
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.pipeline import controls

@@ -11,8 +11,8 @@ import pytest
 from django.utils import timezone
 
 from tests.tournament.factories import enter_teams, finish_job, make_tournament, store_totals
-from tests.tournament.pipeline.submissions.uploads import ready_agent
-from tests.tournament.volunteers.project import make_host
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
+from tests.tournament.volunteers.boinc_factories import make_host
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.disputes.services import open_dispute
 from tournament.classroom.privacy.deletion import delete_person

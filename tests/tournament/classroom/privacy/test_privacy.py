@@ -12,10 +12,10 @@ from django.apps import apps
 from django.core.management import CommandError, call_command
 
 from tests.conftest import PASSWORD
-from tests.tournament.classroom.rosters.importing import import_roster, roster_entry, text_of
+from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry, text_of
 from tests.tournament.factories import enter_teams, finish_job, make_tournament, store_totals
-from tests.tournament.pipeline.submissions.uploads import ready_agent
-from tests.tournament.volunteers.project import make_host
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
+from tests.tournament.volunteers.boinc_factories import make_host
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.domain.accounts.models import Identity
 from tournament.domain.courses.enrolment import appoint

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.core.exceptions import NON_FIELD_ERRORS
 
-from tests.tournament.classroom.rosters.importing import (
+from tests.tournament.classroom.rosters.import_helpers import (
     CLASS,
     PAGE,
     SAMPLES,

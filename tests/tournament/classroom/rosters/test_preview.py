@@ -7,7 +7,7 @@ import re
 import pytest
 from django.test import Client
 
-from tests.tournament.classroom.rosters.importing import (
+from tests.tournament.classroom.rosters.import_helpers import (
     PAGE,
     change,
     confirm,

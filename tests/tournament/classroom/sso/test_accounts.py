@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from tests.tournament.classroom.rosters.importing import import_roster, roster_entry
+from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tournament.classroom.sso.claims import Claims, from_oidc
 from tournament.classroom.sso.services import connect, sign_in
 from tournament.core import sso_settings

@@ -8,7 +8,7 @@ from django.contrib.messages.storage import default_storage
 from django.contrib.sessions.backends.db import SessionStore
 from django.core.exceptions import ImproperlyConfigured
 
-from tests.tournament.classroom.rosters.importing import import_roster, roster_entry
+from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tournament.classroom.sso.claims import Claims, from_oidc, from_saml
 from tournament.classroom.sso.services import connect, sign_in
 from tournament.core.errors import Refusal

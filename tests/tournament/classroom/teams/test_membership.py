@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.tournament.pipeline.submissions.uploads import ready_agent
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User

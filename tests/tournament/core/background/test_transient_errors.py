@@ -12,7 +12,7 @@ from django.utils import timezone
 from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
 from tournament.core.background import work
-from tournament.core.background.stalled import Backlog, backlogs
+from tournament.core.background.backlog import Backlog, backlogs
 from tournament.core.background.transient_errors import transient_cause, transient_cause_in_text
 from tournament.core.background.work import WorkState
 

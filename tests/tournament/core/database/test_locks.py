@@ -6,7 +6,10 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 
-from tests.tournament.core.database.locking import lock_order_violations, tables_locked_by
+from tests.tournament.core.database.lock_order_checker import (
+    lock_order_violations,
+    tables_locked_by,
+)
 from tests.tournament.factories import make_tournament
 from tournament.core.database.locks import GUARDED, ORDER
 from tournament.domain.tournaments.audit import record

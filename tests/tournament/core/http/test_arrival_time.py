@@ -12,7 +12,7 @@ import time_machine
 from django.middleware.security import SecurityMiddleware
 from django.utils import timezone
 
-from tests.tournament.pipeline.submissions.uploads import SOURCE, ready_agent, upload_form
+from tests.tournament.pipeline.submissions.upload_factories import SOURCE, ready_agent, upload_form
 from tournament.core.http.arrival_time import (
     MAX_REQUEST_AGE,
     ArrivalTimeMiddleware,

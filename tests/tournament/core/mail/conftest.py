@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.core.mail.server import configure_site, running
+from tests.tournament.core.mail.smtp_server import configure_site, running
 
 
 @pytest.fixture

@@ -9,8 +9,8 @@ from unittest.mock import patch
 import pytest
 from django.core.mail import EmailMessage
 
-from tests.tournament.classroom.rosters.importing import import_roster, roster_entry, text_of
-from tests.tournament.core.mail.server import HANG_UP, SILENCE
+from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry, text_of
+from tests.tournament.core.mail.smtp_server import HANG_UP, SILENCE
 from tests.tournament.simulated_term import DAY, HOUR
 from tournament.core.background import mail, smtp, wakeups, work
 from tournament.domain.courses.models import InvitationMail

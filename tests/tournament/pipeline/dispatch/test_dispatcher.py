@@ -24,9 +24,9 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch import claims
 from tournament.pipeline.dispatch import dispatcher as dispatch
-from tournament.pipeline.dispatch.assimilate import assimilate
 from tournament.pipeline.dispatch.dispatcher import Dispatcher, MasterStopped
-from tournament.pipeline.dispatch.validate import Validator
+from tournament.pipeline.dispatch.result_storage import assimilate
+from tournament.pipeline.dispatch.validation import Validator
 from tournament.results.replays.models import Gif
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.database]

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
-from tests.tournament.pipeline.submissions.uploads import (
+from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     SOURCE,
     complete_check,

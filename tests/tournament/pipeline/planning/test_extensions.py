@@ -22,10 +22,10 @@ from tournament.domain.tournaments.selectors import pinned_images
 from tournament.pipeline import controls
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.drafts import create_tournament
-from tournament.pipeline.planning.pins import Pins
+from tournament.pipeline.planning.pinned_versions import Pins
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 from tournament.results.ratings.leaderboard import leaderboard
-from tournament.volunteers.jobs.terms import terms_of
+from tournament.volunteers.jobs.workunit_terms import terms_of
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.pipeline import controls
 from tournament.pipeline.errors import size_error
-from tournament.pipeline.planning import jobs, swiss
+from tournament.pipeline.planning import job_creation, swiss
 from tournament.pipeline.planning.extensions import extend
 from tournament.results.standings.selectors import standings, tables
 
@@ -122,21 +122,21 @@ def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):
 def test_a_start_holds_no_lock_between_batches_and_survives_interruption(
     db, monkeypatch, meanwhile
 ):
-    monkeypatch.setattr(jobs, "BATCH_SIZE", 4)
-    make, around = jobs._build_job, len(connection.atomic_blocks)
+    monkeypatch.setattr(job_creation, "BATCH_SIZE", 4)
+    make, around = job_creation._build_job, len(connection.atomic_blocks)
 
     def interrupted(cup, *more):
         assert len(connection.atomic_blocks) == around
         if cup.jobs.count() == 4:
-            monkeypatch.setattr(jobs, "_build_job", make)
+            monkeypatch.setattr(job_creation, "_build_job", make)
             if meanwhile == "dies":
                 raise OperationalError
-            jobs.add_jobs(cup) if "pairs" in meanwhile else controls.cancel(
+            job_creation.add_jobs(cup) if "pairs" in meanwhile else controls.cancel(
                 tournament=cup, actor=None
             )
         return make(cup, *more)
 
-    monkeypatch.setattr(jobs, "_build_job", interrupted)
+    monkeypatch.setattr(job_creation, "_build_job", interrupted)
     with suppress(OperationalError):
         started_tournament(make_teams(5))
     play_to_completion(play_quickly)

@@ -14,7 +14,7 @@ from tests.tournament.factories import (
     make_teams,
     make_tournament,
 )
-from tournament.domain.tournaments import estimate, formats
+from tournament.domain.tournaments import formats, time_estimates
 from tournament.domain.tournaments.formats import round_robin
 from tournament.domain.tournaments.models import Entry, Job, Match
 from tournament.domain.tournaments.states import TournamentState
@@ -22,8 +22,8 @@ from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import errors
 from tournament.pipeline.errors import CannotStart, ConcurrentChange
 from tournament.pipeline.planning.drafts import create_tournament
-from tournament.pipeline.planning.plan import plan_of
 from tournament.pipeline.planning.start import start_tournament
+from tournament.pipeline.planning.start_plan import plan_of
 
 pytestmark = pytest.mark.django_db
 LAYOUTS = ["glowworm", "fireflies", "meadow"]
@@ -174,7 +174,7 @@ def test_the_plan_counts_jobs_and_matches_before_anything_starts(django_assert_m
 def test_an_estimate_grows_with_the_jobs_and_shrinks_with_the_workers():
     def seconds(**changes):
         values = {"jobs": 40, "mean": 2.0, "deviation": 0.5, "measured": 20, "side_by_side": 2}
-        return estimate.estimate_jobs(**{**values, **changes})
+        return time_estimates.estimate_jobs(**{**values, **changes})
 
     assert seconds().seconds == 40.0
     assert seconds(side_by_side=4).seconds == 20.0
@@ -185,19 +185,21 @@ def test_an_estimate_grows_with_the_jobs_and_shrinks_with_the_workers():
 
 
 def test_the_initial_estimate_uses_the_durations_of_earlier_matches():
-    before = estimate.estimate_duration(jobs=10, length=100)
+    before = time_estimates.estimate_duration(jobs=10, length=100)
     tournament = make_tournament(state=TournamentState.FINISHED)
     finish_job(enter_teams(tournament, make_teams(2))[0])
     Match.objects.update(seconds=4.0, moves=40)
-    after = estimate.estimate_duration(jobs=10, length=100)
+    after = time_estimates.estimate_duration(jobs=10, length=100)
     assert after.seconds > 10 * before.seconds
-    assert after.seconds * estimate.parallel_jobs() == pytest.approx(10 * (0.3 + 3 * 100 * 0.1))
+    assert after.seconds * time_estimates.parallel_jobs() == pytest.approx(
+        10 * (0.3 + 3 * 100 * 0.1)
+    )
 
 
 def test_the_remaining_time_is_unknown_until_a_job_is_done():
     tournament = make_tournament(state=TournamentState.RUNNING)
     jobs = enter_teams(tournament, make_teams(3))
-    assert estimate.estimate_remaining(tournament, open_jobs=3, done=0) is None
+    assert time_estimates.estimate_remaining(tournament, open_jobs=3, done=0) is None
     finish_job(jobs[0])
-    found = estimate.estimate_remaining(tournament, open_jobs=2, done=1)
-    assert found.seconds == pytest.approx(2 * 2.0 / min(2, estimate.parallel_jobs()))
+    found = time_estimates.estimate_remaining(tournament, open_jobs=2, done=1)
+    assert found.seconds == pytest.approx(2 * 2.0 / min(2, time_estimates.parallel_jobs()))

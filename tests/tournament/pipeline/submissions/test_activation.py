@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.html import escape
 
 from tests.tournament.factories import make_teams
-from tests.tournament.pipeline.submissions.uploads import (
+from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     complete_check,
     ready_agent,

@@ -14,14 +14,14 @@ from PIL import Image
 import pacman_engine.check
 from pacman_engine.trial_text import rerun_arguments
 from tests.tournament.factories import make_tournament
-from tests.tournament.pipeline.submissions.uploads import (
+from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     SOURCE,
     complete_check,
     upload_agent,
 )
-from tests.tournament.web.agents.pages import HtmlChecker
-from tests.tournament.web.layouts.boards import make_layout
+from tests.tournament.web.agents.html_checker import HtmlChecker
+from tests.tournament.web.layouts.sample_layout import make_layout
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check

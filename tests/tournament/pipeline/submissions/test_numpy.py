@@ -13,13 +13,13 @@ from pacman_engine.runtime import current_image
 from pymw_bridge.interpreter.build_status import SharedBuild
 from pymw_bridge.interpreter.images import ImageStore
 from tests.tournament.factories import make_tournament
-from tests.tournament.pipeline.submissions.uploads import SOURCE, upload_agent, zipped
+from tests.tournament.pipeline.submissions.upload_factories import SOURCE, upload_agent, zipped
 from tournament.core.background import work
 from tournament.core.sandbox_backends import current_image_or_none, missing_numpy
 from tournament.domain.accounts.models import User
-from tournament.pipeline.planning.pins import pins_for
-from tournament.pipeline.planning.plan import plan_of
+from tournament.pipeline.planning.pinned_versions import pins_for
 from tournament.pipeline.planning.start import start_tournament
+from tournament.pipeline.planning.start_plan import plan_of
 from tournament.pipeline.submissions.checks import KIND
 from tournament.pipeline.submissions.uploads import upload
 

@@ -9,11 +9,15 @@ from typing import Any
 import pytest
 from django.utils import timezone
 
-import pacman_engine.trial
+import pacman_engine.trial_matches
 from pacman_engine.trial_text import match_title
 from tests.tournament.factories import make_tournament
-from tests.tournament.pipeline.submissions.uploads import complete_check, ready_agent, upload_agent
-from tests.tournament.web.agents.pages import HtmlChecker
+from tests.tournament.pipeline.submissions.upload_factories import (
+    complete_check,
+    ready_agent,
+    upload_agent,
+)
+from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team, Trial

@@ -15,7 +15,7 @@ from django.test import Client
 from django.utils import timezone
 from django.utils.html import escape
 
-from tests.tournament.pipeline.submissions.uploads import (
+from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     SOURCE,
     complete_check,

@@ -17,7 +17,7 @@ from django.utils import timezone
 from tests.conftest import PASSWORD
 from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
-from tests.tournament.pipeline.submissions.uploads import ready_agent
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tournament.classroom.teams import membership
 from tournament.domain.agents.models import Invitation, Membership
 from tournament.domain.tournaments.models import Participant

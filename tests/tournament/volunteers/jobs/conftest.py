@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.tournament.volunteers.jobs.site import DrivenMaster, SiteProject
+from tests.tournament.volunteers.jobs.site_project import DrivenMaster, SiteProject
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from tests.tournament.pipeline.real_tournament import (
     run_master,
     started_tournament,
 )
-from tests.tournament.volunteers.jobs.site import DrivenMaster
+from tests.tournament.volunteers.jobs.site_project import DrivenMaster
 from tournament.classroom.teams.membership import join
 from tournament.domain.accounts.models import Role, User
 from tournament.domain.agents.models import Membership

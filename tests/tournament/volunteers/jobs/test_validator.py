@@ -20,11 +20,11 @@ from pacman_engine.job import job_spec, play_job
 from pacman_engine.replay import MAX_LENGTH
 from pacman_engine.teams.runners.output import OutputByCall
 from pacman_engine.teams.upload.archive import find_team
-from pymw_bridge.boinc.documents import pack_output
+from pymw_bridge.boinc.task_documents import pack_output
 from pymw_bridge.codec import ResultDocument
 from tests.tournament.pipeline.real_tournament import make_builtin_teams, started_tournament
 from tournament.domain.tournaments.models import Job
-from tournament.pipeline.dispatch.validate import Validator
+from tournament.pipeline.dispatch.validation import Validator
 from tournament.volunteers.jobs.output_check import (
     MAX_OUTPUT_BYTES,
     _without_hint,

@@ -8,7 +8,7 @@ from contextlib import closing
 
 import pytest
 
-from benchmarks.load import played
+from benchmarks.load import sample_job
 from benchmarks.load.site import Generator, MeasuredSite
 from pymw_bridge.boinc.states import Outcome, ServerState
 from tests.migrated_db import copy_migrated_db
@@ -20,7 +20,7 @@ HOSTS, WORKUNITS, WANTED = 10, 50, 4
 
 @pytest.fixture(scope="module")
 def job():
-    return played.play()
+    return sample_job.play()
 
 
 @pytest.fixture(scope="module")
@@ -76,6 +76,6 @@ def test_reported_results_are_confirmed_by_resimulation(loaded, job, tmp_path):
     site, _, _ = loaded
     spec = tmp_path / "spec.json"
     spec.write_text(json.dumps(job.spec), "utf-8")
-    figures = json.loads(site.run("-m", "benchmarks.load.validating", str(spec), "2"))
+    figures = json.loads(site.run("-m", "benchmarks.load.validation_cli", str(spec), "2"))
     assert figures["results"] == 4
     assert figures["cpu"] > 0

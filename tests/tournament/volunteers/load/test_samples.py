@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from benchmarks.load.client import (
+from benchmarks.load.request_samples import Kind, Sample, Samples, percentile
+from benchmarks.load.simulated_client import (
     AssignedJob,
     AttachedHost,
     BadReply,
@@ -12,7 +13,6 @@ from benchmarks.load.client import (
     SimulatedClient,
     trusted_key,
 )
-from benchmarks.load.samples import Kind, Sample, Samples, percentile
 from pymw_bridge.boinc.protocol import read_request
 from pymw_bridge.boinc.protocol.upload import HeaderReader, Upload
 

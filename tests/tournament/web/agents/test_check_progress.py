@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from django.utils import timezone
 
-from tests.tournament.pipeline.submissions.uploads import upload_agent
+from tests.tournament.pipeline.submissions.upload_factories import upload_agent
 from tournament.core.background import work
 from tournament.domain.agents.models import Check
 from tournament.web.agents.check_progress import format_wait, queue_position, seconds_until_start

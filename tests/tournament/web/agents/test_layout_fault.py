@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
-from tests.tournament.pipeline.submissions.uploads import READY, complete_check, upload_agent
+from tests.tournament.pipeline.submissions.upload_factories import (
+    READY,
+    complete_check,
+    upload_agent,
+)
 
 FAULT = {"kind": "crash", "move": 8, "message": "Positions not in grid", "traceback": []}
 

@@ -11,13 +11,13 @@ from django.contrib.staticfiles import finders
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from tests.tournament.pipeline.submissions.uploads import (
+from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     complete_check,
     ready_agent,
     upload_agent,
 )
-from tests.tournament.web.agents.pages import HtmlChecker
+from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.classroom.teams.invitations import invite
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership

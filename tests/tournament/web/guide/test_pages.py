@@ -10,7 +10,7 @@ import pytest
 from django.contrib.staticfiles import finders
 from django.test import Client
 
-from tests.tournament.web.agents.pages import HtmlChecker
+from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.web.guide import loader
 from tournament.web.guide.contents import FOLDER, NAMES
 

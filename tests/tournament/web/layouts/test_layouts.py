@@ -12,7 +12,7 @@ from django.urls import reverse
 
 from pacman_engine.layout import Layout, layout_names, load_layout
 from tests.tournament.factories import add_agent, make_tournament
-from tests.tournament.web.layouts.boards import YARD, make_layout
+from tests.tournament.web.layouts.sample_layout import YARD, make_layout
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning.start import start_tournament

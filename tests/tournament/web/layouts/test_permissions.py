@@ -15,7 +15,7 @@ from tests.tournament.permission_matrix import (
     cross_course_violations,
     uncovered_patterns,
 )
-from tests.tournament.web.layouts.boards import make_layout
+from tests.tournament.web.layouts.sample_layout import make_layout
 from tournament.domain.permissions import Audience
 
 pytestmark = pytest.mark.django_db

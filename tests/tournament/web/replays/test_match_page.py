@@ -10,7 +10,7 @@ from django.urls import reverse
 from pacman_engine.match_log import TeamLog
 from pacman_engine.playback import as_json, build_playback
 from pacman_engine.replay import parse_replay
-from tests.pacman_engine.playback import matches
+from tests.pacman_engine.playback import scripted_replays
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
 from tests.tournament.permission_matrix import A, Endpoint, I, M, O, S, T, access_violations, allow
 from tournament.core.files import store
@@ -39,7 +39,7 @@ def match(bobs_team, make_team):
     job.first_logs, job.second_logs = logs if is_first else reversed(logs)
     job.save()
     found = job.matches.get(number=2)
-    found.replay_sha256 = store.put(json.dumps(matches.match({0: "EEE"})).encode())
+    found.replay_sha256 = store.put(json.dumps(scripted_replays.match({0: "EEE"})).encode())
     found.red_is_first = not is_first
     found.save()
     return found

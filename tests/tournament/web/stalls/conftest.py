@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from tests.tournament.web.test_advice import SERVER_COMMAND_OR_SETTING
+from tests.tournament.web.test_no_server_instructions import SERVER_COMMAND_OR_SETTING
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import master_lease
 from tournament.web.stalls import report

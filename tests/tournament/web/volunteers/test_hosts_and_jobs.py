@@ -8,7 +8,7 @@ import pytest
 from django.utils import timezone
 
 from pymw_bridge.boinc.states import ErrorMask
-from tests.tournament.volunteers.project import (
+from tests.tournament.volunteers.boinc_factories import (
     make_failed_result,
     make_host,
     make_volunteer,

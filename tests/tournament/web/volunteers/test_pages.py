@@ -7,8 +7,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from tests.tournament.factories import enter_teams, make_teams, make_tournament
-from tests.tournament.volunteers.busy_project import get_or_create_user
-from tests.tournament.volunteers.project import (
+from tests.tournament.volunteers.boinc_factories import (
     make_failed_result,
     make_host,
     make_returned_result,
@@ -17,7 +16,8 @@ from tests.tournament.volunteers.project import (
     make_workunit,
     purge_workunits,
 )
-from tests.tournament.web.agents.pages import HtmlChecker
+from tests.tournament.volunteers.busy_project import get_or_create_user
+from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.domain.tournaments.states import TournamentState
 from tournament.volunteers.events import record
 from tournament.volunteers.states import ValidateState

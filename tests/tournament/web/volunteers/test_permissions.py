@@ -16,7 +16,7 @@ from tests.tournament.permission_matrix import (
     cross_course_violations,
     uncovered_patterns,
 )
-from tests.tournament.volunteers.project import (
+from tests.tournament.volunteers.boinc_factories import (
     make_device,
     make_host,
     make_volunteer,

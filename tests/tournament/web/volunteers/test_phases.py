@@ -6,7 +6,7 @@ from itertools import product
 
 import pytest
 
-from tests.tournament.volunteers.project import make_result, make_workunit
+from tests.tournament.volunteers.boinc_factories import make_result, make_workunit
 from tournament.volunteers.models import Result
 from tournament.volunteers.states import Outcome, ServerState, ValidateState
 from tournament.web.common.templatetags.components import STATE_STYLES

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.volunteers.project import (
+from tests.tournament.volunteers.boinc_factories import (
     make_app_version,
     make_device,
     make_host,

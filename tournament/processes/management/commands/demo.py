@@ -12,14 +12,14 @@ from django.template.defaultfilters import pluralize
 
 from pacman_engine.replay import MAX_LENGTH
 from tournament.core import env
-from tournament.core.bind import add_bind_arguments, base_url, export_address, is_loopback
+from tournament.core.listen_address import add_bind_arguments, base_url, export_address, is_loopback
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.processes.demo import entrants, people, progress, report
 from tournament.processes.demo import tournament as demo_tournament
-from tournament.processes.demo.site import SiteExited, SiteProcess, running_site
+from tournament.processes.demo.site_process import SiteExited, SiteProcess, running_site
 from tournament.processes.migrate import bring_up_to_date
-from tournament.processes.sandbox import prepare_image
+from tournament.processes.sandbox_images import prepare_image
 
 
 class Command(BaseCommand):

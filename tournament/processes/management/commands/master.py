@@ -13,7 +13,7 @@ from django.core.management.base import BaseCommand, CommandError, CommandParser
 from tournament.domain.tournaments.master_lease import LeaseHeld
 from tournament.pipeline.dispatch.dispatcher import MasterStopped
 from tournament.processes.master import run_master
-from tournament.processes.sandbox import prepare_image
+from tournament.processes.sandbox_images import prepare_image
 
 MAX_WORKERS = 256
 

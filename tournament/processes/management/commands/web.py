@@ -10,7 +10,7 @@ from typing import Any
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
-from tournament.core.bind import add_bind_arguments, export_address, with_port
+from tournament.core.listen_address import add_bind_arguments, export_address, with_port
 from tournament.processes.checks import demo_accounts_error
 
 

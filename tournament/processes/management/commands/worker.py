@@ -20,8 +20,8 @@ from pymw_bridge import InterfaceException
 from tournament import celery_app
 from tournament.core.background import work
 from tournament.processes import pool_watchdog, subprocesses
-from tournament.processes.sandbox import NumpyBuilder, prepare_image
-from tournament.processes.sweeper import start_sweeper
+from tournament.processes.sandbox_images import NumpyBuilder, prepare_image
+from tournament.processes.work_sweeper import start_sweeper
 
 
 class Command(BaseCommand):
@@ -78,9 +78,7 @@ class Command(BaseCommand):
 
 
 def _play(processes: int) -> None:
-    from tournament.processes.lab import (
-        run_lab_worker,  # Imported late, because only lab machines need it.
-    )
+    from tournament.processes.lab_machines import run_lab_worker
 
     try:
         run_lab_worker(processes=processes)

@@ -15,7 +15,7 @@ from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.core.background import work
-from tournament.core.background.stalled import backlogs
+from tournament.core.background.backlog import backlogs
 from tournament.core.files.downloads import download
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Team

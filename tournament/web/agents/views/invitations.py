@@ -17,7 +17,7 @@ from tournament.domain.permissions import Resource, require
 from tournament.web.agents.forms import InviteForm, UploadForm
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import flash_result
+from tournament.web.common.flash_messages import flash_result
 
 from .team import INVITATION_SESSION_KEY, session_invitation_id, team_page
 

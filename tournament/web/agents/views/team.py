@@ -34,7 +34,7 @@ from tournament.web.agents.forms import InviteForm, MemberForm, MergeForm, TeamF
 from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of, current_access
-from tournament.web.common.messages import flash_result
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.standings import rating_plots
 
 SIGN_IN_REASON = "You need an account to create or join a team, submit agents and see your results."

@@ -28,12 +28,12 @@ from tournament.web.agents.forms import InviteForm, UploadForm
 from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, current_access
-from tournament.web.common.messages import flash_result
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.time_plot import TimeUse, time_plot
 from tournament.web.common.upload_handler import MAX_IN_MEMORY_BYTES
 
-from .matches import TEAM_ONLY_REASON
 from .team import sender_id, team_page
+from .trial_matches import TEAM_ONLY_REASON
 
 _LARGE_FILE_LOCK = Lock()  # limits memory use to one large file at a time
 

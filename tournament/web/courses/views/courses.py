@@ -18,7 +18,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource, allowed, course_access, require
 from tournament.web.common.access import DEFAULT_SIGN_IN_REASONS, SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of, urlconf_of
-from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.courses.forms import CourseForm, NewCourseForm
 from tournament.web.practice.forms import PracticeLimitsForm
 

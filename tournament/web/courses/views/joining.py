@@ -23,7 +23,7 @@ from tournament.domain.permissions import Resource
 from tournament.web.accounts.forms import SignUpForm
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, urlconf_of
-from tournament.web.common.messages import flash_result
+from tournament.web.common.flash_messages import flash_result
 
 
 def _sign_in_reason(token: str) -> str:

@@ -22,7 +22,7 @@ from tournament.domain.courses.models import CourseRole, Enrolment, role_with_ar
 from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.courses.forms import AddPersonForm, ChangeTeamForm, RoleForm
 
 PER_PAGE = 50

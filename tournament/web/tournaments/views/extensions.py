@@ -13,8 +13,8 @@ from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.pipeline.planning import extensions
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.lookups import get_tournament
-from tournament.web.common.messages import flash_result
+from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.forms import ExtensionForm
 from tournament.web.tournaments.views.pages import render_tab
 

@@ -24,9 +24,9 @@ from tournament.domain.tournaments.states import JobWinner
 from tournament.results.replays.models import Gif
 from tournament.results.replays.services import get_or_queue_gif, render_now
 from tournament.web.common.access import may, requires
-from tournament.web.common.lookups import get_job
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
-from tournament.web.volunteers.queries.of_job import (
+from tournament.web.common.tournament_lookups import get_job
+from tournament.web.volunteers.queries.job_hosts import (
     HostDescription,
     Visitor,
     describe_hosts,
@@ -85,7 +85,7 @@ def gif_fragment(request: HttpRequest, pk: int) -> HttpResponse:
     if gif is None:
         raise Http404("This pairing has no GIF.")
     context = {**_gif_context(found, gif), "caption": "", "eager": True}
-    return render(request, "components/film.html", context)
+    return render(request, "components/match_gif.html", context)
 
 
 def _context(request: HttpRequest, job: Job) -> dict[str, Any]:

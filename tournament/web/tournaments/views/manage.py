@@ -25,12 +25,12 @@ from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart, NotADraft
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
 from tournament.pipeline.planning.start import revert_to_draft, start_tournament
-from tournament.pipeline.reassign import CannotReassign, reassign
+from tournament.pipeline.reassignment import CannotReassign, reassign
 from tournament.results.exports.people import enrolled, participants
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.lookups import get_tournament
-from tournament.web.common.messages import flash_result, validated_data
+from tournament.web.common.flash_messages import flash_result, validated_data
+from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.forms import RemoveEntryForm, TournamentForm, initial_data
 from tournament.web.tournaments.views.pages import PER_PAGE, render_tab
 from tournament.web.tournaments.visibility_form import VisibilityForm, initial_visibility

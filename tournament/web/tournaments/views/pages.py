@@ -15,8 +15,8 @@ from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
-from tournament.classroom.series.dates import describe_schedule
-from tournament.classroom.series.feed import feed_url
+from tournament.classroom.series.calendar_feed import feed_url
+from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.files.downloads import download
 from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource, require
@@ -35,15 +35,15 @@ from tournament.domain.tournaments.models import ComputedBy, Participant, Tourna
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
-from tournament.pipeline.planning.plan import plan_of
+from tournament.pipeline.planning.start_plan import plan_of
 from tournament.results.exports import tables
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of, current_access
-from tournament.web.common.lookups import get_tournament, get_tournament_with_results
-from tournament.web.stalls import hosts, report
+from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
+from tournament.web.stalls import host_shortage, report
 from tournament.web.standings.cross_table import blocks
 from tournament.web.standings.statistics_text import statistics_context
-from tournament.web.tournaments.views.tables import crosstable, standings_table
+from tournament.web.tournaments.views.cached_tables import crosstable, standings_table
 
 PER_PAGE = 50
 PREVIEW_TEAMS_PER_PAGE = 25
@@ -108,7 +108,7 @@ def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
     awaited = [entrant for entrant in entrants_of(tournament) if entrant.is_awaited]
     context = {"tournament": tournament, "awaited": awaited}
-    return render(request, "tournaments/_waits.html", context)
+    return render(request, "tournaments/_pending_checks.html", context)
 
 
 @require_safe
@@ -160,7 +160,7 @@ def jobs(request: HttpRequest, slug: str) -> HttpResponse:
 def statistics_tab(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
     context = statistics_context(tournament, page=request.GET.get("page"))
-    return render_tab(request, tournament, "numbers", "tournaments/numbers.html", **context)
+    return render_tab(request, tournament, "numbers", "tournaments/statistics.html", **context)
 
 
 @require_safe
@@ -210,7 +210,7 @@ def render_tab(
     """
     shared = {**header_context(request, tournament), "tabs": _tabs(request, tournament, tab)}
     if tournament.is_hidden and not tournament.shows_all:
-        return render(request, "tournaments/hidden.html", shared)
+        return render(request, "tournaments/results_hidden.html", shared)
     return render(request, template, {**shared, **context})
 
 
@@ -267,7 +267,7 @@ def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
     summary = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
     return {
         "plan": plan,
-        "no_host": hosts.host_shortage_stall(tournament),
+        "no_host": host_shortage.host_shortage_stall(tournament),
         "entering": entering,
         "versions": list(zip(entering, agents_of(entering), strict=True)),
         "left_out": Paginator(plan.left_out, PREVIEW_TEAMS_PER_PAGE).get_page(

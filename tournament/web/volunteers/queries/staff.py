@@ -34,8 +34,8 @@ from tournament.web.volunteers.wait_reasons import (
     explain_wait,
 )
 
-from .mine import HostRow, build_host_row
-from .public import available_hosts
+from .own_hosts import HostRow, build_host_row
+from .public_stats import available_hosts
 from .result_rows import ResultRow, build_result_row, job_key, jobs_by_key
 
 # --- People ------------------------------------------------------------------------------------

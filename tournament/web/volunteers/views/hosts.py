@@ -20,7 +20,7 @@ from tournament.volunteers.models import Host
 from tournament.volunteers.selectors import visible_to
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.volunteers.queries import mine
+from tournament.web.volunteers.queries import own_hosts
 from tournament.web.volunteers.queries.result_rows import build_result_rows
 
 from .volunteer import ACCOUNT_REQUIRED, tabs
@@ -71,17 +71,19 @@ def _list_introduction() -> str:
 
 
 def _list_context(request: SignedInRequest) -> dict[str, Any]:
-    page = Paginator(mine.hosts_of(request.user), HOSTS_PER_PAGE).get_page(request.GET.get("page"))
-    is_admitted = mine.is_admitted(
-        request.user, mine.volunteer_of(request.user), course_of(request)
+    page = Paginator(own_hosts.hosts_of(request.user), HOSTS_PER_PAGE).get_page(
+        request.GET.get("page")
     )
-    found = mine.build_host_rows(list(page), admitted=is_admitted)
-    devices = [] if found else mine.devices_of(request.user)
+    is_admitted = own_hosts.is_admitted(
+        request.user, own_hosts.volunteer_of(request.user), course_of(request)
+    )
+    found = own_hosts.build_host_rows(list(page), admitted=is_admitted)
+    devices = [] if found else own_hosts.devices_of(request.user)
     return {
         "page": page,
         "lines": found,
         "is_live": any(line.state == "here" for line in found),
-        "given": mine.contribution_of(request.user),
+        "given": own_hosts.contribution_of(request.user),
         "admitted": is_admitted,
         "devices": devices,
         "has_devices": bool(devices),
@@ -96,16 +98,18 @@ def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
     manage = may(request, Resource.MANAGE) and known.exists()
     if found.user_id != request.user.pk and not manage:
         raise PermissionDenied("This computer belongs to someone else.")
-    page = Paginator(mine.last_results(found), RESULTS_PER_PAGE).get_page(request.GET.get("page"))
+    page = Paginator(own_hosts.last_results(found), RESULTS_PER_PAGE).get_page(
+        request.GET.get("page")
+    )
     results = build_result_rows(page)
-    running = mine.running_on([found])
+    running = own_hosts.running_on([found])
     owner = found.user
-    admitted = owner is None or mine.is_admitted(
-        owner, mine.volunteer_of(owner), course_of(request)
+    admitted = owner is None or own_hosts.is_admitted(
+        owner, own_hosts.volunteer_of(owner), course_of(request)
     )
     return {
         "host": found,
-        "line": mine.build_host_row(found, running, admitted=admitted),
+        "line": own_hosts.build_host_row(found, running, admitted=admitted),
         "page": page,
         "results": results,
         "lead": _host_summary(found),

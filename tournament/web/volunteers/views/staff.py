@@ -30,7 +30,7 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.volunteers.forms import ReasonForm
 from tournament.web.volunteers.queries import staff
-from tournament.web.volunteers.queries.public import platform_details, platforms
+from tournament.web.volunteers.queries.public_stats import platform_details, platforms
 from tournament.web.volunteers.queries.result_rows import build_result_rows
 from tournament.web.volunteers.result_phases import Phase
 

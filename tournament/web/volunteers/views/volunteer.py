@@ -26,9 +26,9 @@ from tournament.volunteers.project import master_url
 from tournament.volunteers.services import devices, people, releases
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.volunteers import instructions
+from tournament.web.volunteers import setup_instructions
 from tournament.web.volunteers.forms import DeviceForm
-from tournament.web.volunteers.queries import mine, public
+from tournament.web.volunteers.queries import own_hosts, public_stats
 
 PER_PAGE = 50
 ACCOUNT_REQUIRED = "You need an account to attach your computers and see your contribution."
@@ -107,16 +107,16 @@ def set_name_visibility(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.VOLUNTEERS)
 def ranking(request: HttpRequest) -> HttpResponse:
     """Show the ranking of volunteers by credit. Names appear only with the volunteer's consent."""
-    page = Paginator(public.contributors(), PER_PAGE).get_page(request.GET.get("page"))
+    page = Paginator(public_stats.contributors(), PER_PAGE).get_page(request.GET.get("page"))
     for rank, one in enumerate(page, page.start_index()):
         one.place = rank
     context = {
         "page": page,
-        "now": public.online_capacity(),
-        "totals": public.totals(),
+        "now": public_stats.online_capacity(),
+        "totals": public_stats.totals(),
         "tabs": tabs(request, "everybody"),
     }
-    return render(request, "volunteers/everybody.html", context)
+    return render(request, "volunteers/leaderboard.html", context)
 
 
 def tabs(request: HttpRequest, current: str) -> list[dict[str, Any]]:
@@ -133,14 +133,14 @@ def tabs(request: HttpRequest, current: str) -> list[dict[str, Any]]:
 def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> HttpResponse:
     url = master_url()
     own = _user_context(request, form) if request.user.is_authenticated else {"key": ""}
-    platforms = public.platform_details()
+    platforms = public_stats.platform_details()
     context = {
         "tabs": tabs(request, "start"),
         "sandbox_megabytes": SANDBOX_MEGABYTES,
         "master_url": url,
-        "systems": instructions.systems(url=url, key=own["key"], platforms=platforms),
+        "systems": setup_instructions.systems(url=url, key=own["key"], platforms=platforms),
         "platforms": platforms,
-        "commands": instructions.commands(url),
+        "commands": setup_instructions.commands(url),
         "plays_elsewhere": uses_volunteers(),
         **own,
     }
@@ -149,12 +149,12 @@ def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> Http
 
 def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
     """Return the part of the Volunteer page's context that belongs to the signed-in user."""
-    volunteer = mine.volunteer_of(request.user)
-    keys = mine.devices_of(request.user)
+    volunteer = own_hosts.volunteer_of(request.user)
+    keys = own_hosts.devices_of(request.user)
     device = _selected_device(request, keys)
     return {
         "volunteer": volunteer,
-        "admitted": mine.is_admitted(request.user, volunteer, course_of(request)),
+        "admitted": own_hosts.is_admitted(request.user, volunteer, course_of(request)),
         "devices": keys,
         "device": device,
         "key": device_key(device) if device else "",
@@ -162,8 +162,8 @@ def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
         "password": email_password(volunteer) if volunteer else "",
         "password_url": reverse("volunteers:new_password"),
         "show_password": request.GET.get("password") == "shown",
-        "given": mine.contribution_of(request.user),
-        "place": public.rank_of(volunteer) if volunteer else None,
+        "given": own_hosts.contribution_of(request.user),
+        "place": public_stats.rank_of(volunteer) if volunteer else None,
     }
 
 

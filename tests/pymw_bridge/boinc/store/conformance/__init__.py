@@ -19,8 +19,8 @@ To use it, subclass the two exported classes and provide three fixtures:
 
 from __future__ import annotations
 
+from tests.pymw_bridge.boinc.store.conformance.devices_and_apps import DeviceAndAppTests
 from tests.pymw_bridge.boinc.store.conformance.hosts import HostTests
-from tests.pymw_bridge.boinc.store.conformance.people import DeviceAndAppTests
 from tests.pymw_bridge.boinc.store.conformance.queue import QueueTests
 from tests.pymw_bridge.boinc.store.conformance.reports import ReportTests
 from tests.pymw_bridge.boinc.store.conformance.transactions import (

@@ -1,0 +1,114 @@
+"""Script that measures the CPU time of the site's pages relative to the guide page.
+
+python -m benchmarks.load.page_costs fill TEAMS NIGHTS    fills the configured site with a term
+python -m benchmarks.load.page_costs pages                prints the ratio for every page
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import os
+import sys
+from statistics import median
+from time import process_time
+
+import django
+
+ROUNDS = 9
+GUIDE = "/guide/"
+LAST = "/tournaments/night-001/"
+TONIGHT = "/tournaments/tonight/"
+TABS = {
+    "standings": "",
+    "cross-table": "cross-table/",
+    "jobs": "jobs/",
+    "statistics": "statistics/",
+}
+
+
+def main(what: str, *numbers: str) -> None:
+    from benchmarks.load import tournament_history
+    from tests.tournament.simulated_term import update_ratings
+
+    if what == "fill":
+        teams, nights = map(int, numbers)
+        tournament_history.create_teams_and_users(teams)
+        tournament_history.create_nightly_series()
+        tournament_history.add_finished_tournaments(nights)
+        tournament_history.add_running_tournament()
+        return
+    update_ratings()
+    found = {
+        name: ratio(who, url)
+        for name, (who, url) in pages(tournament_history.newest_job().pk).items()
+    }
+    print(json.dumps(found))
+
+
+def pages(job: int) -> dict[str, tuple[str, str]]:
+    """Map each page's name to (username, URL). An empty username means an anonymous visitor."""
+    from benchmarks.load.tournament_history import PLAYER, STAFF
+
+    return {
+        "front page": ("", "/"),
+        "front page, signed in": (PLAYER, "/"),
+        "live strip": ("", "/live-strip/"),
+        "leaderboard": ("", "/leaderboard/"),
+        "two teams": ("", "/leaderboard/compare/?team=team-000&team=team-001"),
+        "practice": (PLAYER, "/my-team/practice/"),
+        "its statistics": ("", "/leaderboard/statistics/"),
+        "My team": (PLAYER, "/my-team/"),
+        "its live status": (PLAYER, "/my-team/status/"),
+        "a team": ("", "/teams/team-000/"),
+        "tournaments": ("", "/tournaments/"),
+        **{f"finished: {name}": ("", LAST + path) for name, path in TABS.items()},
+        "finished: matches.csv": ("", f"{LAST}matches.csv"),
+        **{f"running: {name}": ("", TONIGHT + path) for name, path in TABS.items()},
+        "running: live head": ("", f"{TONIGHT}live/"),
+        "running: live standings": ("", f"{TONIGHT}live/standings/"),
+        "a job": ("", f"/jobs/{job}/"),
+        "runtime image": ("", "/runtime/"),
+        "front page, instructor": (STAFF, "/"),
+        "instructor": (STAFF, "/instructor/"),
+        "instructor: teams": (STAFF, "/instructor/teams/"),
+        "audit": (STAFF, f"{LAST}audit/"),
+        "settings": (STAFF, f"{LAST}settings/"),
+        "notices": (PLAYER, "/my-team/notices/"),
+        "calendar": ("", "/calendar.ics"),
+        "a series": (STAFF, "/series/1/"),
+        "grades": (STAFF, "/gradings/1/"),
+        "new tournament": (STAFF, "/tournaments/new/"),
+    }
+
+
+def ratio(who: str, url: str) -> float:
+    """Return the page's median CPU time divided by the guide page's, requesting them
+    alternately.
+    """
+    from django.conf import settings
+    from django.test import Client
+
+    from tournament.domain.accounts.models import User
+
+    client = Client(headers={"host": settings.ALLOWED_HOSTS[0]})
+    if who:
+        client.force_login(User.objects.get(username=who))
+    times: dict[str, list[float]] = {url: [], GUIDE: []}
+    for _ in range(ROUNDS):
+        for path, found in times.items():
+            begun = process_time()
+            response = client.get(path)
+            if response.streaming:
+                response.getvalue()
+            found.append(process_time() - begun)
+            if response.status_code != 200:
+                raise RuntimeError(f"{path} answers {response.status_code}")
+    return median(times[url]) / median(times[GUIDE])
+
+
+if __name__ == "__main__":
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
+    django.setup()
+    logging.disable(logging.WARNING)
+    main(*sys.argv[1:])

@@ -1,0 +1,119 @@
+"""Tests for grades and tie-breaks in formats where teams play different opponents."""
+
+from importlib import import_module
+
+import pytest
+from django.apps import apps
+from django.db import transaction
+
+from tests.tournament.factories import make_teams
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import (
+    make_baselines,
+    play_jobs,
+    play_quickly,
+    play_to_completion,
+)
+from tournament.classroom.grades.calculation import calculate_grades
+from tournament.classroom.grades.models import Grading
+from tournament.domain.agents.models import Membership
+from tournament.pipeline import controls
+from tournament.results.standings.models import EntryTotals, SiteTotals
+from tournament.results.standings.selectors import standings
+from tournament.results.totals import store_missing_totals
+
+
+def finished(teams, play=play_quickly, **options):
+    tournament = started_tournament(teams, **options)
+    play_to_completion(play)
+    tournament.refresh_from_db()
+    return tournament
+
+
+@pytest.fixture
+def with_students(make_user):
+    def make(number):
+        teams = make_teams(number)
+        for team in teams:
+            Membership.objects.create(team=team, user=make_user(team.slug))
+        return teams
+
+    return make
+
+
+def test_reaching_the_final_never_lowers_the_grade_for_points(with_students):
+    tournament = finished(with_students(12), system="groups", group_size=4, finalists=1)
+    grades = calculate_grades(Grading(tournament=tournament, for_points=100))
+    assert [one.value for one in grades if one.entry.in_final_since] == [100] * 3
+    assert max(one.value for one in grades if not one.entry.in_final_since) < 100
+
+
+@pytest.mark.slow
+def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
+    teams, (baseline,) = with_students(9), make_baselines(1)
+    tournament = finished([*teams, baseline], play_jobs, system="groups", group_size=3, finalists=2)
+    schemes = [
+        Grading(
+            tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=confidence
+        )
+        for confidence in range(90, 100)
+    ]
+
+    def of_finalists():
+        return [
+            one.value for s in schemes for one in calculate_grades(s) if one.entry.in_final_since
+        ]
+
+    with_final = of_finalists()
+    for job in tournament.jobs.filter(round__gt=tournament.rounds):
+        controls.annul_job(job=job, actor=None, reason="")
+    assert all(a >= b for a, b in zip(with_final, of_finalists(), strict=True))
+
+
+def test_a_bye_counts_as_an_opponent_with_the_teams_own_points(db):
+    tournament = finished(make_teams(3), system="swiss", rounds=3)
+    rows = standings(tournament)
+    assert [line.tally.points for line in rows] == [9, 6, 3]
+    assert [line.opponents for line in rows] == [18] * 3
+
+
+def test_a_withdrawn_opponent_or_an_annulled_job_does_not_count_as_zero(db):
+    tournament = finished(make_teams(4), system="swiss", rounds=3)
+    first, _, third, last = (line.entry for line in standings(tournament))
+    controls.remove_entry(entry=last, state="withdrawn", reason="", actor=None)
+    assert [line.opponents for line in standings(tournament)[:3]] == [18] * 3
+    job = tournament.jobs.get(first__in=[first, third], second__in=[first, third])
+    controls.annul_job(job=job, actor=None, reason="")
+    rows = {line.entry: line for line in standings(tournament)}
+    assert (rows[first].tally.points, rows[first].opponents) == (6, 18)
+
+
+@pytest.mark.database
+def test_swiss_ranks_are_recomputed_after_the_migration(db):
+    tournament = finished(make_teams(3), system="swiss", rounds=3)
+    statistics = SiteTotals.row().statistics
+    migration = import_module("tournament.results.standings.migrations.0005_swiss_tie_break")
+    with transaction.atomic():
+        SiteTotals.locked()
+        EntryTotals.objects.update(rank=9)
+        migration.delete_totals(apps, None)
+    store_missing_totals()
+    assert [line.entry.totals.rank for line in standings(tournament)] == [1, 2, 3]
+    assert SiteTotals.row().statistics == statistics
+
+
+def test_a_withdrawal_does_not_lower_the_grades_of_its_group(with_students):
+    tournament = finished(with_students(8), system="groups", group_size=4, finalists=1)
+
+    def by_entry():
+        scheme = Grading(tournament=tournament, for_points=100)
+        return {one.entry: one.value for one in calculate_grades(scheme)}
+
+    def ranks():
+        return {line.entry: line.rank for line in standings(tournament) if line.rank}
+
+    grades_before, ranks_before = by_entry(), ranks()
+    last = max(ranks_before, key=ranks_before.get)
+    controls.remove_entry(entry=last, state="withdrawn", reason="", actor=None)
+    del grades_before[last], ranks_before[last]
+    assert (by_entry(), ranks()) == (grades_before, ranks_before)

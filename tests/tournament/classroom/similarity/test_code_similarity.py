@@ -1,0 +1,135 @@
+"""Tests that the similarity check finds disguised copies and ignores code that many teams share."""
+
+from __future__ import annotations
+
+import ast
+import io
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from pacman_engine import distances, mazes
+from pacman_engine.cli.new import starter
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from tests.tournament.classroom.rosters.import_helpers import text_of
+from tests.tournament.factories import enter_teams, make_tournament
+from tests.tournament.pipeline.submissions.upload_factories import SOURCE, upload_agent, zipped
+from tournament.classroom.similarity.code_selection import MAX_CHARACTERS, select
+from tournament.classroom.similarity.fingerprints import compare, fingerprints_of
+from tournament.domain.agents.models import Agent
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.pipeline.submissions.uploads import upload
+
+# Two unrelated programs.
+OWN, OTHER = (Path(module.__file__).read_text("utf-8") for module in (mazes, distances))
+PAGE = "/tournaments/spring-cup/similar/"
+
+
+def disguised(source):
+    """Return `source` with renamed identifiers, new formatting, no comments and its top-level
+    statements reversed.
+    """
+    tree = ast.parse(source)
+    for node in ast.walk(tree):
+        for field in ("id", "arg", "attr"):
+            if getattr(node, field, None):
+                setattr(node, field, f"my_{getattr(node, field)}")
+    tree.body.reverse()
+    return ast.unparse(tree)
+
+
+@pytest.fixture
+def staff(make_team, ada, client_of):
+    sources = {"Authors": OWN, "Copiers": disguised(OWN), "Honest": OTHER, "Idle": "", "Lazy": ""}
+    teams = [make_team(name) for name in sources]
+    for team in teams:
+        upload_agent(team, ada, f"{sources[team.name]}\n{starter('classic')}".encode())
+    enter_teams(make_tournament(state="running"), teams)
+    return client_of(ada)
+
+
+def test_a_disguised_copy_is_listed_until_its_source_is_published(staff):
+    ((pair, first, second),) = staff.get(PAGE).context["page"]
+    assert (first.team.name, second.team.name, pair.share > 0.5) == ("Authors", "Copiers", True)
+    page = text_of(staff.get(f"{PAGE}1-2/"))
+    assert "my_" in page
+    assert "chooseAction" not in page
+    Agent.objects.filter(team__name="Authors").update(published=True)
+    assert "No similar code" in text_of(staff.get(PAGE))
+
+
+def test_the_archive_has_a_folder_for_each_team_and_the_starter_code(staff):
+    archive = zipfile.ZipFile(
+        io.BytesIO(staff.get("/tournaments/spring-cup/sources.zip").getvalue())
+    )
+    assert archive.read("submissions/honest/myTeam.py").decode().startswith(OTHER)
+    assert sum(name.startswith("submissions/") for name in archive.namelist()) == 5
+    assert archive.read("base/starters/classic.py").decode() == starter("classic")
+
+
+def test_common_code_and_tables_of_numbers_are_ignored():
+    prints = fingerprints_of({"a.py": OWN})
+    assert [len(compare(dict.fromkeys(range(n), prints), set())[0]) for n in (5, 6)] == [10, 0]
+    assert fingerprints_of({"a.py": repr([[n, -n] for n in range(500)])}) == {}
+
+
+def listed(staff):
+    return {(a.team.name, b.team.name) for _, a, b in staff.get(PAGE).context["page"]}
+
+
+def enter_late(team, user, files):
+    data = zipped({name: text.encode() for name, text in files.items()})
+    agent = upload(team=team, user=user, filename="team.zip", data=data)
+    Entry.objects.create(tournament=Tournament.objects.get(), team=team, agent=agent, number=6)
+
+
+def test_a_late_copy_is_listed_at_once_even_beside_the_framework(staff, make_team, ada):
+    assert listed(staff) == {("Authors", "Copiers")}
+    framework = {f"{name}.py": "x = 1\n" * 1000 for name in ("game", "capture", "util")}
+    unused = {f"old/agent{number}.py": "x = 1\n" * 500 for number in range(70)}
+    main = f"{OTHER}\nimport game, util\n{SOURCE.decode()}"
+    enter_late(make_team("Late"), ada, {"myTeam.py": main, **framework, **unused})
+    assert ("Honest", "Late") in listed(staff)
+    assert staff.get(PAGE).context["cut"] == []
+
+
+def test_files_truncated_by_the_size_limit_are_listed(staff, make_team, ada):
+    table = "".join(f"# {number}\n" for number in range(MAX_CHARACTERS // 5))
+    main = f"{OTHER}\nimport weights\n{SOURCE.decode()}"
+    enter_late(make_team("Late"), ada, {"myTeam.py": main, "weights.py": table})
+    assert ("Honest", "Late") in listed(staff)
+    assert "weights.py" in text_of(staff.get(PAGE))
+    assert "weights.py" in text_of(staff.get(f"{PAGE}3-6/"))
+
+
+def selected(files, main="myTeam.py"):
+    return select(TeamArchive({name: text.encode() for name, text in files.items()}, main)).files
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("import plans", {"plans.py", "lib/__init__.py", "lib/paths.py"}),
+        ("from lib import (a,  # b\n    paths as p)", {"lib/__init__.py", "lib/paths.py"}),
+        ("sys.path.append('lib'); import paths", {"lib/paths.py"}),
+        ("from .lib.paths import x", {"lib/__init__.py", "lib/paths.py"}),
+        ("importlib.import_module('spare')", {"spare.py"}),
+        ("import game, capture, pacman\nfrom pacai.core import grid", set()),
+        ('"""\nimport spare\n"""  # import plans', set()),
+    ],
+)  # fmt: skip
+def test_the_main_file_and_what_it_imports_are_compared(source, expected):
+    files = dict.fromkeys(("lib/__init__.py", "lib/paths.py", "spare.py"), "x = 1")
+    files |= dict.fromkeys(("game.py", "capture.py", "pacman.py", "pacai/core/grid.py"), "y = 1")
+    files |= {"plans.py": "import lib.paths", "myTeam.py": source}
+    assert selected(files).keys() == {"myTeam.py", *expected}
+
+
+def test_own_code_in_a_file_named_like_a_framework_module_is_compared():
+    util = "class Stack: pass\ndef step(): pass\ndef route():\n    step()\ndef spare(): pass"
+    main = "import util, pacman\nutil.route(util.Stack())"
+    found = selected({"myTeam.py": main, "util.py": util, "pacman.py": "class Mine: pass"})
+    assert found["util.py"] == "\ndef step(): pass\ndef route():\n    step()"
+    assert "pacman.py" in found
+    assert selected({"baselineTeam.py": util}, "baselineTeam.py") == {"baselineTeam.py": util}

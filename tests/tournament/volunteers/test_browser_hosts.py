@@ -1,0 +1,39 @@
+"""Tests for a browser tab as a volunteer host: its account key, and when jobs wait for a tab."""
+
+from __future__ import annotations
+
+import pytest
+
+from pacman_engine import ENGINE_VERSION
+from pymw_bridge.boinc.protocol.request import SchedulerRequest
+from pymw_bridge.boinc.protocol.request_writer import write_request
+from tournament.volunteers import project
+from tournament.volunteers.models import Host
+from tournament.volunteers.services import devices
+from tournament.web.volunteers.queries.public_stats import platforms
+
+pytestmark = pytest.mark.django_db
+
+
+def attach(client):
+    account = client.post("/volunteer/tab/").json()
+    request = SchedulerRequest(authenticator=account["key"], platforms=(account["platform"],))
+    client.post(account["scheduler"], write_request(request), content_type="text/xml")
+    return account["key"]
+
+
+def test_all_tabs_of_a_user_share_one_key_until_it_is_revoked(client_of, bob):
+    key = attach(client_of(bob))
+    assert attach(client_of(bob)) == key
+    devices.revoke_device(device=bob.devices.get())
+    assert attach(client_of(bob)) != key
+
+
+def test_without_a_published_worker_jobs_need_an_active_admitted_tab(client_of, bob, ada):
+    attach(client_of(bob))
+    assert project.playable_apps() == set()
+    attach(client_of(ada))
+    assert project.APPS[ENGINE_VERSION] in project.playable_apps()
+    assert platforms() == []
+    Host.objects.update(last_rpc=1.0)
+    assert project.playable_apps() == set()

@@ -1,0 +1,86 @@
+"""Tests for watching a submission's trial matches, alone or next to another submission's."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from django.test import Client
+
+from pacman_engine.faults import Side
+from pacman_engine.match_log import TeamLog
+from pacman_engine.trial_matches import new_trial
+from tests.pacman_engine.playback import scripted_replays
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
+from tournament.domain.agents.models import Agent, Trial
+from tournament.pipeline.submissions.trials import _store_match_files
+
+pytestmark = pytest.mark.django_db
+
+
+FAULT = {"kind": "crash", "agent": 0, "move": 11, "message": "KeyError: 1", "traceback": []}
+
+
+def with_first_match(agent: Agent, walk: str, **log: Any) -> Agent:
+    """Give `agent` a first trial match in which agent 0 makes the moves in `walk`, and return
+    `agent`.
+    """
+    report = new_trial()
+    kept = _store_match_files(
+        scripted_replays.match({0: walk}), {Side.RED: {**TeamLog().document(), **log}}
+    )
+    report["matches"][0] |= {"state": "played", "end": "length", "moves": 12, "score": 0, **kept}
+    Trial.objects.create(agent=agent, report=report)
+    return agent
+
+
+@pytest.fixture
+def versions(bobs_team: Any, bob: Any) -> list[Agent]:
+    return [with_first_match(ready_agent(bobs_team, bob), walk) for walk in ("EEE", "SSS")]
+
+
+@pytest.fixture
+def member(client_of: Any, bob: Any) -> Client:
+    return client_of(bob)
+
+
+def test_the_report_links_to_each_stored_match(versions: list[Agent], member: Client):
+    agent = versions[1]
+    page = member.get(agent.get_absolute_url()).text
+    assert page.count("Watch replay") == 1
+    assert f'href="/agents/{agent.pk}/matches/1/"' in page
+    assert member.get(f"/agents/{agent.pk}/matches/2/").status_code == 404
+
+
+def test_the_viewer_gets_the_playback_and_the_teams_debug_log(
+    versions: list[Agent], member: Client
+):
+    url = f"/agents/{versions[0].pk}/matches/1"
+    page = member.get(f"{url}/").text
+    assert f'data-viewer="{url}/film.json"' in page
+    assert f'data-notes-red="{url}/notes-red.json"' in page
+    assert "data-notes-blue" not in page
+    assert json.loads(member.get(f"{url}/film.json").content)["moves"] == 12
+    assert json.loads(member.get(f"{url}/notes-red.json").content)["side"] == "red"
+    assert member.get(f"{url}/notes-blue.json").status_code == 404
+
+
+def test_a_hint_in_the_debug_log_links_to_the_guide(bobs_team: Any, bob: Any, member: Client):
+    fault = {**FAULT, "hint": "The list can be empty: …"}
+    agent = with_first_match(ready_agent(bobs_team, bob), "EEE", fault=fault)
+    notes = json.loads(member.get(f"/agents/{agent.pk}/matches/1/notes-red.json").content)
+    assert notes["fault"]["more"] == "/guide/recipes/#handle-an-empty-list"
+
+
+def test_a_match_can_be_shown_next_to_that_of_another_submission(
+    versions: list[Agent], member: Client
+):
+    older, newer = versions
+    url = f"/agents/{newer.pk}/matches/1/"
+    assert member.get(url).text.count("data-viewer=") == 1
+    page = member.get(url, {"beside": older.version}).text
+    positions = [page.index(f'data-viewer="/agents/{agent.pk}/') for agent in (older, newer)]
+    assert page.index("data-compare") < positions[0] < positions[1]
+    for invalid in ("99", "-1", "²", "x" * 5000):
+        assert member.get(url, {"beside": invalid}).text.count("data-viewer=") == 1

@@ -1,0 +1,203 @@
+"""Planning of the changes that a roster import would make to a course. Nothing is saved here."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.models import Agent, Membership, Team
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+
+from .headings import Meaning
+from .import_questions import Question, Questions
+from .matching import CourseState, TeamMatcher, match_people
+from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
+from .team_grouping import team_names
+
+FIELD_LABELS = {"first_name": "given name", "last_name": "family name", **IDENTIFIERS}
+
+
+@dataclass(frozen=True)
+class Step:
+    """The planned change for one person in an imported roster.
+
+    `person` is the matching enrolment, or None for a new person. `changes` maps enrolment fields to
+    their new values. If it includes `roster_team`, the person is moved to that team.
+    """
+
+    line: Line
+    person: Enrolment | None
+    team: str
+    changes: dict[str, str]
+
+    @property
+    def makes_assistant(self) -> bool:
+        return self.person is None and self.line.is_staff
+
+    @property
+    def overwrites(self) -> list[tuple[str, str, str]]:
+        """A (label, old value, new value) tuple for each stored value that the import replaces."""
+        return [
+            (FIELD_LABELS.get(name, "team"), old, new)
+            for name, new in self.changes.items()
+            if (old := getattr(self.person, name, "")) and old != new
+        ]
+
+    @property
+    def description(self) -> str:
+        """A description of the change for the preview, or "" if nothing changes."""
+        if self.person is None:
+            return "new teaching assistant" if self.line.is_staff else "new"
+        if self.person.has_left:
+            return "rejoins the course"
+        if not self.person.on_roster:
+            return f"linked to the account {self.person.user.username}"
+        was = (
+            (FIELD_LABELS.get(name, "team"), getattr(self.person, name)) for name in self.changes
+        )
+        return "; ".join(f"{word} was {old or 'blank'}" for word, old in was)
+
+
+@dataclass(frozen=True)
+class Plan:
+    """All the changes that importing a roster would make to a course.
+
+    `missing` has the students from earlier imports who are not in this roster. `teams` has the
+    existing teams by normalised name. `staff` has the new people whom the roster lists as staff.
+    They are also in `steps` only if the instructor has confirmed them.
+    """
+
+    lines: Sequence[Line]
+    steps: list[Step]
+    missing: list[Enrolment]
+    teams: dict[str, Team]
+    staff: list[Step]
+    questions: list[Question]
+    abandoned: list[Team]  # teams with submissions that would lose all their members
+
+    @property
+    def new(self) -> list[Step]:
+        return [step for step in self.steps if step.person is None]
+
+    @property
+    def changed(self) -> list[Step]:
+        return [step for step in self.steps if step.person and step.description]
+
+    @property
+    def new_teams(self) -> list[str]:
+        names = {same_name_key(s.team): s.team for s in self.steps if "roster_team" in s.changes}
+        return [name for key, name in names.items() if key not in self.teams]
+
+    @property
+    def digest(self) -> str:
+        """The SHA-256 hex digest of the plan, used to check that it still matches the preview."""
+        # Ticking a box for an assistant is a confirmation, so it needs no second preview.
+        previewed = [*(step for step in self.steps if not step.makes_assistant), *self.staff]
+        steps = [(step.line.id, step.description, step.changes) for step in previewed]
+        summary = repr((steps, [one.pk for one in self.missing], self.new_teams))
+        return hashlib.sha256(summary.encode()).hexdigest()
+
+    @property
+    def notes(self) -> dict[str, list[int]]:
+        """A mapping from each warning to the line numbers that it applies to."""
+        found: dict[str, list[int]] = {}
+        for step in self.steps:
+            for note in step.line.notes:
+                lines = found.setdefault(note, [])
+                lines += [step.line.line] if step.line.line not in lines[-1:] else []
+        return found
+
+
+def plan_import(
+    course: Course,
+    lines: Sequence[Line],
+    meanings: Sequence[Meaning],
+    questions: Questions,
+    assistants: Collection[str] = (),
+) -> Plan:
+    """Plan the import of roster lines into a course.
+
+    `assistants` has the IDs of the lines that the instructor has confirmed as staff.
+    """
+    state = _state_of(course)
+    known = match_people(
+        [line for line in lines if line.action == LineAction.IMPORT], state.people, questions
+    )
+    taken = [line for line in lines if line.action == LineAction.IMPORT]
+    matcher = TeamMatcher(state, known, questions)
+    teams = matcher.match(taken, team_names(taken, meanings, questions, matcher.previous))
+    steps = [_step(line, known.get(line), teams.get(line, "")) for line in taken]
+    for step in steps:
+        if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
+            step.line.notes.append(f"{team} already exists and keeps its members and submissions")
+    matched = set(known.values())
+    students = [one for one in state.people if one.on_roster and one.role == CourseRole.STUDENT]
+    return Plan(
+        lines=lines,
+        steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
+        missing=[one for one in students if not one.has_left and one not in matched],
+        teams=state.teams,
+        staff=[step for step in steps if step.makes_assistant],
+        questions=questions.asked,
+        abandoned=_abandoned(state, steps),
+    )
+
+
+def _state_of(course: Course) -> CourseState:
+    people = list(course.enrolments.select_related("user").order_by("on_roster", "-has_left", "pk"))
+    teams = list(course.teams.filter(is_baseline=False))
+    by_key = {team.former_key: team for team in teams if team.former_key}
+    members = defaultdict(set)
+    for team_id, user_id in Membership.objects.filter(course=course).values_list("team", "user"):
+        members[team_id].add(user_id)
+    submitted = Agent.objects.filter(team__course=course).order_by().values_list("team", flat=True)
+    return CourseState(
+        people, by_key | {team.name_key: team for team in teams}, members, set(submitted.distinct())
+    )
+
+
+def _abandoned(state: CourseState, steps: Sequence[Step]) -> list[Team]:
+    targets = {
+        step.person.user_id: state.teams.get(same_name_key(step.team))
+        for step in steps
+        if step.person and "roster_team" in step.changes
+    }
+    return [
+        team
+        for team in dict.fromkeys(state.teams.values())
+        if team.pk in state.with_submissions and state.members.get(team.pk)
+        if all(targets.get(user, team) != team for user in state.members[team.pk])
+    ]
+
+
+def _step(line: Line, person: Enrolment | None, team: str) -> Step:
+    """Plan the changes for one roster line. Values that the line leaves blank are not changed."""
+    current = person or Enrolment()
+    # A number that only lost its leading zeros in a spreadsheet is unchanged.
+    given = {
+        name: value
+        for name, value in line.keys
+        if not (
+            getattr(current, name).endswith(value)
+            and _is_same_number(getattr(current, name), value)
+        )
+    }
+    if line.name and (line.first_name or line.name != f"{current.first_name} {current.last_name}"):
+        given |= {"first_name": line.first_name, "last_name": line.last_name}
+    changes = {name: value for name, value in given.items() if value != getattr(current, name)}
+    if team and (current.has_left or same_name_key(team) != same_name_key(current.roster_team)):
+        changes["roster_team"] = team
+    if person and line.is_staff and person.role == CourseRole.STUDENT:
+        line.notes.append(
+            "an import does not change existing roles; you can change the role on the person's page"
+        )
+    if not (line.email or (person and person.address)):
+        line.notes.append("no email address, so no invitation can be sent")
+    return Step(line, person, team, changes)
+
+
+def _is_same_number(one: str, other: str) -> bool:
+    return without_leading_zeros(one) == without_leading_zeros(other)

@@ -1,0 +1,159 @@
+"""Deciding which of the groups in a roster are teams, and choosing the team names."""
+
+from __future__ import annotations
+
+import zlib
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+
+from django.core.exceptions import ValidationError
+
+from tournament.classroom.teams.membership import MAX_MEMBERS
+from tournament.domain.accounts.names import clean_title, same_name_key
+from tournament.domain.agents.models import MAX_TEAM_NAME
+
+from .headings import Meaning
+from .import_questions import Questions, examples
+from .row_parser import Line
+from .team_cells import is_numbered, team_key
+
+
+def team_names(
+    lines: Sequence[Line],
+    meanings: Sequence[Meaning],
+    questions: Questions | None = None,
+    previous: Mapping[Line, str] | None = None,
+) -> dict[Line, str]:
+    """Return the team name of each student who has a team, and add warnings to the lines.
+
+    `previous` has the team names that the last import gave these people.
+    """
+    several = Meaning.GROUPS in meanings
+    students = [line for line in lines if line.team and not line.is_staff]
+    groups = {line: _groups(line, several) for line in students}
+    if not several:
+        _separate_sections(groups, questions or Questions(), previous or {})
+    sizes = Counter(key for names in groups.values() for key in names)
+    spellings: dict[str, str] = {}
+    found = {}
+    for line, names in groups.items():
+        small = [key for key in names if sizes[key] <= MAX_MEMBERS]
+        if small:
+            best = min(small, key=lambda key: ("team" not in key, sizes[key]))
+            found[line] = spellings.setdefault(best, names[best])
+            if same_name_key(found[line]) != same_name_key(names[best]):
+                line.notes.append(f"“{names[best]}” is read as the team “{found[line]}”")
+        elif names:
+            line.notes.append(
+                f"“{line.team}” has more than {MAX_MEMBERS} people, so it is not imported as a team"
+            )
+        if len(small) > 1:
+            line.notes.append(
+                f"“{line.team}” lists several groups; {found[line]} is used as the team"
+            )
+    return found
+
+
+def unnamed_teams(lines: Sequence[Line]) -> list[list[Line]]:
+    """Group the students who are listed together in a row that names no team."""
+    by_row = defaultdict(list)
+    for line in lines:
+        for row in line.shared_rows if not (line.team or line.is_staff) else ():
+            by_row[row].append(line)
+    teams = []
+    while by_row:
+        team = by_row.pop(next(iter(by_row)))
+        for line in team:  # `team` grows as rows with a common member are merged
+            team += [mate for row in line.shared_rows for mate in by_row.pop(row, [])]
+        team = [*dict.fromkeys(team)]
+        if len(team) <= MAX_MEMBERS:
+            teams.append(team)
+            continue
+        for line in team:
+            line.notes.append(
+                f"no team is created, because a team can have at most {MAX_MEMBERS} members"
+            )
+    return teams
+
+
+def with_suffix(name: str, suffix: str) -> str:
+    """Return "name (suffix)" as a team name.
+
+    If that name is invalid or too long, the name is shortened and a checksum replaces the suffix,
+    so that different inputs still give different names.
+    """
+    whole = f"{name} ({suffix})"
+    try:
+        return clean_title(whole, max_length=MAX_TEAM_NAME)
+    except ValidationError:
+        return f"{name[: MAX_TEAM_NAME - 9].strip()} ({zlib.crc32(whole.encode()) % 16**6:06x})"
+
+
+def _separate_sections(
+    groups: dict[Line, dict[str, str]], questions: Questions, previous: Mapping[Line, str]
+) -> None:
+    """Ask the instructor whether a team name used in several class sections means one team.
+
+    If the teams are separate, append the section to their names in `groups`.
+    """
+    names = {line: name for line, found in groups.items() for name in found.values()}
+    members = defaultdict(list)
+    for line, name in names.items():
+        if line.section:
+            members[team_key(name)].append(line)
+    shared = {key: team for key, team in members.items() if len(_sections(team)) > 1}
+    if not shared:
+        return
+    first = next(iter(shared.values()))
+    answer = questions.ask(
+        "sections",
+        f"the team “{names[first[0]]}”",
+        "Some team names occur in more than one section:"
+        f" {examples(names[team[0]] for team in shared.values())}.",
+        {
+            "separate": "Each section has its own teams, such as"
+            f" “{with_suffix(names[first[0]], first[0].section)}”",
+            "together": "People with the same team name form one team, even in different sections",
+        },
+        _section_default(shared, len(members), previous),
+    )
+    for key, team in members.items() if answer == "separate" else ():
+        # Every numbered team gets the suffix, so that a later import cannot change its name.
+        for line in team if key in shared or is_numbered(key) else ():
+            name = with_suffix(names[team[0]], line.section)
+            groups[line] = {team_key(name): name}
+
+
+def _sections(lines: Sequence[Line]) -> Counter[str]:
+    return Counter(team_key(line.section) for line in lines)
+
+
+def _section_default(
+    shared: Mapping[str, Sequence[Line]], team_count: int, previous: Mapping[Line, str]
+) -> str:
+    for key, team in shared.items():
+        before = {line: team_key(previous[line]) for line in team if line in previous}
+        if any(name.startswith(f"{key} (") for name in before.values()):
+            return "separate"
+        if len(_sections([line for line, name in before.items() if name == key])) > 1:
+            return "together"
+    has_full_teams = [min(_sections(team).values()) > 1 for team in shared.values()]
+    if all(has_full_teams):
+        return "separate" if all(map(is_numbered, shared)) else ""
+    is_exception = 2 * len(shared) < team_count and not any(has_full_teams)
+    return "together" if is_exception or not any(map(is_numbered, shared)) else ""
+
+
+def _groups(line: Line, several: bool) -> dict[str, str]:
+    """Return the valid group names in a line's team cell, keyed by `team_key`."""
+    found = {}
+    for text in map(str.strip, line.team.split(",") if several else [line.team]):
+        number = text.removesuffix(".0").removesuffix(",0")
+        try:
+            name = clean_title(
+                f"Team {number}" if number.isdigit() else text, max_length=MAX_TEAM_NAME
+            )
+            found[team_key(name)] = name
+        except ValidationError as error:
+            line.notes.append(f"“{text}” is not a valid team name. {error.messages[0].rstrip('.')}")
+    return found

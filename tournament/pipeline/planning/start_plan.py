@@ -1,0 +1,123 @@
+"""A preview of a tournament's start, with its entrants, number of jobs and estimated duration."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+from pacman_engine.teams.limits import TimeLimits
+from tournament.core.sandbox_backends import backend_status, missing_numpy, request_numpy
+from tournament.domain.agents.models import Agent
+from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason, agents_of, entrants_of
+from tournament.domain.tournaments.formats import Schedule
+from tournament.domain.tournaments.models import Backend, Tournament
+from tournament.domain.tournaments.time_estimates import (
+    MATCHES_PER_JOB,
+    Estimate,
+    estimate_duration,
+)
+from tournament.pipeline.errors import backend_unavailable_message, size_error
+from tournament.pipeline.planning.worst_case import WorstCase
+from tournament.pipeline.submissions.checks import HAD_NUMPY
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The entrants, size and cost of a tournament if it started now, without waiting for checks."""
+
+    places: list[Entrant]
+    schedule: Schedule
+    estimate: Estimate
+    worst_case: WorstCase
+    backend_problem: str
+
+    @cached_property
+    def agents(self) -> list[Agent]:
+        """The submissions that would play, ordered by team name. Takes one query."""
+        return agents_of(self.places)
+
+    @cached_property
+    def entering(self) -> list[Entrant]:
+        """The teams that would take part."""
+        return [entrant for entrant in self.places if entrant.agent]
+
+    @cached_property
+    def awaited(self) -> list[Entrant]:
+        """The teams whose newest submission is still being checked."""
+        return [entrant for entrant in self.places if entrant.is_awaited]
+
+    @cached_property
+    def left_out(self) -> list[Entrant]:
+        """The teams that would not take part."""
+        return [entrant for entrant in self.places if entrant.agent is None]
+
+    @property
+    def native_only(self) -> int:
+        """The number of teams whose newest submission is skipped as it only runs natively."""
+        return sum(entrant.reason == NotPlayingReason.NATIVE for entrant in self.places)
+
+    @property
+    def jobs(self) -> int:
+        return self.worst_case.jobs
+
+    @property
+    def matches(self) -> int:
+        return self.jobs * MATCHES_PER_JOB
+
+    @property
+    def problem(self) -> str:
+        """The reason why the tournament cannot start even if all pending checks pass, or ""."""
+        newcomers = [entrant for entrant in self.awaited if entrant.agent is None]
+        return self._problem_with(self.entering + newcomers)
+
+    @property
+    def problem_now(self) -> str:
+        """The reason why the tournament cannot start without waiting for pending checks, or ""."""
+        return self._problem_with(self.entering)
+
+    def _problem_with(self, places: list[Entrant]) -> str:
+        return size_error(self.schedule, *_count_teams(places)) or self.backend_problem
+
+
+def _count_teams(places: list[Entrant]) -> tuple[int, int]:
+    """Return the number of student teams and the number of baseline teams."""
+    baselines = len([entrant for entrant in places if entrant.team.is_baseline])
+    return len(places) - baselines, baselines
+
+
+def plan_of(tournament: Tournament) -> Plan:
+    """Build the plan for starting the tournament now, using a fixed number of queries."""
+    places = entrants_of(tournament)
+    jobs = tournament.schedule.jobs(*_count_teams([entrant for entrant in places if entrant.agent]))
+    return Plan(
+        places=places,
+        schedule=tournament.schedule,
+        estimate=estimate_duration(jobs=jobs, length=tournament.length),
+        worst_case=WorstCase.of(
+            jobs=jobs,
+            length=tournament.length,
+            limits={**TimeLimits().document(), **tournament.limits},
+        ),
+        backend_problem=_backend_problem(tournament) or _numpy_problem(tournament, places),
+    )
+
+
+def _backend_problem(tournament: Tournament) -> str:
+    found = backend_status(tournament.backend)
+    return "" if found.complete else backend_unavailable_message(found)
+
+
+def _numpy_problem(tournament: Tournament, places: list[Entrant]) -> str:
+    """Return an error message if a submission needs numpy and numpy is unavailable, or else "".
+
+    In the error case, also request a build of the numpy image.
+    """
+    if tournament.backend != Backend.WASM or not missing_numpy():
+        return ""
+    playing = [entrant.agent.pk for entrant in places if entrant.agent]
+    used = Agent.objects.filter(pk__in=playing, **{f"check_row__report__{HAD_NUMPY}": True})
+    team = used.order_by().values_list("team__name", flat=True).first()
+    if not team:
+        return ""
+    request_numpy()
+    return f"The submission of {team} needs numpy. {missing_numpy()}"

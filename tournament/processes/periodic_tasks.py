@@ -1,0 +1,64 @@
+"""Actions that the master runs at set times, such as starting tournaments and sending reminders.
+
+Due actions are found by querying the database, so the master catches up after downtime. Every
+action is idempotent.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from django.utils import timezone
+
+from tournament.classroom.series import services as series
+from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline import controls
+from tournament.pipeline.planning import extensions, start
+from tournament.results.notices import deadline_reminders
+
+log = logging.getLogger(__name__)
+
+INTERVAL = 5.0
+
+_ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...] = (
+    (series.due, series.create_due_tournaments),
+    (start.drafts_due_to_start, start.request_auto_start),
+    (extensions.unsettled_extensions, extensions.settle),
+    (deadline_reminders.due, deadline_reminders.remind),
+    (deadline_reminders.due_extensions, deadline_reminders.remind_of_extension),
+    (
+        lambda: Tournament.objects.filter(public_at__lte=timezone.now()),
+        lambda tournament: controls.set_visibility(tournament=tournament, actor=None),
+    ),
+)
+
+
+class PeriodicTasks:
+    """A task in the master's loop that runs the due actions every `INTERVAL` seconds."""
+
+    def __init__(self) -> None:
+        self._next = 0.0
+
+    def step(self) -> bool:
+        if time.monotonic() >= self._next:
+            self._next = time.monotonic() + INTERVAL
+            run_due_actions()
+        return False
+
+
+def run_due_actions() -> None:
+    """Run every scheduled action that is due.
+
+    An action that fails is logged and retried on the next call. It does not block other actions.
+    """
+    for find_due, action in _ACTIONS:
+        for row in find_due():
+            try:
+                action(row)
+            except Exception:
+                log.exception(
+                    "Scheduled action for %s %s failed and will be retried", row._meta.label, row.pk
+                )

@@ -1,0 +1,57 @@
+"""A thread in the background worker that resends abandoned and waiting work to the task queue.
+
+The thread also starts the build of the numpy image, which submissions may be waiting for.
+"""
+
+from __future__ import annotations
+
+import logging
+from threading import Event, Thread
+
+from django.db import connections
+
+from tournament.core.background import work
+from tournament.processes.sandbox_images import NumpyBuilder
+from tournament.web.stalls.background import record_sweep
+
+log = logging.getLogger(__name__)
+INTERVAL = 10.0
+"""Seconds between two sweeps."""
+
+
+def start_sweeper(stop: Event, numpy: NumpyBuilder) -> Thread:
+    """Start and return a thread that resends pending work until `stop` is set.
+
+    The first successful sweep covers all queued work. Later sweeps run every `INTERVAL` seconds and
+    cover only the work that is due.
+    """
+    thread = Thread(target=_sweep_until, args=(stop, numpy), name="sweeper", daemon=True)
+    thread.start()
+    return thread
+
+
+def _sweep_until(stop: Event, numpy: NumpyBuilder) -> None:
+    everything = True
+    while True:
+        try:
+            numpy.start_if_requested()
+        except Exception:
+            log.exception("Could not start building the numpy image; retrying in %.0f s", INTERVAL)
+        everything = not _sweep(everything) and everything
+        if stop.wait(INTERVAL):
+            return
+
+
+def _sweep(everything: bool) -> bool:
+    """Resend pending work once. Return False on failure, such as an unreachable database."""
+    try:
+        sent = work.sweep(everything=everything)
+        record_sweep()
+    except Exception:
+        log.exception("Could not scan for pending tasks; retrying in %.0f s", INTERVAL)
+        return False
+    finally:
+        connections.close_all()
+    if sent:
+        log.info("Sent pending or interrupted tasks to the background workers: %s", sent)
+    return True

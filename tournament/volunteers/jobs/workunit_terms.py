@@ -1,0 +1,130 @@
+"""The terms of a job's BOINC workunit: which hosts may compute it, and its resource limits."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.conf import settings
+from django.db.models import Avg, Exists, OuterRef
+from django.utils import timezone
+
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.pinned_runtime import image_for
+from pymw_bridge.boinc.states import Reach
+from pymw_bridge.boinc.tasks.submission import Terms
+from pymw_bridge.task import Task
+from tournament.domain.agents.models import Membership
+from tournament.domain.tournaments.deadlines import end_of
+from tournament.domain.tournaments.labels import STILL_PRIVATE, uses_external_project
+from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
+from tournament.domain.tournaments.states import JobState
+from tournament.domain.tournaments.time_estimates import DEFAULT_SECONDS_PER_MOVE, MATCHES_PER_JOB
+from tournament.volunteers.project import APPS
+
+MEMORY_BOUND = 1.0e9  # bytes for two sandboxed guests, the image's code and the volunteer app
+DISK_BOUND = 1.0e9
+MAX_OUTPUT_BYTES = 16_000_000
+MIN_ESTIMATE_SECONDS, MAX_ESTIMATE_SECONDS = 5.0, 3600.0
+DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
+
+
+def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
+    """Return the workunit terms for each task, in the same order. Takes four queries.
+
+    An item is None if only this server may compute the task.
+    """
+    jobs = _jobs([task.call.args[0]["job"] for task in tasks])
+    members = _members(jobs.values())
+    seconds = _mean_job_seconds({job.tournament for job in jobs.values()})
+    now = timezone.now()
+    return [
+        _terms(task.call.args[0], jobs.get(task.call.args[0]["job"]), members, seconds, now)
+        for task in tasks
+    ]
+
+
+def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
+    """Return the kind of hosts that may compute the tournament's jobs, or None for no hosts."""
+    if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
+        return None
+    if (tournament.computed_by == ComputedBy.PROJECT) is not uses_external_project():
+        # choosing the site's volunteers is not consent to an external project, or vice versa
+        return None
+    if tournament.computed_by == ComputedBy.DEADLINE:
+        closes = tournament.submissions_close_at
+        return Reach.VOLUNTEERS if closes is not None and end_of(closes) < now else Reach.TRUSTED
+    return Reach.TRUSTED if tournament.computed_by == ComputedBy.TRUSTED else Reach.VOLUNTEERS
+
+
+def _terms(
+    spec: dict[str, Any],
+    job: Job | None,
+    members: dict[int, set[int]],
+    seconds: dict[int, float],
+    now: datetime,
+) -> Terms | None:
+    reach = reach_of(job.tournament, now) if job is not None else None
+    if job is None or reach is None:
+        return None
+    if job.tournament.computed_by == ComputedBy.DEADLINE and vars(job)["too_early"]:
+        reach = Reach.TRUSTED
+    estimate = seconds.get(job.tournament_id) or _default_estimate(spec)
+    estimate = min(MAX_ESTIMATE_SECONDS, max(MIN_ESTIMATE_SECONDS, estimate))
+    excluded = _conflicted_users(job, members)
+    return Terms(
+        reach=reach,
+        excluded=tuple(sorted(excluded)),
+        delay_bound=max(settings.VOLUNTEER_DEADLINE, DEADLINE_FACTOR * estimate),
+        seconds_estimate=estimate,
+        memory_bound=MEMORY_BOUND,
+        disk_bound=DISK_BOUND,
+        max_output=MAX_OUTPUT_BYTES,
+        label=job.key,
+        batch=job.tournament.slug,
+        private=True,
+        image=image_for(spec["backend"], spec["engine_version"], spec["runtime"]),
+        wasmtime=spec["runtime"]["wasmtime"],
+        app_name=APPS[spec["engine_version"]],
+    )
+
+
+def _conflicted_users(job: Job, members: dict[int, set[int]]) -> set[int]:
+    """Return the IDs of the users whose hosts must not compute the job.
+
+    These are the members of both teams and the uploaders of both submissions.
+    """
+    entries = (job.first, job.second)
+    uploaders = (entry.agent.uploaded_by_id for entry in entries)
+    authors = {uploader for uploader in uploaders if uploader is not None}
+    return authors.union(*(members.get(entry.team_id, set()) for entry in entries))
+
+
+def _jobs(keys: Sequence[str]) -> dict[str, Job]:
+    early = Tournament.objects.filter(STILL_PRIVATE, pk=OuterRef("tournament"))
+    jobs = Job.objects.filter(key__in=keys).defer("spec").annotate(too_early=Exists(early))
+    return {
+        job.key: job for job in jobs.select_related("tournament", "first__agent", "second__agent")
+    }
+
+
+def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
+    """Return a dict from team ID to the user IDs of its members, for all teams in these jobs."""
+    teams = {team for job in jobs for team in (job.first.team_id, job.second.team_id)}
+    members: dict[int, set[int]] = {}
+    rows = Membership.objects.filter(team__in=teams).values_list("team", "user")
+    for team, user in rows:
+        members.setdefault(team, set()).add(user)
+    return members
+
+
+def _mean_job_seconds(tournaments: Collection[Tournament]) -> dict[int, float]:
+    """Return a dict from tournament ID to the mean duration of its jobs so far, in core-seconds."""
+    done = Job.objects.filter(tournament__in=tournaments, state=JobState.DONE)
+    means = done.order_by().values("tournament").annotate(mean=Avg("seconds"))
+    return {row["tournament"]: row["mean"] for row in means if row["mean"]}
+
+
+def _default_estimate(spec: dict[str, Any]) -> float:
+    return float(MATCHES_PER_JOB * spec["length"] * DEFAULT_SECONDS_PER_MOVE)

@@ -1,0 +1,71 @@
+"""Staff views that rename and merge teams, add members, choose leads and form random teams."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.template.defaultfilters import pluralize
+from django.views.decorators.http import require_POST
+
+from tournament.classroom.teams import assignment, membership
+from tournament.domain.agents.models import Membership, Team
+from tournament.domain.permissions import Resource
+from tournament.web.agents.forms import MemberForm, MergeForm, RandomTeamsForm, TeamForm
+from tournament.web.common.access import requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.flash_messages import flash_result, validated_data
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def add_member(request: HttpRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, slug=slug, is_baseline=False)
+    with flash_result(request, "Member added."):
+        person = validated_data(MemberForm(request.POST, team=team))["person"]
+        assignment.move(course=team.course, user=person.user, to=team)
+    return redirect(team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def rename(request: HttpRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, slug=slug)
+    with flash_result(request, "Team renamed. Its URL has not changed."):
+        membership.rename(team=team, **validated_data(TeamForm(request.POST)))
+    return redirect(team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def merge(request: HttpRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, slug=slug, is_baseline=False)
+    with flash_result(request, f"The members of {team} have been moved to this team."):
+        into = validated_data(MergeForm(request.POST, team=team))["into"]
+        assignment.merge(team=team, into=into)
+        team = into
+    return redirect(team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def make_lead(request: HttpRequest, pk: int) -> HttpResponse:
+    member = get_object_or_404(Membership, pk=pk, user__is_placeholder=False)
+    with flash_result(request, f"{member.user} is now the team lead."):
+        assignment.make_lead(member=member)
+    return redirect(member.team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def assign_randomly(request: HttpRequest) -> HttpResponse:
+    with flash_result(request):
+        count = len(
+            assignment.assign_randomly(
+                course=course_of(request), **validated_data(RandomTeamsForm(request.POST))
+            )
+        )
+        messages.success(
+            request, f"Students were randomly assigned to {count} new team{pluralize(count)}."
+        )
+    return redirect("agents:teams")
