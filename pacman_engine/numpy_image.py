@@ -16,8 +16,7 @@ from platformdirs import user_cache_path
 from pacman_engine.runtime import current_image, images_folder, recipe, store
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.build import Progress, ensure
-from pymw_bridge.interpreter.build_status import BuildStatus as Standing
-from pymw_bridge.interpreter.build_status import Phase, SharedBuild
+from pymw_bridge.interpreter.build_status import BuildStatus, Phase, SharedBuild
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.package_cache import PackageCache
 from pymw_bridge.interpreter.packages import numpy
@@ -34,6 +33,9 @@ __all__ = [
     "standing",
     "want",
 ]
+
+Standing = BuildStatus
+"""The released name of `BuildStatus`."""
 
 BUILD_NICENESS = 5
 """Added to the niceness of the build process.
@@ -65,12 +67,12 @@ def numpy_recipe() -> Recipe:
     return replace(recipe(), packages=numpy.key())
 
 
-def standing() -> Standing:
+def standing() -> BuildStatus:
     """Return the build status of the numpy image, including the reason for a failure."""
-    return _shared_build().status() if find() is None else Standing(Phase.READY)
+    return _shared_build().status() if find() is None else BuildStatus(Phase.READY)
 
 
-def want() -> Standing:
+def want() -> BuildStatus:
     """Request a build of the numpy image and return the resulting build status.
 
     Nothing is requested if the image exists, is being built or has failed to build. A background

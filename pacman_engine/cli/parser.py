@@ -338,9 +338,11 @@ def _add_lists(commands: Commands) -> None:
     text = (
         "List the built-in layouts, or check layout files. Exits with 1 if a layout is unplayable."
     )
-    parser = _command(commands, "layouts", text, _lazy("lists", "layouts"))
+    parser = _command(commands, "layouts", text, _lazy("list_commands", "layouts"))
     parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
-    parser = _command(commands, "teams", "List the built-in teams.", _lazy("lists", "teams"))
+    parser = _command(
+        commands, "teams", "List the built-in teams.", _lazy("list_commands", "teams")
+    )
     parser.add_argument(
         "what", nargs="?", choices=("list",), default="list", help="the default action"
     )

@@ -131,5 +131,5 @@ def _submit(task: Task, master: ProxyMaster) -> ProxyTask:
         task.call, priority=task.priority, timeout=task.timeout, key=task.key
     )
     if not isinstance(proxy, ProxyTask):
-        raise TypeError("the inner master must return Leg tasks")
+        raise TypeError("the inner master must return ProxyTask objects")
     return proxy

@@ -126,7 +126,7 @@ def test_the_installed_package_plays_a_match_and_a_tournament(wheel, bin, home, 
         "import django; django.setup(); from pathlib import Path\n"
         "from tournament.web.pages import student_package as kit\n"
         "Path('kit.whl').write_bytes(kit.packed())\n"
-        "from tournament.web.guide.loader import text; assert text('api').chapters"
+        "from tournament.web.guide.loader import load_page; assert load_page('api').chapters"
     )
     settings = {"DJANGO_SETTINGS_MODULE": "tournament.settings", **here}
     run(tmp_path, bin / "python", "-c", repacked, **settings)

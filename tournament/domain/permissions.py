@@ -134,10 +134,6 @@ def require(user: Person, resource: Resource, scope: Scope = None) -> None:
     raise PermissionDenied(f"{user} does not have access to {resource}")
 
 
-if TYPE_CHECKING:
-    pass
-
-
 @dataclass(frozen=True)
 class CourseAccess:
     """A user's role and team in one course.
@@ -155,7 +151,7 @@ def course_access(user: Person) -> dict[int, CourseAccess]:
 
     The result is cached on the user object, so it costs one query per request.
     """
-    found: dict[int, CourseAccess] | None = getattr(user, "_parts", None)
+    found: dict[int, CourseAccess] | None = getattr(user, "_course_access", None)
     if found is None:
         own = {"course": OuterRef("pk"), "user": user.pk or 0}
         courses = Course.objects.annotate(
@@ -163,5 +159,5 @@ def course_access(user: Person) -> dict[int, CourseAccess]:
             team=Subquery(Membership.objects.filter(**own).values("team")),
         )
         found = {one.pk: CourseAccess(one, one.role or "", one.team) for one in courses}
-        user._parts = found  # type: ignore[union-attr]
+        user._course_access = found  # type: ignore[union-attr]
     return found

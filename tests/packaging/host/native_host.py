@@ -75,7 +75,7 @@ def copy_machine_code(image: Image, folder: Path) -> Path:
 
 
 class Host:
-    """Runs the task in a slot folder natively. Mirrors `tests/pacman_engine/in_image/sandbox_runtime.py`."""
+    """Runs a slot folder's task natively, like `sandbox_runtime.py` in the engine's tests."""
 
     def __init__(self, slot: Path, image: Image) -> None:
         self._slot = slot

@@ -20,15 +20,15 @@ MODULES = {
     "test_containers": 17,
     "test_copies": 12,
     "test_distances": 9,
-    "test_every_name": 104,
+    "test_api_surface": 104,
     "test_golden_facts": 32,
     "test_grid": 9,
     "test_hooks": 14,
     "test_spelling": 19,
     "test_states": 21,
-    "test_moves_by_hand": 19,
-    "test_two_meanings": 30,
-    "test_order": 32,
+    "test_agent_rules": 19,
+    "test_name_collisions": 30,
+    "test_ordering_and_equality": 32,
 }
 
 SKIPPED_IN_GUEST = {

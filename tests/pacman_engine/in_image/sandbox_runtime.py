@@ -1,6 +1,6 @@
 """A Python sandbox runtime for tests that runs a whole job inside a runtime image.
 
-It implements the imports of `inside/world.wit`. The first guest runs the job program, which opens
+It implements the imports of `guest/world.wit`. The first guest runs the job program, which opens
 further guests for the teams.
 """
 

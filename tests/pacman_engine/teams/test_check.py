@@ -49,7 +49,7 @@ def test_files_that_are_lost_after_a_match_are_noted():
 @pytest.fixture
 def unhurried(monkeypatch):
     """Raise the check's wall-clock limits so that no step is cut short."""
-    for name in ("ENOUGH_MOVES", "MATCH_SECONDS", "CHECK_SECONDS"):
+    for name in ("FIRST_MOVES_SECONDS", "MATCH_SECONDS", "CHECK_SECONDS"):
         monkeypatch.setattr(check, name, 3600.0)
 
 

@@ -13,8 +13,8 @@ from pymw_bridge.interpreter.errors import ImageError
 BUILDER_PROGRAM = """
 import sys
 from pathlib import Path
-from pymw_bridge.interpreter.build_status import Announced
-with Announced(Path(sys.argv[1]), "thing", "key").working(None) as tell:
+from pymw_bridge.interpreter.build_status import SharedBuild
+with SharedBuild(Path(sys.argv[1]), "thing", "key").building(None) as tell:
     tell("step 1")
     print("begun", flush=True)
     sys.stdin.read()

@@ -92,7 +92,7 @@ def test_any_change_gives_another_key(monkeypatch):
 
 def test_the_guest_modules_and_constants_are_part_of_the_key():
     names = set(echo().files)
-    inside = {f"inside/{n}.py" for n in ("files", "opening", "threads", "locks", "machine")}
+    inside = {f"guest/{n}.py" for n in ("files", "open_files", "threads", "locks", "bootstrap")}
     assert {f"pymw_bridge/interpreter/{n}" for n in (*inside, "constants.py")} <= names
 
 
@@ -258,7 +258,7 @@ from importlib.util import module_from_spec, spec_from_loader
 sys.modules["wit_world"] = types.ModuleType("wit_world")
 from pacman_engine import in_image, runtime
 from pacman_engine.agent_api import importing
-stand_ins, ours = runtime._STAND_INS, ("pacman_engine", "pymw_bridge")
+stand_ins, ours = runtime._STUBS, ("pacman_engine", "pymw_bridge")
 for name in [n for n in sys.modules if n.partition(".")[0] in ours]:
     del sys.modules[name]
 for name, path in stand_ins.items():  # an image has them under these names
@@ -266,7 +266,7 @@ for name, path in stand_ins.items():  # an image has them under these names
     sys.modules[name] = module_from_spec(spec)
     spec.loader.exec_module(sys.modules[name])
 ENTRY = "pacman_engine.in_image.job_main"
-for name in [ENTRY, *in_image.IMPORTED_LATE, *importing.FLAT_NAMES.values()]:
+for name in [ENTRY, *in_image.LAZY_IMPORTS, *importing.FLAT_NAMES.values()]:
     importlib.import_module(name)
 for name, module in sys.modules.items():
     if name.partition(".")[0] in ours:

@@ -16,8 +16,8 @@ PROGRAM = """
 import resource, sys
 limit = getattr(resource, sys.argv[1])
 resource.setrlimit(limit, (2**36, resource.getrlimit(limit)[1]))
-from pymw_bridge.interpreter.wasm import missing_part
-print(missing_part())
+from pymw_bridge.interpreter.wasm import unavailable_reason
+print(unavailable_reason())
 """
 
 

@@ -37,7 +37,7 @@ def test_only_modules_for_local_child_processes_can_unpickle():
     """Only a short, fixed list of modules may import pickle."""
     allowed = {
         "call.py",  # only writes pickles
-        "here.py",  # only writes pickles
+        "in_process.py",  # only writes pickles
         "shipping/shipment.py",  # only writes pickles
         "child/bundle.py",
         "child/locks.py",  # only writes pickles
@@ -47,9 +47,9 @@ def test_only_modules_for_local_child_processes_can_unpickle():
         "child/wire.py",
         "local/fork_server.py",
         "local/pool.py",  # only writes pickles
-        "shipping/generators.py",  # only writes pickles
+        "shipping/rng_streams.py",  # only writes pickles
         "local/process.py",
-        "local/settle.py",
+        "local/outcome.py",
     }
     found = set()
     for path in PACKAGE.rglob("*.py"):

@@ -41,7 +41,7 @@ for module in list(sys.modules.values()):
         setup = getattr(thing, "_setup", None)
         if isinstance(setup, dict) and "random_key" in setup:
             print("key", setup["random_key"])
-guest = [thing for thing in gc.get_objects() if type(thing).__name__ == "Guest"]
+guest = [thing for thing in gc.get_objects() if type(thing).__name__ == "TeamServer"]
 for thing in guest:
     print("key", thing._setup["random_key"])
 print("seed", [t for t in gc.get_objects() if isinstance(t, dict) and "seed" in t])

@@ -12,7 +12,7 @@ from tournament.web.guide.hint_links import guide_link
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 SHOW = """async (hints) => {
   const script = document.querySelector("script[src*='js/play/']");
-  const { faultCard, toast } = await import(new URL("findings.js", script.src));
+  const { faultCard, toast } = await import(new URL("report.js", script.src));
   return hints.map((hint) => {
     const card = faultCard({ message: "Error", hint, traceback: [] }, () => {});
     const link = card.querySelector(".hint a");

@@ -7,8 +7,8 @@ audit event locks its tournament, job and actor.
 Within one table, rows are locked in ascending primary key order. A transaction may lock a row that
 it already holds again at any time.
 
-`tests/tournament/core/database/lock_order_checker.py` checks every transaction in the site's tests against
-this order.
+`tests/tournament/core/database/lock_order_checker.py` checks every transaction in the site's tests
+against this order.
 """
 
 from __future__ import annotations

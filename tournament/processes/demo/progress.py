@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from collections.abc import Callable
-from typing import TextIO
 
 from pacman_engine.cli.progress import Progress
 from tournament.domain.tournaments.models import Tournament
@@ -25,7 +25,7 @@ class Stuck(Exception):
     """Raised when the demo has made no progress for `STALL_TIMEOUT` seconds."""
 
 
-def wait_for_checks(site: SiteProcess, out: TextIO) -> None:
+def wait_for_checks(site: SiteProcess) -> None:
     """Wait until all of the demo's submissions have been checked."""
 
     def probe() -> tuple[float, str]:
@@ -33,10 +33,10 @@ def wait_for_checks(site: SiteProcess, out: TextIO) -> None:
         done = total - left
         return (done / total if total else 1.0), f"{done} of {total} submissions"
 
-    _watch(site, out, "Checks", probe)
+    _watch(site, "Checks", probe)
 
 
-def wait_for_matches(site: SiteProcess, out: TextIO, tournament: Tournament) -> None:
+def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
     """Wait until the tournament is finished."""
 
     def probe() -> tuple[float, str]:
@@ -47,10 +47,10 @@ def wait_for_matches(site: SiteProcess, out: TextIO, tournament: Tournament) -> 
             return 1.0, note
         return min(found.share, 0.999), f"{note}  {found.eta}".rstrip()
 
-    _watch(site, out, "Matches", probe)
+    _watch(site, "Matches", probe)
 
 
-def wait_for_gifs(site: SiteProcess, out: TextIO, tournament: Tournament) -> None:
+def wait_for_gifs(site: SiteProcess, tournament: Tournament) -> None:
     """Wait until all queued GIFs of the tournament have been rendered or have failed."""
 
     def probe() -> tuple[float, str]:
@@ -58,11 +58,12 @@ def wait_for_gifs(site: SiteProcess, out: TextIO, tournament: Tournament) -> Non
         share = found.finished / found.total if found.total else 1.0
         return share, f"{found.finished} of {found.total} GIFs"
 
-    _watch(site, out, "GIFs", probe)
+    _watch(site, "GIFs", probe)
 
 
-def _watch(site: SiteProcess, out: TextIO, label: str, probe: ProgressProbe) -> None:
-    bar = Progress(f"{label:<9}", 0, bar=True, log=out)
+def _watch(site: SiteProcess, label: str, probe: ProgressProbe) -> None:
+    # A command's `self.stdout` would end every redraw with a newline.
+    bar = Progress(f"{label:<9}", 0, bar=True, log=sys.stdout)
     best, last_progress_at = -1.0, time.monotonic()
     while True:
         share, note = probe()

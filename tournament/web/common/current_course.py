@@ -63,13 +63,13 @@ def current_access(request: HttpRequest) -> CourseAccess:
     """Return the user's role and team in the request's course. The result is cached on
     the request.
     """
-    if "_part" not in vars(request):
+    if "_course_access" not in vars(request):
         accesses = course_access(request.user)
         owner = _course_id_of_object(request) if len(accesses) > 1 else None
-        vars(request)["_part"] = (
+        vars(request)["_course_access"] = (
             accesses[owner] if owner else access_from_prefix(request) or _default_access(request)
         )
-    found: CourseAccess = vars(request)["_part"]
+    found: CourseAccess = vars(request)["_course_access"]
     return found
 
 

@@ -339,7 +339,7 @@ def test_a_missing_packages_folder_is_reported(monkeypatch, tmp_path):
     ("module", "name", "value", "expected"),
     [
         (bubblewrap, "find", None, "bubblewrap"),
-        (bubblewrap, "refusal", "no permission", "no permission"),
+        (bubblewrap, "probe_error", "no permission", "no permission"),
         (landlock, "version", 0, "Landlock"),
         (seccomp, "available", False, "seccomp"),
     ],

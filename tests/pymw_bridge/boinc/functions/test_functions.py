@@ -69,7 +69,7 @@ def test_an_error_comes_with_the_traceback_of_the_function_alone(run: Any) -> No
     assert (ran.error["type"], ran.error["message"]) == ("ZeroDivisionError", "division by zero")
     assert ran.error["traceback"].splitlines()[1] == '  File "/source/task.py", line 2, in f'
     assert "return 1 / x" in ran.error["traceback"]
-    assert "inside.py" not in ran.error["traceback"]
+    assert "guest.py" not in ran.error["traceback"]
 
 
 @pytest.mark.parametrize(

@@ -50,9 +50,9 @@ def test_an_rpc_makes_the_same_store_calls_at_any_workload(
         "assigned_to": 1,
         "wake": 1,
         "save_results": 2,
-        "judge_host": 1,
+        "record_outcomes": 1,
         "unsent": 1,
-        "takers": 1,
+        "recipients": 1,
         "input_files": 1,
         "save_host": 1,
     }

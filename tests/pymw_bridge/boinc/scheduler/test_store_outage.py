@@ -27,9 +27,9 @@ METHODS = (
     "save_results",
     "save_host",
     "input_files",
-    "takers",
+    "recipients",
     "wake",
-    "judge_host",
+    "record_outcomes",
     "assigned_to",
 )
 

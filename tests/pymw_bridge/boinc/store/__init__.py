@@ -6,5 +6,13 @@ import pytest
 
 # The suite consists of base classes in modules whose assertions pytest would not rewrite by
 # default.
-for _module in ("base", "hosts", "people", "queue", "reports", "transactions", "workunits"):
+for _module in (
+    "base",
+    "hosts",
+    "devices_and_apps",
+    "queue",
+    "reports",
+    "transactions",
+    "workunits",
+):
     pytest.register_assert_rewrite(f"tests.pymw_bridge.boinc.store.conformance.{_module}")

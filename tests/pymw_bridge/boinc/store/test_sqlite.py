@@ -120,7 +120,7 @@ QUERIES = {
     "assigned": lambda store: store.assigned_to(1),
     "named": lambda store: store.results_named(["w2_7_0", "w1_8_0"]),
     "by key": lambda store: store.workunits_by_key(["k2_7", "k1_8"]),
-    "takers": lambda store: store.recipients([5, 6, 7]),
+    "recipients": lambda store: store.recipients([5, 6, 7]),
     "public file": lambda store: store.public_file("nothing"),
 }
 LENGTHS = (1_000, 20_000)

@@ -74,7 +74,7 @@ def test_an_unreadable_output_is_rejected_but_not_marked_as_forged(examined, con
 
 
 def test_a_decompression_bomb_is_refused(examined):
-    (finding,) = examined(gzip.compress(b" " * 10_000_000), most_bytes=100_000)
+    (finding,) = examined(gzip.compress(b" " * 10_000_000), max_bytes=100_000)
     assert "100000 bytes" in finding.problem
 
 

@@ -327,7 +327,7 @@ def test_this_machine_has_all_layers():
     ("module", "name", "value", "said"),
     [
         (bubblewrap, "find", None, "bubblewrap"),
-        (bubblewrap, "refusal", "no permission", "namespaces.*no permission"),
+        (bubblewrap, "probe_error", "no permission", "namespaces.*no permission"),
         (landlock, "version", 0, "Landlock"),
         (seccomp, "available", False, "seccomp"),
     ],

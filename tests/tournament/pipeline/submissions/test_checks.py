@@ -88,9 +88,9 @@ def test_the_page_shows_each_step_while_the_check_runs(
 
     patch_check(monkeypatch, check_agent)
     work.run(KIND, agent.check_row.pk)
-    assert [
+    assert all(
         f"step-{state}" in page for state, page in zip(("running", "passed"), pages, strict=True)
-    ]
+    )
     assert all(f'data-live="/agents/{agent.pk}/report/"' in page for page in pages)
 
 

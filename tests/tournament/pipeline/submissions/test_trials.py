@@ -78,7 +78,7 @@ def played(monkeypatch: pytest.MonkeyPatch) -> list[str]:
         found.append(match_title(match))
         return {**match, "state": "played", "end": "length", "moves": 1200, "score": 5}
 
-    monkeypatch.setattr(pacman_engine.trial, "play", play)
+    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
     return found
 
 
@@ -194,7 +194,7 @@ def test_a_new_check_preempts_a_running_trial_match(
         watch(0.5)
         pytest.fail("the match went on")
 
-    monkeypatch.setattr(pacman_engine.trial, "play", play)
+    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert (trial.state, trial.attempt, trial.error) == ("queued", 0, "")
@@ -232,7 +232,7 @@ def test_a_server_error_in_a_trial_is_not_blamed_on_the_agent(
     def play(*args: Any, **options: Any) -> None:
         raise RuntimeError("a fault of ours")
 
-    monkeypatch.setattr(pacman_engine.trial, "play", play)
+    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
     for _ in range(work.MAX_FAILURES):
         work.run(KIND, trial.pk)
     page = client_of(bob).get(f"/agents/{trial.agent_id}/").text

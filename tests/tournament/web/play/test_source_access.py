@@ -103,7 +103,7 @@ def test_verifying_an_old_match_uses_both_the_current_and_its_own_image(
 ):
     assert plan(client_of(ada), match)["images"] == [current_image().sha256]
     monkeypatch.setattr(
-        match_verification.selectors, "images", lambda: {"plain": "new", "numpy": ""}
+        match_verification.public_sources, "image_digests", lambda: {"plain": "new", "numpy": ""}
     )
     assert plan(client_of(ada), match)["images"] == ["new", current_image().sha256]
 

@@ -97,13 +97,13 @@ class Command(BaseCommand):
         if created:
             self._write(report.format_logins(created))
         entrants.ensure_entrants(names)
-        progress.wait_for_checks(site, self.stdout)
+        progress.wait_for_checks(site)
         self._write(report.format_check_results(entrants.demo_agents()))
         tournament = demo_tournament.ensure_started(
             again=options["again"], length=options["length"]
         )
-        progress.wait_for_matches(site, self.stdout, tournament)
-        progress.wait_for_gifs(site, self.stdout, tournament)
+        progress.wait_for_matches(site, tournament)
+        progress.wait_for_gifs(site, tournament)
         self._show(tournament)
 
     def _show_finished(self) -> bool:
