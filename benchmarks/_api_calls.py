@@ -161,9 +161,9 @@ def move_used_look_agents() -> Call:
 
 
 def look_agents() -> Call:
-    """Return a call that reads the agent positions of a state whose parts already exist.
+    """Return a call that reads the agent positions of a state whose agents were already accessed.
 
-    The original engine has the same cost, because its states are always fully built.
+    The original Berkeley engine has the same cost, because it does not build its states lazily.
     """
     state = used()
     return lambda: _agents(state)

@@ -48,7 +48,7 @@ def _team(first: type[Any], second: type[Any]) -> Any:
 
 
 def _playing(team: Any) -> Call:
-    """Return a call that plays an `SharedRngGame` of `team` against itself.
+    """Return a call that plays a full game of `team` against itself, without a referee.
 
     The call raises AssertionError if the game ends early.
     """

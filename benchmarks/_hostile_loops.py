@@ -1,4 +1,8 @@
-"""Endless loops that a hostile agent could run, and their CPU cost per reference second of fuel."""
+"""Endless loops that a hostile agent could run, and the real CPU time that they cost.
+
+The sandbox charges agents in fuel, a count of WebAssembly instructions. A reference second is 10^10
+units of fuel.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,7 @@ from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
 MAX_COST_RATIO = 4.0
-"""The most CPU seconds that one reference second of fuel may cost the host system."""
+"""Maximum real CPU seconds per reference second (10^10 instructions) charged to an agent."""
 
 _BOARD = """\
 %%%%%%%%%%
@@ -110,8 +114,8 @@ C_CALLS = {
     "nothing": ("", "pass"),
 }
 _SHUFFLED = "keys = list(data)\nrandom.Random(1).shuffle(keys)\nget = data.__getitem__"
-# Every step of these loops misses the CPU cache. Python outside the sandbox misses it too, and
-# takes half as long. The cost depends on the hardware, so these loops have no target.
+# Every step of these loops misses the CPU cache. The same loops miss it outside the sandbox too,
+# where they take half as long. The cost depends on the hardware, so these loops have no target.
 UNCACHED = {
     "looking up numbers": (
         f"data = {{n * 7919 % 9999991: n for n in range(500_000)}}\n{_SHUFFLED}",
@@ -152,7 +156,7 @@ ARRAYS = {
 
 @dataclass(frozen=True)
 class Cost:
-    """The cost of a loop, in reference seconds of fuel and in CPU seconds of its thread."""
+    """A loop's cost in reference seconds (10^10 instructions each) and in real CPU seconds."""
 
     reference: float
     processor: float
@@ -164,7 +168,7 @@ class Cost:
 
 
 def cost_of(loop: tuple[str, str], seconds: float, image: Image | None = None) -> Cost:
-    """Run a loop in a new sandboxed guest until it has used `seconds` reference seconds of fuel."""
+    """Run a loop in a new sandbox until it has used `seconds` reference seconds of instructions."""
     return in_guest_thread(lambda: _cost(loop, seconds, image or current_image()))
 
 

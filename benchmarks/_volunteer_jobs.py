@@ -1,4 +1,7 @@
-"""Helpers that write a job into a BOINC slot folder and play it in different sandbox runtimes."""
+"""Helpers that write a job into a folder, as a BOINC client would, and play it.
+
+The job can be played in the Python, C or browser implementation of the sandbox.
+"""
 
 from __future__ import annotations
 
@@ -15,9 +18,7 @@ from pymw_bridge.boinc.task_documents import TASK_NAME, WorkunitDocument, read_o
 def write_job(
     slot: Path, names: Sequence[str], layouts: Sequence[str], secret: str
 ) -> dict[str, Any]:
-    """Write the task file and the archives of two built-in teams into `slot`. Return
-    the job spec.
-    """
+    """Write a job between two built-in teams into the folder `slot`, and return the job's spec."""
     teams = []
     for file, name in zip(("red.zip", "blue.zip"), names, strict=True):
         archive = builtin_team(name)
@@ -33,15 +34,16 @@ def write_job(
 
 
 def play_in_python(slot: Path, spec: dict[str, Any]) -> list[dict[str, Any]]:
-    """Play the job with the server's Python runtime and return its matches, with timings zeroed."""
+    """Play the job in the server's Python sandbox and return its matches, with timings zeroed."""
     with chdir(slot):
         return _matches(play_job(spec))
 
 
 def play_in_host(host: Any) -> list[dict[str, Any]]:
-    """Play the job on a `Host` from `tests/packaging/host/` and return its matches.
+    """Play the job in the C or browser sandbox and return its matches.
 
-    The timings are set to zero, so that results can be compared.
+    `host` is a `Host` from `tests/packaging/host/`. The timings are set to zero, so that results
+    can be compared.
     """
     status, output = host.run()
     assert status == "done", output

@@ -32,12 +32,13 @@ STUDENT_IMPORTS = "captureAgents, capture, game, util, distanceCalculator, basel
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """One comparison with the original engine.
+    """One timing comparison between this engine and the original Berkeley engine.
 
-    `original` lists the `QUOTIENT` keys whose costs add up to the original's time. `prepare`
-    returns the function to time, which is called `times` times per round. `shared_work` prepares
-    work that is the same in both engines; it is measured on this machine and added to the
-    original's time.
+    - `original` lists the keys of `_original_engine.QUOTIENT` whose costs add up to the original's
+      time.
+    - `prepare` returns the function to time, which is called `times` times per round.
+    - `shared_work` returns a function for work that is the same in both engines. That work is
+      measured on this machine and added to the original's time.
     """
 
     name: str
@@ -147,7 +148,7 @@ GAMES = [
 
 
 def run() -> Iterable[dict[str, Any]]:
-    """Measure all relative speeds, then the re-simulation rate and the import time."""
+    """Measure the speed-ups over the original engine, the replay speed and the import time."""
     reference = original()
     rows = [ratio(case, reference) for case in (*CALLS, *GAMES)]
     return [*rows, *(compare_with_plain(*row) for row in PLAIN), resimulation(), import_time()]

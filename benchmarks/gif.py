@@ -48,7 +48,7 @@ def _cold_seconds(replay: Replay) -> float:
 
 
 def run() -> list[dict[str, Any]]:
-    """Measure the longest render time and the largest GIF of three 1200-move matches on 32x16."""
+    """Render three 1200-move matches on 32x16 layouts, and report the worst time and size."""
     matches = [random_walk_match("nightgarden", seed) for seed in range(ROUNDS)]
     gifs = [(_cold_seconds(replay), len(render_gif(replay))) for replay in matches]
     seconds, size = (max(column) for column in zip(*gifs, strict=True))

@@ -1,10 +1,10 @@
-"""Benchmark that checks whether two lab machines play twice as many matches as one.
+"""Benchmark that checks whether two worker machines play twice as many matches as one.
 
     python -m benchmarks lab
 
-Each lab machine is simulated by a Celery worker with one process, connected to a temporary Redis.
-Everything runs on this machine, so the benchmark needs two free cores. The workers already have the
-runtime image and its compiled code.
+Each machine (a PC in a university's computer lab, for example) is simulated by a Celery worker with
+one process, connected to a temporary Redis. Everything runs on this machine, so the benchmark needs
+two free cores. The workers already have the sandbox's runtime image and its compiled code.
 """
 
 from __future__ import annotations

@@ -4,7 +4,8 @@
 
 The first run has one finished tournament, and the second has `TERM_NIGHTS` of them. Both also have
 a half-played tournament, and all tournaments have `TERM_TEAMS` teams. A page's CPU time is reported
-as a multiple of the guide page's. No page may get slower as the history grows.
+as a multiple of the time for the documentation page `/guide/`. The slowdown between the two runs
+must stay within `MAX_GROWTH`, or `MAX_GROWTH_OF_LISTS` for pages that list past tournaments.
 """
 
 from __future__ import annotations
@@ -23,11 +24,15 @@ ROOT = Path(__file__).resolve().parents[1]
 TEAMS = os.environ.get("TERM_TEAMS", "60")
 NIGHTS = os.environ.get("TERM_NIGHTS", "61")
 MAX_GROWTH = 2.0
-"""Maximum slowdown of a page over a term. It allows for paginated lists filling their
-first page.
+"""Maximum factor by which a page may get slower between one tournament and a whole term.
+
+Some growth is expected, because paginated lists fill up their first page.
 """
 MAX_GROWTH_OF_LISTS = {"tournaments": 8.0, "My team": 4.0, "a team": 4.0, "notices": 4.0}
-"""Higher limits for pages that list up to a full page of past tournaments instead of one."""
+"""Higher slowdown limits for the pages that list past tournaments, by page name.
+
+These lists grow from one row to a full page during a term.
+"""
 
 
 def run() -> Iterator[dict[str, Any]]:
@@ -39,17 +44,21 @@ def run() -> Iterator[dict[str, Any]]:
 
 
 def _cost(nights: str) -> dict[str, float]:
-    """Return each page's CPU time relative to the guide page, after `nights` tournaments."""
+    """Return each page's CPU time as a multiple of `/guide/`'s, after `nights` tournaments."""
     with fresh_site() as python:
         python("-m", "benchmarks.load.page_costs", "fill", TEAMS, nights)
-        python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")  # stores the totals
+        # Migrating also stores the totals that the generated tournaments lack.
+        python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")
         costs: dict[str, float] = json.loads(python("-m", "benchmarks.load.page_costs", "pages"))
         return costs
 
 
 @contextmanager
 def fresh_site() -> Iterator[Callable[..., str]]:
-    """Create an empty site, and yield a function that runs Python for it and returns the output."""
+    """Create an empty temporary site, and yield a function that runs Python against it.
+
+    The function takes command-line arguments and returns the standard output.
+    """
     with tempfile.TemporaryDirectory() as folder:
         environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
         environment |= {"VAR_DIR": folder, "LOG_LEVEL": "error"}

@@ -1,9 +1,10 @@
-"""Benchmark of full matches in runtime images with and without `interpreter/fastpaths`.
+"""Benchmark of full matches with and without the interpreter's fast paths.
 
     python -m benchmarks quicker
 
-Each team plays against itself, alternating between the two images. Two of the teams are written in
-a typical student style. One searches with positions stored in lists, and the other tracks its
+The fast paths are in `pymw_bridge/interpreter/fastpaths`. Each team plays against itself,
+alternating between a runtime image with them and one without. Two of the teams are written in a
+typical student style. One searches with positions stored in lists, and the other tracks its
 opponents with a probability distribution and a particle filter.
 """
 

@@ -1,9 +1,10 @@
-"""Benchmark of the accuracy of ratings and comparisons, and of the cost of ratings and practice.
+"""Benchmark of the accuracy of team ratings and of comparisons between two submissions.
 
     python -m benchmarks ratings
 
-It simulates `RATING_TERMS` terms with 60 teams and `TERM_NIGHTS` tournaments each, and the same
-number of terms with a single tournament.
+It simulates `RATING_TERMS` academic terms with 60 teams and `TERM_NIGHTS` tournaments each, and the
+same number of terms with a single tournament. It also measures the CPU time of computing ratings,
+and how much practice matches slow down a tournament.
 """
 
 from __future__ import annotations

@@ -117,7 +117,7 @@ def _load(team: Team) -> None:
 
 
 def _guest_start() -> Measurement:
-    """Measure the time to start and close a guest when the runtime image is already loaded."""
+    """Measure the time to start and close a sandbox when the runtime image is already loaded."""
     image = current_image()
 
     def open_and_close() -> None:

@@ -1,9 +1,9 @@
-"""Benchmark of the CPU time that one reference second of fuel costs in each worst-case loop.
+"""Benchmark of the real CPU time that worst-case loops cost in the sandbox.
 
     python -m benchmarks sandbox_costs
 
-Agents are charged only in fuel, so no loop may cost the host system much more than it costs the
-agent.
+Agents are charged only for the instructions that they execute, in reference seconds of 10^10
+instructions. No loop may cost much more CPU time than the agent is charged.
 """
 
 from __future__ import annotations

@@ -4,9 +4,9 @@
 
 Simulated clients use the real protocol over HTTP against `manage.py web`, which runs one process
 per core on a temporary MariaDB. They upload outputs of realistic size, report results and request
-up to `WANTED` new ones at a time. No master runs, so validation queues up and is measured
-separately at the end. Clients, server and database share one machine, and their CPU times are
-reported separately.
+up to `WANTED` new ones at a time. Nothing validates the results during the load, so validation is
+measured separately at the end. Clients, server and database share one machine, and their CPU times
+are reported separately.
 
 `LOAD_HOSTS`, `LOAD_WORKUNITS` and `LOAD_SECONDS` (the length of one measurement window) change the
 size of the test.
@@ -40,7 +40,7 @@ VALIDATED = 60  # workunits in the validation test
 
 MIN_RESULT_RATE = 100  # results per second, both sent and reported
 MAX_P99 = 500  # milliseconds
-MAX_CPU_GROWTH = 1.25  # of a request's CPU time, from the short queue to the long one
+MAX_CPU_GROWTH = 1.25  # factor by which a request's CPU time may grow with the long queue
 MAX_MEMORY_GROWTH = 10  # megabytes of growth from the peak test to the end
 
 Measurement = dict[str, Any]
@@ -127,7 +127,7 @@ class _Load:
     def _measured(self, measure: Callable[[], dict[str, Any]]) -> dict[str, Any]:
         """Run `measure` and add the CPU seconds of the web server and database to its statistics.
 
-        Raises RuntimeError if any visit failed.
+        Raises RuntimeError if any simulated client's request failed.
         """
         web, store = self._site.cpu_seconds(), self._store.cpu_seconds()
         stats = measure()

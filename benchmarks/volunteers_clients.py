@@ -1,4 +1,4 @@
-"""Benchmark of real BOINC clients on this machine against the `multicore` interface.
+"""Benchmark that compares real BOINC clients with the server's own `multicore` process pool.
 
     python -m benchmarks volunteers_clients
 
@@ -6,11 +6,11 @@ The site runs as with `manage.py up`, on a temporary MariaDB. Debian's BOINC cli
 machine, with one core each.
 
 The first part times each step until a new volunteer's first result is acknowledged. It is repeated
-for a computer that already has the compiled runtime image.
+for a computer that already has the sandbox's runtime image compiled.
 
-The second part measures matches per minute for several numbers of clients. Their hosts have the
-compiled image and are trusted, so each match is played once. After each run, the same tournament is
-played with `multicore`.
+The second part measures matches per minute for several numbers of clients. These clients have the
+compiled image. They are also marked as trusted, so each match is played only once. After each run,
+the same tournament is played with `multicore`.
 
 Set `CLIENTS="1 4"` to choose the numbers of clients. The CPU seconds do not depend on other load on
 the machine.
@@ -81,7 +81,7 @@ def _parse_counts(text: str) -> list[int]:
 def _first_results(worker: Path, code: Path) -> Iterator[Measurement]:
     """Time the first result of a new computer, and of one that has the compiled runtime image.
 
-    The code that the first computer compiles is copied to `code`.
+    The machine code that the first computer compiles is copied to the folder `code`.
     """
     with _Site(worker, rounds=1) as bench:
         bench.site.start_tournament(LENGTH, "volunteers")
@@ -145,8 +145,8 @@ class _Site:
         return self._stack.enter_context(RealClient(self._folder / name))
 
     def attach(self, client: RealClient, key: str, code: Path) -> None:
-        """Attach a client to the project, and give it the compiled images in `code` if
-        they exist.
+        """Attach a BOINC client to the project, with any compiled runtime images in the folder
+        `code`.
         """
         client.attach(self.site.project, key)
         folder = project_folder(client, self.site.project)
@@ -176,7 +176,7 @@ class _Site:
         return rate, computers / self._matches, site / self._matches
 
     def by_multicore(self) -> tuple[float, float]:
-        """Play the same tournament with the `multicore` interface.
+        """Play a tournament on the server's own cores, with the `multicore` PyMW interface.
 
         Return the matches per minute and the CPU seconds per match.
         """

@@ -29,7 +29,8 @@ check() {
     tests "quick tests" worksteal "$python_only and not slow" --durations=5 --durations-min=3
 }
 
-# Hundreds of processes import the same modules, and jailed processes cannot cache bytecode.
+# Compile the bytecode once, because hundreds of processes import the same modules and sandboxed
+# processes cannot cache it.
 unset PYTHONDONTWRITEBYTECODE
 $bin/python -m compileall -q -x '/(agents|starters)/' pacman_engine pymw_bridge
 case $1 in

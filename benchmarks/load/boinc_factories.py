@@ -1,8 +1,8 @@
-"""Database rows for the load test: volunteers' hosts and queued workunits.
+"""Database rows for the BOINC load test: volunteers' hosts and queued workunits.
 
-Like a real new workunit, each one lists four input files (the task, two archives and the image) and
-has two unsent results. The files themselves do not exist, because the simulated clients download
-nothing.
+Each workunit looks like a real new one. It has two unsent results and lists four input files: the
+task, two team archives and the runtime image. The files themselves do not exist, because the
+simulated clients download nothing.
 """
 
 from __future__ import annotations
@@ -67,9 +67,7 @@ def _create_volunteers(number: int) -> list[User]:
 
 
 def add_workunits(number: int) -> None:
-    """Add `number` workunits to the queue, in batches of `BATCH` as when real tasks are
-    submitted.
-    """
+    """Queue `number` workunits, inserting `BATCH` at a time as the real task submission does."""
     store, first = DjangoStore(), models.Workunit.objects.count()
     for start in range(first, first + number, BATCH):
         batch = range(start, min(start + BATCH, first + number))

@@ -1,7 +1,7 @@
-"""Script that measures the CPU time of the site's pages relative to the guide page.
+"""Script that measures the CPU time of the site's pages, relative to the page `/guide/`.
 
-python -m benchmarks.load.page_costs fill TEAMS NIGHTS    fills the configured site with a term
-python -m benchmarks.load.page_costs pages                prints the ratio for every page
+python -m benchmarks.load.page_costs fill TEAMS NIGHTS  creates a term of nightly tournaments
+python -m benchmarks.load.page_costs pages              prints the ratio for every page
 """
 
 from __future__ import annotations
@@ -83,9 +83,7 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
 
 
 def ratio(who: str, url: str) -> float:
-    """Return the page's median CPU time divided by the guide page's, requesting them
-    alternately.
-    """
+    """Return the median CPU time of `url` divided by that of `/guide/`, requested alternately."""
     from django.conf import settings
     from django.test import Client
 

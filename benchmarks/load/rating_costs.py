@@ -1,4 +1,6 @@
-"""The measurements of the `ratings` benchmark that need a site, run against an empty one."""
+"""The measurements of the `ratings` benchmark that need a database. They start from an
+empty site.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +56,7 @@ def rating() -> Measurements:
 
 
 def practice() -> Measurements:
-    """Measure how much a practice comparison that occupies all cores slows a real tournament."""
+    """Measure how much a tournament slows down while practice matches occupy all cores."""
     from pacman_engine.layout import load_layout
     from tests.tournament.factories import add_agent
     from tests.tournament.pipeline.real_tournament import make_builtin_teams, started_tournament

@@ -22,8 +22,10 @@ class Kind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Sample:
-    """One completed request: its monotonic start and end times, and results reported
-    and received.
+    """One completed request, with its start and end on the monotonic clock.
+
+    `reported` and `sent` are the numbers of BOINC results that the client reported and that the
+    server sent.
     """
 
     kind: Kind
@@ -51,9 +53,11 @@ class Samples:
         self.errors = [*self.errors, why][:_MAX_ERRORS]
 
     def summary(self, windows: int) -> dict[str, Any]:
-        """Return the result rates in `windows` equal time windows, and rates and latencies by kind.
+        """Return the throughput and latency statistics of the recorded requests.
 
-        Rates are per second, and latencies are in milliseconds.
+        The rates of sent and reported results are given for each of `windows` equal time windows.
+        Request rates and latencies are given by type of request. Rates are per second, and
+        latencies are in milliseconds.
         """
         length = (self.ended - self.began) / windows
         parts = [self._window(number, length) for number in range(windows)]
@@ -79,10 +83,7 @@ class Samples:
 
 
 def percentile(values: Sequence[float], share: float) -> float:
-    """Return the smallest value that is at least as large as the fraction `share` of all values.
-
-    Return 0.0 if there are no values.
-    """
+    """Return the percentile of `values` at the fraction `share` (0.99 for p99), or 0.0 if empty."""
     ordered = sorted(values)
     index = max(0, min(len(ordered) - 1, round(share * len(ordered)) - 1))
     return ordered[index] if ordered else 0.0

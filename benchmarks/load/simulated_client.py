@@ -126,7 +126,10 @@ class SimulatedClient:
 
 
 def trusted_key() -> str:
-    """Return the recorded client's code-signing public key, which the test project must use."""
+    """Return the code-signing public key that the simulated clients trust.
+
+    The key comes from the recorded real request, and the project under test must use it.
+    """
     found = _KEY.search(_recording())
     if found is None:
         raise ValueError(f"{RECORDING.name} has no <code_sign_key>")

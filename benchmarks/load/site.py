@@ -27,11 +27,11 @@ _POLL_INTERVAL = 0.05
 
 
 class MeasuredSite:
-    """Context manager for `manage.py web` on a fresh database. It stops all its processes on exit.
+    """Context manager for a site with a fresh database, served by `manage.py web`.
 
-    `database` is a `DATABASE_URL`, or "" for SQLite in `folder`. `WEB_PROCESSES` sets the number of
-    server processes. With a database URL it defaults to one per core, as the documentation advises
-    for many hosts.
+    All its processes are stopped on exit. `database` is a `DATABASE_URL`, or "" for SQLite in
+    `folder`. `WEB_PROCESSES` sets the number of server processes. With a database URL it defaults
+    to one per core, as the documentation advises for sites with many volunteers.
     """
 
     def __init__(self, folder: Path, database: str = "") -> None:
@@ -162,11 +162,11 @@ class Generator:
         self._process.communicate()
 
     def closed(self, **order: float) -> dict[str, Any]:
-        """Run `Traffic.closed` in the generator process and return its statistics."""
+        """Run clients as fast as the server replies (`Traffic.closed`), and return statistics."""
         return self._measure({"loop": "closed", **order})
 
     def open(self, **order: float) -> dict[str, Any]:
-        """Run `Traffic.open` in the generator process and return its statistics."""
+        """Run clients at a fixed average rate (`Traffic.open`), and return statistics."""
         return self._measure({"loop": "open", **order})
 
     def _measure(self, options: Mapping[str, Any]) -> dict[str, Any]:

@@ -44,7 +44,10 @@ COPIED: tuple[type[Model], ...] = (Entry, Job, Match, Fault, Gif)
 
 @transaction.atomic
 def create_teams_and_users(teams: int) -> None:
-    """Create `teams` teams and their users. `PLAYER` leads the first; `STAFF` is an instructor."""
+    """Create `teams` teams with one user each, and an instructor named `STAFF`.
+
+    The first team's user is named `PLAYER`.
+    """
     created = factories.make_teams(teams)
     Check.objects.bulk_create(Check(agent=agent, state="done") for agent in Agent.objects.all())
     player = User.objects.create_user(PLAYER, "player@example.org", "!")
@@ -126,14 +129,12 @@ def _add_faults(tournament: Tournament) -> None:
 
 
 def _highest_key(model: type[Model]) -> int:
-    """Return the model's highest primary key, which is the key offset between tournament copies."""
+    """Return the model's highest primary key, which is the key offset for copying its rows."""
     return int(model._default_manager.order_by("-pk").values_list("pk", flat=True)[0])
 
 
 def _copy(first: Tournament, night: Tournament, copy: int, steps: dict[Any, int]) -> None:
-    """Copy the rows of all `COPIED` models from the tournament `first` to the
-    tournament `night`.
-    """
+    """Copy the rows of all `COPIED` models from tournament `first` to tournament `night`."""
     offsets = {model: step * copy for model, step in steps.items()}
     offsets[Tournament] = night.pk - first.pk
     with transaction.atomic(), connection.cursor() as cursor:
@@ -154,7 +155,10 @@ def _copy(first: Tournament, night: Tournament, copy: int, steps: dict[Any, int]
 def _column(
     field: Any, offsets: dict[Any, int], first: Tournament, night: Tournament
 ) -> tuple[str, str, list[str | datetime | None]]:
-    """Return a column's quoted name, the SQL expression for its copy, and the SQL parameters."""
+    """Return the SQL that copies one column from tournament `first` to tournament `night`.
+
+    The result is the quoted column name, the expression for the new value, and its parameters.
+    """
     name = _quote(field.column)
     if field.primary_key:
         return name, f"{name} + {offsets[field.model]}", []

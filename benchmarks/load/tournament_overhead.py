@@ -104,7 +104,7 @@ def _uploads() -> Measurements:
     from tournament.pipeline.submissions.uploads import add_version
 
     archive = find_team("greedy")
-    # teams that are not entered, or the tournament's start would wait for their checks
+    # Upload for teams outside the tournament, whose start would otherwise wait for the checks.
     teams = iter(Team.objects.all()[200:])
 
     def upload() -> float:

@@ -1,5 +1,7 @@
-"""Traffic patterns for simulated clients: as fast as possible (closed loop) or at a set rate (open
-loop).
+"""Traffic patterns for the simulated BOINC clients of the load test.
+
+In a closed loop, clients call as fast as the server replies. In an open loop, they call at a set
+rate.
 
 A visit is one client's sequence of requests over a single connection. The client uploads the
 outputs of all its jobs, then makes one scheduler RPC that reports them and requests more.
@@ -31,9 +33,10 @@ class Traffic:
         self._wanted = wanted
 
     async def closed(self, *, side_by_side: int, seconds: float = 0.0, visits: int = 0) -> Samples:
-        """Run a closed loop: keep `side_by_side` visits in progress at all times.
+        """Run a closed loop, which keeps `side_by_side` clients talking to the server at all times.
 
-        Stop when `visits` visits have started or, if `visits` is 0, after `seconds`.
+        A visit is one client's uploads and scheduler request. Stop when `visits` visits have
+        started or, if `visits` is 0, after `seconds`.
         """
         samples = Samples(began=monotonic())
         remaining = iter(range(visits)) if visits else None
@@ -48,10 +51,11 @@ class Traffic:
         return samples
 
     async def open(self, *, rate: float, seconds: float, seed: int = 1) -> Samples:
-        """Run an open loop: start `rate` visits per second on average, without waiting for replies.
+        """Run an open loop, which starts `rate` client visits per second without waiting for
+        replies.
 
-        The start times are random. The latency of a visit's first request is counted from its
-        scheduled start.
+        A visit is one client's uploads and scheduler request. The start times are random, so `rate`
+        is an average. The latency of a visit's first request is counted from its scheduled start.
         """
         rng = random.Random(seed)
         samples = Samples(began=monotonic())
@@ -70,9 +74,9 @@ class Traffic:
             await self._visit(samples, monotonic())
 
     async def _visit(self, samples: Samples, due: float) -> None:
-        """Run one visit of the next idle client, timed from `due`.
+        """Send the next idle client's uploads and scheduler request, and add timings to `samples`.
 
-        Record a failure without raising.
+        The first request is timed from `due`. A failure is recorded in `samples` instead of raised.
         """
         if not self._idle:
             samples.fail("every client is still waiting for an answer")

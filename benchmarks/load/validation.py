@@ -27,10 +27,11 @@ WARM_UP = 4
 
 
 def measure(spec: dict[str, Any], number: int, *, now: float) -> dict[str, Any]:
-    """Validate `number` workunits and return the count of valid `results`, `seconds` and `cpu`.
+    """Validate `number` BOINC workunits and return a dict of statistics.
 
-    `cpu` is the CPU seconds of the daemon and the validator process. Raises RuntimeError if too few
-    workunits have both results, or if one of them gets no canonical result.
+    `results` is the number of valid results, `seconds` is the elapsed time, and `cpu` is the CPU
+    seconds of the daemon and the validator process. Raises RuntimeError if too few workunits have
+    both results, or if a workunit gets no canonical result.
     """
     first, chosen = _pick_workunits(WARM_UP + number, spec)
     checker = Validator()

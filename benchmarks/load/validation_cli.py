@@ -1,10 +1,11 @@
-"""Script that times the validation of reported results, whose real outputs are re-simulated.
+"""Script that times how fast the server validates the results that BOINC clients reported.
 
     python -m benchmarks.load.validation_cli SPEC WORKUNITS
 
-SPEC is a JSON file with the spec of the job that produced all the outputs. The script picks
-WORKUNITS workunits whose two results have been reported. It runs the BOINC daemon until each has a
-canonical result, and prints statistics as JSON. All other workunits are postponed.
+The outputs are real, and validation re-simulates their matches. SPEC is a JSON file with the spec
+of the job that produced all the outputs. The script picks WORKUNITS workunits whose two results
+have been reported. It runs the BOINC daemon until each has a canonical result, and prints
+statistics as JSON. All other workunits are postponed.
 """
 
 from __future__ import annotations

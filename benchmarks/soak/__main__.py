@@ -2,8 +2,9 @@
 
     python -m benchmarks.soak [GAMES] [FIRST_SEED]
 
-Every game is played by the engine core and by the agent API in step. Their states are compared
-after every move, and the replay is verified at the end. The exit code is 1 if anything differs.
+Every move is applied both to the engine's internal `State` and to the `GameState` that agents see.
+The two are compared after every move, and the replay is verified at the end. The exit code is 1 if
+anything differs.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""One soak test game, played by the engine core and the agent API in step and then verified."""
+"""One random game of the soak test, which compares the engine with the agent API.
+
+Every move is applied both to the engine's internal `State` and to the `GameState` that agents see.
+The replay is verified at the end.
+"""
 
 from __future__ import annotations
 
@@ -96,7 +100,10 @@ def events_of(core: State) -> Iterator[str]:
 
 
 def _problems(core: State, facade: GameState, agent: int, seed: str, move: int) -> Iterator[str]:
-    """Yield a message for each broken game invariant and each difference between core and API."""
+    """Yield a message for each broken game invariant and each mismatch of `core` and `facade`.
+
+    `core` is the engine's internal state, and `facade` is the same position in the agent API.
+    """
     if sum(carried_and_returned(core)) + core.food.bit_count() != core.layout.total_food:
         yield "food was lost or created"
     if any(core.layout.is_wall(player.x, player.y) for player in core.agents):
@@ -127,7 +134,7 @@ def _food_cells(layout: Layout, food: int) -> tuple[Cell, ...]:
 
 
 def core_snapshot(core: State) -> Any:
-    """Return the contents of a core state, in the same form that `api_snapshot` returns."""
+    """Return the contents of the engine's internal state, in the same form as `api_snapshot`."""
     agents = []
     for player in core.agents:
         kind = float if player.is_float else int
@@ -155,9 +162,9 @@ def core_snapshot(core: State) -> Any:
 def api_snapshot(facade: GameState, copy: GameState | None = None) -> Any:
     """Return everything that an agent can read from a `GameState`, in a comparable form.
 
-    If `copy` is given, the data is read from the copy so that `facade` stays unaccessed. The
-    game-over flag and the score change always come from `facade`, because copies drop them, as in
-    the original engine.
+    A `GameState` builds its parts on first access. If `copy` is given, the data is read from the
+    copy, so that those parts of `facade` stay unbuilt. The game-over flag and the score change
+    always come from `facade`, because copies drop them, as in the original Berkeley engine.
     """
     data = (copy or facade).data
     agents = [

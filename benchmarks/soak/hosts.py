@@ -2,8 +2,8 @@
 
     python -m benchmarks.soak.hosts [MATCHES] [BROWSER...]
 
-Moves, fuel, output and digests must be identical in the Python, C and browser runtimes. The exit
-code is 1 if anything differs.
+Moves, fuel (instruction counts), output and replay digests must be identical in the Python, C and
+browser runtimes. The exit code is 1 if anything differs.
 """
 
 from __future__ import annotations

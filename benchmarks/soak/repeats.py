@@ -40,10 +40,10 @@ PAIRS = [
 
 
 class PlayedMatch(NamedTuple):
-    """The outcome of one match, with a digest of its moves, fuel and output.
+    """The outcome of one match, with a hash of its moves, instruction counts and output.
 
-    `process` is the ID of the process that played it, and `megabytes` is that process's resident
-    memory afterwards.
+    `process` is the ID of the process that played the match, and `megabytes` is that process's
+    resident memory afterwards.
     """
 
     pair: int
@@ -101,9 +101,9 @@ def differing(matches: list[PlayedMatch]) -> list[str]:
 
 
 def growth(matches: list[PlayedMatch]) -> float:
-    """Return the largest memory growth of a process in megabytes.
+    """Return the largest memory growth of any process in megabytes.
 
-    Growth is measured from the end of the process's first full round to its last match.
+    Growth is measured up to the process's last match. Its first `len(PAIRS)` matches are a warm-up.
     """
     by_process: dict[int, list[float]] = {}
     for match in matches:

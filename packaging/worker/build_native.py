@@ -1,7 +1,8 @@
-"""Build the volunteer app for all supported platforms. Run this script on Linux.
+"""Build the app that volunteers' BOINC clients run, for all platforms. Run this script on Linux.
 
-The app is a small program plus wasmtime's library. The same sources and pinned releases give the
-same bytes. `boinc_release` signs and publishes the folder as a whole.
+The app is a small C program plus wasmtime's library. The build is reproducible: the same sources
+and pinned downloads give the same bytes. `manage.py boinc_release` signs and publishes the output
+folder.
 """
 
 from __future__ import annotations
@@ -40,7 +41,9 @@ FLAGS = ("-std=c11", "-O2", "-Wall", "-Wextra", "-Werror", "-s")
 
 @dataclass(frozen=True)
 class System:
-    """A target platform: its zig target, and the platform tag and SHA-256 of its wasmtime wheel."""
+    """A build target: the Zig target triple, and the platform tag and SHA-256 of
+    wasmtime's wheel.
+    """
 
     target: str
     tag: str

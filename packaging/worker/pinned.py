@@ -28,7 +28,7 @@ class CannotGet(Exception):
 
 
 def compiler() -> Path:
-    """Return the path of zig, which cross-compiles C on Linux. Download it if necessary."""
+    """Return the path of the Zig compiler, which cross-compiles C. Download it if necessary."""
     folder = CACHE / f"zig-{ZIG}"
     if not folder.exists():
         print(f"Downloading the compiler (zig {ZIG})", flush=True)

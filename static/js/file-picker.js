@@ -66,8 +66,8 @@ async function walk(entry, folder, junk, found) {
 
 // Return the entries of `files` ({ path, text }) that need to be uploaded.
 //
-// The folders of development tools are left out. So are documents, media and programs, unless a string in the
-// Python code ends with their file extension. The server would discard the same files.
+// The folders of development tools are left out. Documents, media and programs are also left out, unless a
+// string in the Python code ends with their file extension. The server would discard the same files.
 async function filterNeeded(files, { junk, forPeople }) {
   const candidates = files.filter(({ path }) => !path.split("/").some((part) => junk.includes(part)));
   const code = (await Promise.all(candidates.filter(({ path }) => path.endsWith(".py")).map((file) => file.text()))).join("\n").toLowerCase();

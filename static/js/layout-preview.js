@@ -36,4 +36,5 @@ text.addEventListener("input", () => {
   timer = setTimeout(updatePreview, DEBOUNCE_MS);
 });
 file.addEventListener("change", () => { if (file.files.length) updatePreview(); });
-if (text.value && !preview.querySelector("svg")) updatePreview(); // The browser restored the form's text.
+// The browser restored the form's text, so show a preview of it.
+if (text.value && !preview.querySelector("svg")) updatePreview();

@@ -3,5 +3,5 @@ const form = document.querySelector("form[data-two]");
 form?.addEventListener("change", () => {
   if (form.querySelectorAll(":checked").length === 2) form.submit();
 });
-// Clear the checkboxes when the user navigates back from the comparison.
+// Clear the checkboxes when the user navigates back from the page that compares the two selected items.
 window.addEventListener("pageshow", () => form?.reset());

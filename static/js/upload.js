@@ -71,7 +71,8 @@ function prepare(form) {
     } catch (error) {
       if (!(error instanceof UnreadableError)) throw error;
       showStatus(error.message);
-      input.value = ""; // Otherwise some browsers fire no event when the same file is selected again.
+      // Clear the input, or some browsers fire no event when the same file is selected again.
+      input.value = "";
       name.textContent = "";
     }
     setBusy(false);

@@ -19,7 +19,7 @@ const value = (name) => {
 };
 const roundRobins = (teams) => (value("rounds") * teams * (teams - 1)) / 2;
 
-/** Return [number of teams, number of baselines] for the selected entrants. */
+/** Return [number of teams, number of built-in baseline teams] for the selected entrants. */
 function countEntrants() {
   const [kind] = checkedValues("field");
   if (kind !== "chosen") return [Number(box.dataset.teams), kind === "all" ? Number(box.dataset.baselines) : checkedValues("baselines").length];

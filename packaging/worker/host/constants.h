@@ -25,7 +25,10 @@
 #define WASM_STACK 67108864
 #define THREAD_STACK 268435456
 
-/* A call times out after WALL_FACTOR times its reference time, plus WALL_SPARE seconds. */
+/*
+ * A call into the sandbox times out after WALL_FACTOR times its budget in reference seconds
+ * (10^10 instructions each), plus WALL_SPARE seconds.
+ */
 #if !defined(WALL_FACTOR) /* tests override both */
 #define WALL_FACTOR 30
 #define WALL_SPARE 60

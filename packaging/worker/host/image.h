@@ -1,6 +1,6 @@
 /*
- * Runtime images: WebAssembly components that are compiled to machine code once and then
- * cached.
+ * Runtime images: WebAssembly builds of CPython and the game engine, which are compiled to
+ * machine code once and then cached.
  */
 #pragma once
 #include "wasmtime.h"

@@ -1,6 +1,6 @@
 /*
- * The host functions that every guest imports: clocks, randomness and output. Their results
- * depend only on the fuel used and on the seed.
+ * The host functions that every sandboxed guest imports: clocks, randomness and output. Their
+ * results depend only on the fuel (instructions) used and on the random seed.
  */
 #include "digest.h"
 #include "guest.h"
@@ -18,8 +18,8 @@ wt_val text_value(const char *text) {
 static wt_val number(uint64_t n) { return (wt_val){.kind = WT_U64, .of.u64 = n}; }
 
 /*
- * Return the reference time in nanoseconds since the guest was created. The job program gets
- * the real monotonic clock instead.
+ * Return the nanoseconds on the guest's virtual clock, which is derived from the fuel used
+ * since the guest was created. The job program gets the real monotonic clock instead.
  */
 static uint64_t now(guest *self) {
     charge(self, self->limits.host_call);

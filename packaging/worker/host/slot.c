@@ -34,8 +34,8 @@ static double number(const char *text, const char *name, double fallback) {
 }
 
 /*
- * The volunteer's project preferences may contain elements with the same names as those that
- * are read below.
+ * Remove the volunteer's project preferences from the XML. They may contain elements with the
+ * same names as the elements that this app reads.
  */
 static void strip_project_preferences(char *text) {
     static const char end[] = "</project_preferences>";

@@ -48,7 +48,7 @@ static bool is_complete(const char *path) {
     return read_all && end <= (uint64_t)status.st_size;
 }
 #else
-/* The system checks this itself. */
+/* On other systems, the loader itself rejects a truncated library. */
 static bool is_complete(const char *path) { return path != NULL; }
 #endif
 

@@ -215,7 +215,8 @@ static PSID boinc_admins_group(void) {
     char name[MAX_COMPUTERNAME_LENGTH + sizeof "\\boinc_admins"], domain[256];
     DWORD length = sizeof name, size = sizeof group, capacity = sizeof domain;
     SID_NAME_USE kind;
-    if (!GetComputerNameA(name, &length)) return NULL; /* else the whole domain is queried */
+    /* Without the computer's name as a prefix, the look-up would query the whole domain. */
+    if (!GetComputerNameA(name, &length)) return NULL;
     strcat(name, "\\boinc_admins");
     return LookupAccountNameA(NULL, name, group, &size, domain, &capacity, &kind) ? group : NULL;
 }

@@ -4,8 +4,8 @@
 #include <stdint.h>
 
 /*
- * Binary data crosses the guest boundary as a UTF-8 string in which each byte is one character
- * up to U+00FF.
+ * Binary data is passed into and out of the sandbox as a UTF-8 string in which each byte is one
+ * character up to U+00FF.
  */
 size_t latin_size(const uint8_t *bytes, size_t count); /* size of the encoded string */
 void latin_encode(const uint8_t *bytes, size_t count, char *text);

@@ -1,6 +1,6 @@
 /*
- * Wall-clock watchdog for guest calls. It is only a safety net: on a healthy computer, a call
- * runs out of fuel long before the watchdog fires.
+ * Wall-clock watchdog for calls into the sandbox. It is only a safety net: on a healthy
+ * computer, a call uses up its fuel (instruction budget) long before the watchdog fires.
  */
 #pragma once
 #include <stdbool.h>

@@ -1,5 +1,5 @@
-// Reading and writing of the WebAssembly binary format, and conversion between bytes and the Latin-1 strings
-// in which bytes are passed to and from a guest.
+// Readers and writers for the WebAssembly binary format. Also converts between bytes and the Latin-1 strings
+// that carry binary data into and out of the sandbox.
 const decoder = new TextDecoder();
 
 export const unsupportedImage = (detail) => new Error(`unsupported runtime image: ${detail}`);

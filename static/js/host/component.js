@@ -1,5 +1,5 @@
-// Links the core modules of a WebAssembly component. Only the parts of the component model that runtime
-// images use are supported.
+// Links the core modules of a WebAssembly component. Only the parts of the component model that the runtime
+// images (WebAssembly builds of CPython and the game engine) use are supported.
 //
 // A component is a list of steps, such as creating a core instance, aliasing an export or wrapping a
 // function. Type definitions are skipped, because host functions declare their own signatures (see abi.js).
@@ -9,7 +9,8 @@ import { Reader, unsupportedImage, sections } from "./bytes.js";
 const CORE_SORTS = { 0: "func", 1: "table", 2: "memory", 3: "global", 0x10: "type", 0x11: "module", 0x12: "instance" };
 const COMPONENT_SORTS = { 1: "function", 2: "value", 3: "kind", 4: "component", 5: "part" };
 const OPTIONS = { 3: "memory", 4: "realloc", 5: "after" };
-// IDs of the sections with names, types, and components that only ran during the image build.
+// IDs of the sections that linking does not need: names, types, and nested components that ran only while the
+// runtime image was built.
 const SKIPPED_SECTIONS = [0, 3, 4, 7];
 
 function readSort(reader) {

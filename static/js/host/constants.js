@@ -18,6 +18,7 @@ export const MEMORY = 268435456;
 export const KEPT = 65536;
 export const ENVIRONMENT = [["HOME", "/home"], ["TMPDIR", "/tmp"], ["TZ", "UTC"], ["LANG", "C.UTF-8"]];
 
-// A call times out after WALL_FACTOR times its fuel budget in reference seconds, plus WALL_SPARE seconds.
+// A call into the sandbox times out after WALL_FACTOR times its budget in reference seconds, plus WALL_SPARE
+// seconds. A reference second is FUEL_PER_SECOND WebAssembly instructions.
 export const WALL_FACTOR = 30;
 export const WALL_SPARE = 60;

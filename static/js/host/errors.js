@@ -1,5 +1,5 @@
-// Errors that prevent this browser from producing a result. None of them is caused by the guest. Each message
-// includes advice for the user.
+// Errors that prevent this browser from running the sandbox or finishing a job. The sandboxed code is never
+// at fault for these errors. Each message includes advice for the user.
 import { hasStacks } from "./rewrite/stacks.js";
 
 const MESSAGES = {

@@ -1,5 +1,6 @@
-// Sandboxed guests. A guest is an instance of a runtime image with its own memory. Each call passes a request
-// string and a fuel budget, which limits the number of instructions.
+// Sandboxed guests. A guest is one instance of a runtime image (CPython and the game engine, compiled to
+// WebAssembly) with its own memory. Each call passes a request string and a fuel budget, which limits the
+// number of instructions.
 import { andThen } from "./abi.js";
 import { instantiate } from "./component.js";
 import { BIRTH_FUEL, KEPT, TICK } from "./constants.js";
@@ -34,8 +35,8 @@ export class Guest {
   budget = BIRTH_FUEL; // Fuel budget of the current call.
   outputs = [];
 
-  // `limits` contains the memory limit and the fields of the Python class `Metering`. `extraImports` contains
-  // additional host functions.
+  // `limits` contains the memory limit, and the fuel costs and size limits of host calls (the fields of the
+  // Python class `Metering`). `extraImports` contains additional host functions.
   constructor(image, seed, limits, extraImports = {}) {
     const maximum = Math.floor(limits.memory / PAGE_SIZE);
     this.fuel = new WebAssembly.Global({ value: "i64", mutable: true }, BIRTH_FUEL);
@@ -67,7 +68,8 @@ export class Guest {
     }
   }
 
-  // Shut the guest down and describe the error. Only traps and refused requests are blamed on the guest.
+  // Shut the guest down and return a description of `error`. The guest is at fault only if it trapped or made
+  // a request that is not allowed.
   terminate(error) {
     this.entryPoint = null;
     const exhausted = this.pages.value ? exhaustedResource(error) : "memory";
@@ -87,7 +89,8 @@ export class Guest {
     this.fuel.value = left > 0n ? left : 0n;
   }
 
-  // Return the guest's clock, which is the fuel used since its creation, in nanoseconds of reference time.
+  // Return the guest's virtual clock in nanoseconds. The clock is derived from the fuel (instruction count)
+  // that the guest has used since its creation.
   now() {
     return (this.used + this.budget - this.left) / TICK;
   }

@@ -1,9 +1,9 @@
-// Loads runtime images, from which guests are created. An image is rewritten once per browser and compiled
-// once per page.
+// Loads runtime images, the WebAssembly builds of CPython and the game engine in which agents run. An image
+// is rewritten to count its instructions (see rewrite/) once per browser, and is compiled once per page.
 import { SandboxError } from "./errors.js";
 import { WorkerClient } from "./worker-client.js";
 
-const MAX_ATTEMPTS = 40; // Applies while the server is too busy to send the image.
+const MAX_ATTEMPTS = 40; // Download attempts while the server is too busy to send the image.
 // A tiny module that tests for extended constant expressions, the newest WebAssembly feature that images
 // need:
 //     (global i32 (i32.add (i32.const 0) (i32.const 0)))

@@ -1,5 +1,5 @@
-// The only host functions that a guest can call: clocks, random numbers and output. Their results depend only
-// on the guest's fuel use and seed.
+// The only host functions that a sandboxed guest can call: clocks, random numbers and output. Their results
+// depend only on the guest's fuel use (instruction count) and its random seed.
 import { isLatin, latin } from "./bytes.js";
 import { ENVIRONMENT, EPOCH, RESOLUTION, TICK, WASI } from "./constants.js";
 import { shake128 } from "./shake128.js";

@@ -1,8 +1,8 @@
-// Web Worker that downloads, rewrites, caches and compiles a runtime image. The memory that this needs is
-// freed when the Worker is terminated.
+// Web Worker that downloads, rewrites, caches and compiles a runtime image, the WebAssembly build of CPython
+// and the game engine. Terminating the Worker frees the memory that these steps needed.
 //
-// The Worker receives { sha256 }. It posts { share } with the downloaded fraction, and finally either { image
-// } or the error as { trouble, words }.
+// The Worker receives `{ sha256 }`. It posts `{ share }` with the downloaded fraction. Its last message is
+// either `{ image }` or `{ trouble, words }`, which are an error kind and an error message.
 import { Store } from "../indexed-db.js";
 import { hex } from "./bytes.js";
 import { unpackImage } from "./rewrite/image.js";
@@ -12,7 +12,7 @@ import { SandboxError } from "./errors.js";
 
 // Digest of bytes.js and rewrite/, which a test checks. The digest is part of the cache key, so images that
 // another version of the rewriter produced are not used.
-const MAKE = "22ab37e9";
+const MAKE = "b5827dfd";
 const MAX_CACHED_IMAGES = 3;
 const STALL_TIMEOUT_MS = 60000; // Abort a download after this many milliseconds without data.
 const ERROR_KINDS = { 404: "replaced", 503: "crowded" };

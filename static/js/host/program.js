@@ -1,12 +1,13 @@
-// Runs the main program of a runtime image, and provides the host functions through which that program starts
-// further guests. The Python counterpart is pymw_bridge/interpreter/nested/wasm.py.
+// Runs the main program of a runtime image, which is the sandboxed code that plays a job's matches. Also
+// provides the host functions through which that program starts further sandboxed guests for the teams. The
+// Python counterpart is pymw_bridge/interpreter/nested/wasm.py.
 //
 // A `slot` describes one run:
-// - images: the available images. The first one contains the program.
+// - images: the available runtime images. The first one contains the program.
 // - files: the input files, as bytes by name.
 // - progress(fraction): called when the program reports progress.
 // - saved(text): called when the program saves a checkpoint.
-// - calling(fuel): called with the fuel budget before each call to a guest.
+// - calling(fuel): called with the fuel (instruction) budget before each call to a guest.
 import { andThen } from "./abi.js";
 import { isLatin, latin, unlatin } from "./bytes.js";
 import { HOST_CALL, MEMORY, RANDOM_BYTE, RANDOM_LIMIT, TEXT_BYTE, TEXT_LIMIT, WASMTIME } from "./constants.js";
@@ -81,13 +82,15 @@ export function programImports(slot) {
     "file-read": [["text"], "text", (name) => (Object.hasOwn(slot.files, name) ? `ok\n${latin(slot.files[name])}` : "no")],
     "job-progress": [["f64"], "", (fraction) => slot.progress?.(fraction)],
     "checkpoint-save": [["text"], "", (text) => slot.saved?.(text)],
-    "checkpoint-load": [[], "text", () => ""], // Never resumes: an interrupted job is sent to another host.
+    // Always empty, because a browser never resumes a job. An interrupted job goes to another computer.
+    "checkpoint-load": [[], "text", () => ""],
   };
 }
 
-// Run the program with `request`, and return its reply as { word, rest }: the first line, which is the
-// status, and the remaining text. Return { trouble, words }, an error kind and a message, if there is no
-// valid reply.
+// Run the program with `request`, and return its reply as { word, rest }. `word` is the status on the first
+// line, and `rest` is the remaining text.
+//
+// If there is no valid reply, return { trouble, words }, which are an error kind and an error message.
 export async function runProgram(slot, request) {
   const program = new Program(slot.images[0], unlatin("program"), PROGRAM_LIMITS, programImports(slot));
   const { reply, trap, message, exhausted } = await program.call(MAX_FUEL, request);

@@ -1,4 +1,5 @@
-// Runs the main program of a runtime image in a Web Worker. A wall-clock timeout backs up the fuel limit.
+// Runs the main program of a runtime image (CPython and the game engine in WebAssembly) in a Web Worker. The
+// fuel limit on instructions normally stops runaway code, and a wall-clock timeout is the fallback.
 import { WALL_SPARE } from "./constants.js";
 import { clearImageCache, loadImage } from "./images.js";
 import { SandboxError } from "./errors.js";
@@ -18,7 +19,7 @@ export function preloadWorker() {
 
 const rejectOnAbort = (signal) => new Promise((resolve, reject) => { signal?.addEventListener("abort", () => reject(signal.reason)); });
 
-// Run a program and return its reply as { word, rest }.
+// Run a program and return its reply as { word, rest }, which are the status line and the remaining text.
 //
 // `slot` is { images, request, files }, as described in program.js, except that `images` contains SHA-256
 // digests. `loading(fraction)` is called while the images are downloaded. Throws SandboxError, or the abort

@@ -1,4 +1,4 @@
-// SHAKE128, the source of all random numbers in a guest. Each 64-bit word is stored as two 32-bit array
+// SHAKE128, the source of all random numbers in the sandbox. Each 64-bit word is stored as two 32-bit array
 // elements.
 const RATE = 168;
 

@@ -1,5 +1,6 @@
-// Translates traps into wasmtime's wording, because each browser engine words them differently. The image's
-// main program reads this text to decide who caused the trap (see pymw_bridge/interpreter/traps.py).
+// Translates WebAssembly trap messages into wasmtime's wording, because each browser words them differently.
+// The Python code that runs the match reads this text to decide whether the team caused the trap (see
+// pymw_bridge/interpreter/traps.py).
 const NO_FUNCTION = /null function|call to null|null table entry|signature that does not match/;
 // Patterns for WebAssembly frames in the stack traces of Chromium, Firefox and Safari.
 const FRAME_PATTERNS = [

@@ -1,5 +1,5 @@
-// Compares the open draft with another version on the Play page. Contains the setup dialog and the result
-// card.
+// Compares the draft in the Play page's editor with another version of the team's code. Contains the setup
+// dialog and the result card.
 import { element } from "../viewer/elements.js";
 import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";

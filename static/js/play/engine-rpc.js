@@ -1,5 +1,5 @@
-// Sends requests to the game engine inside a runtime image (pacman_engine/in_image/browser_api.py), and
-// downloads the files that these requests need.
+// Sends requests to the game engine that runs in the browser's WebAssembly sandbox
+// (pacman_engine/in_image/browser_api.py), and downloads the files that these requests need.
 import { run } from "../host/run.js";
 import { SandboxError } from "../host/errors.js";
 

@@ -62,7 +62,7 @@ function decodeFile(path, bytes) {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
     if (!path.endsWith(".py")) return new Blob([bytes]);
-    // A source file that is not UTF-8 at this point declares a Western encoding. Convert it to UTF-8.
+    // This Python file is not UTF-8, so it declares a Western encoding. Convert the file to UTF-8.
     const declared = /(coding[:=][ \t]*)([-\w.]+)/;
     const encoding = /15|latin.?9/i.test(declared.exec(latin(bytes))?.[2]) ? "iso-8859-15" : "windows-1252";
     return new TextDecoder(encoding).decode(bytes).replace(declared, "$1utf-8");

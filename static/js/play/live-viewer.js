@@ -4,8 +4,8 @@ import { element } from "../viewer/elements.js";
 import { Film } from "../viewer/playback.js";
 import { Player } from "../viewer/player.js";
 
-// Return the pixels to keep visible above the board. They hold the outcome and, when the board is next to the
-// editor, the page header.
+// Return the height in pixels to keep visible above the board. That space holds the match's outcome and, when
+// the board is next to the editor, the page header.
 const above = () => (window.matchMedia("(min-width: 1000px)").matches ? 200 : 52);
 
 export class LiveViewer {

@@ -1,4 +1,5 @@
-// Entry point of the Play page. Connects the buttons to their tasks, and runs one task at a time.
+// Entry point of the Play page, on which students edit and run their code in the browser. Connects the
+// buttons to their tasks, and runs one task at a time.
 import { loadImage } from "../host/images.js";
 import { preloadWorker } from "../host/run.js";
 import { pickFiles, uploadLimits, buildUpload, handleDrops } from "../file-picker.js";

@@ -1,8 +1,8 @@
-// Dialog that submits a draft without leaving the Play page.
+// Dialog that submits a draft of the team's code without leaving the Play page.
 //
-// The dialog requests the My team page, and the server first asks for whatever is missing: an account or a
-// team. The dialog shows the elements marked with data-step from each response, so that these forms do not
-// have to be duplicated.
+// The dialog fetches the "My team" page. If the user has no account or no team yet, the server responds with
+// the form to create one. The dialog shows the elements marked with data-step from each response, so that
+// these forms do not have to be duplicated.
 import { postFile } from "../post-file.js";
 import { zipOf } from "./game.js";
 

@@ -1,4 +1,4 @@
-// The drafts of the Play page, which are stored in the browser.
+// Drafts: the versions of a team's code that were written on the Play page and are stored in the browser.
 //
 // A draft is immutable once it has been run, or if it was not created in this tab. Editing such a draft
 // creates a new one, so two tabs never overwrite each other's changes.

@@ -1,7 +1,8 @@
 // Draws the agents on the board, and animates their movement from cell to cell.
 import { appearanceOf, sprite } from "./sprites.js";
 
-// Duration of the animation of one step, in moves. An agent keeps gliding while the other agents move.
+// Duration of the animation of one step, measured in moves of the match. An agent keeps gliding to its next
+// cell while the other agents take their turns.
 export const GLIDE_MOVES = 4;
 // [x offset, y offset, scale] for each agent in a cell, indexed by the number of agents in that cell.
 const CELL_OFFSETS = [

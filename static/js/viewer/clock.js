@@ -4,8 +4,8 @@ import { GLIDE_MOVES } from "./agents.js";
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4, 8, 16];
 const MOVES_PER_SECOND = 12;
-// Maximum time that one tick advances. A hidden or busy page does not catch up on the rest, so no move is
-// skipped at speeds up to 1x.
+// Maximum time by which one tick advances the playback. Time that a hidden or busy page loses beyond this
+// limit is dropped, so no move is skipped at speeds up to 1x.
 const MAX_TICK_MS = 1000 / MOVES_PER_SECOND;
 
 export class Clock {

@@ -80,8 +80,8 @@ const KEYS = {
   f: (player) => player.toggleFullscreen(),
 };
 
-// Selectors, by key, of the elements in which the key keeps its normal function: buttons, form fields and
-// scrollable text.
+// Maps a key to a selector for the elements in which that key is not a shortcut and keeps its normal
+// function: buttons, form fields and scrollable text.
 const NATIVE_KEY_TARGETS = { " ": "button, select, summary, input", default: "select, input, pre" };
 
 // Return the focus to the viewer after the user clicks a button or picks a speed with the mouse, so that the

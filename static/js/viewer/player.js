@@ -55,7 +55,8 @@ export class Player {
     for (const part of [this.stage, this.deck]) observer.observe(part);
     const fit = () => this.fit();
     window.addEventListener("resize", fit);
-    this.close = () => { // For pages that remove the player but stay open.
+    // Release the player's resources. Call this if the player is removed from a page that stays open.
+    this.close = () => {
       this.clock.pause();
       observer.disconnect();
       window.removeEventListener("resize", fit);

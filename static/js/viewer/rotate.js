@@ -1,4 +1,4 @@
-// Rotates a playback by 90 degrees for portrait screens, so that the red side is at the bottom.
+// Rotates the board of a match by 90 degrees for portrait screens, so that the red side is at the bottom.
 const ROTATED_DIRECTIONS = { N: "W", W: "S", S: "E", E: "N" };
 
 export function rotatePlayback(playback) {

@@ -4,7 +4,8 @@ import { element } from "./elements.js";
 import { formatSentence } from "./summary.js";
 
 const ANNOUNCE_INTERVAL_MS = 4000; // Minimum time between two announcements during playback.
-const SETTLE_DELAY_MS = 400; // A paused match is announced after this long without a move.
+// When the match is paused, its state is announced after this long without a move.
+const SETTLE_DELAY_MS = 400;
 
 let boards = 0;
 

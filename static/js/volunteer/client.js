@@ -5,7 +5,9 @@ import { Job } from "./job.js";
 import { sendRequest, sleep, backoffSeconds } from "./http.js";
 import { ABORTED, ABORTED_BY_PROJECT, DONE, readReply, schedulerRequest } from "./protocol.js";
 
-const MAX_POLL_SECONDS = 30; // Keeps the interval short, because a tab has no button to update the project.
+// The poll interval is kept short, because a tab has no Update button with which the volunteer could contact
+// the scheduler sooner.
+const MAX_POLL_SECONDS = 30;
 const UNREACHABLE = "Cannot reach the site. Computing will resume automatically when the connection is back.";
 const INVALID_KEY = "This tab’s account key is no longer valid. Click “Start computing” to get a new one.";
 
@@ -13,7 +15,7 @@ export class Client {
   jobs = [];
   message = "";
   stopping = new AbortController();
-  // Aborted to trigger an early scheduler request when there is something to report.
+  // This AbortController is aborted to trigger an early scheduler request when there is something to report.
   wakeUp = new AbortController();
 
   // `account` is { key, platform, scheduler, person }. The client records the volunteer's contribution in

@@ -1,5 +1,5 @@
-// One BOINC result in a browser tab. A job downloads its inputs, runs the main program of its runtime image
-// and uploads the output.
+// One job (a "result" in BOINC's terms) that a volunteer's browser tab computes. A job downloads its inputs,
+// runs in the WebAssembly sandbox and uploads its output.
 import { unlatin } from "../host/bytes.js";
 import { run } from "../host/run.js";
 import { SandboxError } from "../host/errors.js";
@@ -8,7 +8,8 @@ import { md5 } from "./md5.js";
 import { ABORTED_BY_PROJECT, DONE, FAILED, readUploadReply, uploadRequest } from "./protocol.js";
 
 const TASK = "task", IMAGE = "image"; // File names from pymw_bridge/boinc/task_documents.py.
-const MAX_STEP_SECONDS = 60; // A longer gap between progress reports is assumed to be sleep mode.
+// A longer gap between progress reports is assumed to mean that the computer was asleep.
+const MAX_STEP_SECONDS = 60;
 
 export class Job {
   isStarted = false;

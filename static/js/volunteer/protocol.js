@@ -29,7 +29,8 @@ export function schedulerRequest({ key, platform, host, computer, cores, wanted,
       dont_send_work: Number(isLeaving), cpu_req_secs: Math.min(wanted, 1), cpu_req_instances: wanted,
       host_info: {
         host_cpid: host.cpid, domain_name: computer.name, os_name: computer.system, p_ncpus: cores,
-        m_nbytes: computer.memory, d_free: computer.memory, // A tab keeps its files in memory.
+        // A tab keeps its files in memory, so its memory is also reported as its free disk space.
+        m_nbytes: computer.memory, d_free: computer.memory,
       },
       result: jobs.filter(({ outcome }) => outcome).map(resultReport),
       other_results: { other_result: unfinished.map(({ name }) => ({ name })) },
