@@ -1,4 +1,7 @@
-"""A per-process cache for values that browsers poll for, invalidated by a version."""
+"""A per-process cache for values that browsers poll for.
+
+Each value is stored with a version, and is recomputed when the caller passes a different version.
+"""
 
 from __future__ import annotations
 

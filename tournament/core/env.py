@@ -20,7 +20,11 @@ _NO = frozenset({"", "0", "false", "no", "off"})
 
 
 def text(name: str, default: str = "") -> str:
-    """Return the variable NAME, the stripped content of the file in NAME_FILE, or `default`."""
+    """Return the value of the environment variable `name`, or `default` if it is not set.
+
+    The variable `name` + "_FILE" may instead give the path of a file that contains the value. The
+    file's content is stripped of surrounding whitespace.
+    """
     path = os.environ.get(f"{name}_FILE")
     if path is None:
         return os.environ.get(name, default)

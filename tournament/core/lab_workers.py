@@ -1,6 +1,6 @@
-"""Offloading of matches, submission checks and GIF rendering to computer lab machines.
+"""Offloading of matches, submission checks and GIF rendering to a university's computer lab.
 
-The lab machines run PyMW workers that connect to the site's Celery broker.
+The lab's machines run PyMW workers that connect to the site's Celery broker.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ _HEARTBEAT_INTERVAL = 30.0
 
 
 class LabUnavailable(Exception):
-    """The lab cannot run the task right now, so the caller should run it locally."""
+    """No machine in the computer lab can run the task now, so the caller should run it locally."""
 
 
 def interface() -> Any:
@@ -64,11 +64,11 @@ def run_in_lab(
     files: Sequence[tuple[str, str]] = (),
     watch: Callable[[float], None] = lambda share: None,
 ) -> Any:
-    """Run the engine function named `entry` on a lab machine and return its result.
+    """Run a task on a machine in the computer lab, and return its result.
 
-    `watch` is called with the completed fraction at least every 30 seconds. If `watch` raises, the
-    remote task is cancelled. Raises LabUnavailable if no lab is configured, no machine accepts the
-    task promptly, or the task fails.
+    `entry` is the task name, a key of `ENTRY_POINTS`. `watch` is called with the completed fraction
+    at least every 30 seconds. If `watch` raises, the remote task is cancelled. Raises
+    LabUnavailable if no lab is configured, no machine accepts the task promptly, or the task fails.
     """
     if settings.PYMW_INTERFACE != LAB_INTERFACE:
         raise LabUnavailable
@@ -101,7 +101,10 @@ def _wait_for(task: Task, watch: Callable[[float], None]) -> None:
 
 @cache
 def _master(pid: int) -> Master:
-    """Return the PyMW master for a process ID. A forked child needs a master of its own."""
+    """Return the PyMW master that sends this process's tasks to the computer lab.
+
+    `pid` is only the cache key, so that a forked child creates a new master.
+    """
     return Master(interface(), remember=0)
 
 

@@ -82,9 +82,10 @@ def offers_native() -> bool:
 
 
 def current_image_or_none(*, numpy: bool = True) -> Image | None:
-    """Return the runtime image for new matches, or None if it has not been built.
+    """Return the WebAssembly runtime image for new matches, or None if none has been built.
 
-    This never builds an image. `numpy` is passed on to `newest_image`.
+    This never builds an image. If both exist, `numpy` chooses between the image with numpy and the
+    one without.
     """
     from pacman_engine.numpy_image import newest_image
 
@@ -100,7 +101,7 @@ def image_for_team(archive: TeamArchive) -> Image | None:
 
 
 def request_numpy() -> str:
-    """Request that a background worker builds the runtime image with numpy.
+    """Ask for the runtime image with numpy to be built by a background worker.
 
     Returns a description of the current build step, or "" if the image is ready or will not be
     built.

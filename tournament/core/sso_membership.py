@@ -1,4 +1,7 @@
-"""Rules that limit sign-in to the university's members when a provider also serves others."""
+"""Rules that limit single sign-on to the university's members.
+
+They are needed for identity providers that also serve other people, such as Google.
+"""
 
 from __future__ import annotations
 
@@ -103,7 +106,7 @@ def host_of(issuer: str) -> str:
 
 
 def violation(rules: Rules, claims: Mapping[str, Any]) -> str:
-    """Describe the first rule that the claims violate, for the log. Return "" if there is none."""
+    """Return a log message about the first rule that a user's sign-in claims violate, or ""."""
     for name, accepted in rules.items():
         received = claims.get(name)
         values = received if isinstance(received, list) else [received]

@@ -73,7 +73,8 @@ def providers() -> dict[str, Any]:
 def _oidc() -> dict[str, Any]:
     issuer = _required_url("OIDC_ISSUER").partition("/.well-known/")[0].rstrip("/")
     required = sso_membership.oidc_rules(issuer)
-    # Users of a public service choose their own usernames, so those must not claim roster entries.
+    # Users of a public service choose their own usernames, so a username must not be used to link
+    # an account to a roster entry.
     login = "" if sso_membership.is_shared(issuer) else "preferred_username"
     method = env.choice("OIDC_TOKEN_AUTH_METHOD", "auto", ("auto", BASIC, POST))
     return {

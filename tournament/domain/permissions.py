@@ -92,8 +92,9 @@ class SignInNeeded(Exception):
 
 
 Scope = Course | Team | None
-"""The course, or the team and its course, that a permission applies to. With None,
-nobody is staff.
+"""The course or team that a permission check applies to.
+
+A team implies its course. None means no course, so that no user counts as staff.
 """
 
 

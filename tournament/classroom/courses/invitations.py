@@ -25,7 +25,7 @@ MIN_RESEND_INTERVAL = timedelta(minutes=10)
 
 @transaction.atomic
 def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
-    """Queue invitation emails for unclaimed roster entries, and return how many were queued.
+    """Queue invitation emails to people on the roster who have no account, and return the count.
 
     `people` limits the recipients to these enrolment primary keys. Undelivered invitations are
     retried, and people who were invited earlier get a reminder.

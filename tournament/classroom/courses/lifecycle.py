@@ -25,9 +25,9 @@ def create_course(
 ) -> Course:
     """Create a course without students. Raises Refusal if the name is taken.
 
-    `follows` is an earlier course from which settings, layouts and baseline teams are copied. The
-    published submissions of its top teams become additional baselines. `best` is the number of
-    these teams.
+    `follows` is an earlier course from which settings, layouts and baseline teams (reference
+    opponents) are copied. The published submissions of that course's top `best` teams become
+    additional baselines.
     """
     if follows is not None:
         rules["time_zone"] = rules.get("time_zone") or follows.time_zone

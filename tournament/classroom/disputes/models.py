@@ -12,8 +12,8 @@ MAX_TEXT = 500
 class Contest(Work):
     """A dispute about a match, and the background work of re-running that match.
 
-    `team` is None if an instructor requested the re-run. The master process does this work, because
-    a match can exceed the time limit for a background worker's task.
+    `team` is None if an instructor requested the re-run. The master process re-runs the match,
+    because a match can exceed the time limit for a background worker's task.
     """
 
     job = models.ForeignKey("tournaments.Job", on_delete=models.CASCADE, related_name="contests")

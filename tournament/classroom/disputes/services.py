@@ -100,7 +100,8 @@ def apply_ruling(*, match: Match, ruling: str, reason: str, actor: controls.Acto
         job = _lock_job(match)
         _apply(job, match, ruling)
         job.save(update_fields=[*rulings.RESULT_FIELDS, "annulled"])
-        # The ruling may change which match represents the job. The job's page renders that GIF.
+        # The ruling may change which match is shown as a GIF on the job's page. The page renders
+        # the new GIF.
         Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0).delete()
         Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)
         disputes_of(match).update(is_open=False)

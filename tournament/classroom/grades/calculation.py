@@ -160,9 +160,10 @@ def _share(part: int, whole: int) -> Decimal:
 
 
 def _ratings(grading: Grading) -> list[Strengths]:
-    """Return the ratings from all matches and, if there was a final, the ratings without it.
+    """Return the submissions' ratings from all matches, and also without the final if there was
+    one.
 
-    A finalist is graded on the better of the two, so that advancing never lowers a grade.
+    A finalist is graded on the better of the two ratings, so that advancing never lowers a grade.
     """
     tournaments = [one.in_full() for one in source_tournaments(grading)]
     version = [cache_version(one) for one in tournaments]

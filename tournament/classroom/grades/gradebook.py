@@ -233,7 +233,7 @@ class Sheet:
         return bool(re.search(self.platform.percent, "" if column == NEW else self.header[column]))
 
     def scale(self, column: int) -> str:
-        """Return the column's grading type if it uses levels such as pass/fail, otherwise ""."""
+        """Return the column's grading type, such as pass/fail, or "" if it takes points."""
         found = re.search(self.platform.scale, "" if column == NEW else self.header[column])
         return found[1] if found else ""
 

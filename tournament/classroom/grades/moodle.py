@@ -59,7 +59,7 @@ _NO = _keys(
 
 
 def split_heading(heading: str) -> tuple[str, str]:
-    """Split `Cup (Real)` into `TeamDeadline` and `Real`. The second part may be empty."""
+    """Split a heading such as "Quiz (Real)" into "Quiz" and "Real". The suffix may be empty."""
     found = _SUFFIX.fullmatch(heading)
     return (found[1], found[2]) if found else (heading, "")
 
@@ -134,7 +134,7 @@ def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> G
 
 
 def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> dict[int, _Display]:
-    """Return the display type of each column, by index.
+    """Return the display type (points, feedback or other) of each column, by index.
 
     Columns whose headings have the same suffix share a type.
     """
@@ -169,7 +169,10 @@ def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
 
 @dataclass(frozen=True)
 class Worksheet:
-    """Layout of a grading worksheet. A column is None if the file does not have it."""
+    """Column indexes of Moodle's grading worksheet for one assignment.
+
+    An index is None if the file does not have that column.
+    """
 
     grade: int | None
     modified: int | None

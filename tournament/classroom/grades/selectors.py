@@ -52,7 +52,7 @@ class Preview:
 
     @property
     def digest(self) -> str:
-        """The SHA-256 hex digest of the grades, used to publish only grades that were previewed."""
+        """The SHA-256 hex digest of the grades, used to check that they still match the preview."""
         return hashlib.sha256(repr(_comparable(self.grades)).encode()).hexdigest()
 
 

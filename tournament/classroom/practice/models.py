@@ -22,9 +22,9 @@ class PracticeState(models.TextChoices):
 class Practice(models.Model):
     """A team's request to play practice matches with one of its submissions.
 
-    If `old` is set, the request is a comparison, in which the old and the new submission both play
-    every planned match. The state stays WAITING until the last match is stored, so nothing is lost
-    if the master process dies.
+    If `old` is set, the request compares that older submission with `agent`, and both play every
+    planned match. The state stays WAITING until the last match is stored, so nothing is lost if the
+    master process dies.
     """
 
     TRANSITIONS: Mapping[str, frozenset[str]] = {

@@ -38,7 +38,10 @@ class Opponent:
         return str(self.agent or self.key)
 
     def archive_sha256(self) -> str:
-        """Return the SHA-256 key of the opponent's zip file, storing a sample team's file first."""
+        """Return the SHA-256 digest of the opponent's zip file in the file store.
+
+        For a built-in sample team, the zip file is added to the store first.
+        """
         return self.agent.sha256 if self.agent else store.put(baselines()[self.key].to_zip())
 
 

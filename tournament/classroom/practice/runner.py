@@ -83,7 +83,7 @@ class PracticeRunner:
             task.cancel()
 
     def _collect(self, key: int) -> None:
-        """Store the finished matches of one practice, strictly in their planned order.
+        """Store the finished matches of one practice request, strictly in their planned order.
 
         Storing short matches first would bias a comparison between two submissions.
         """
@@ -145,9 +145,9 @@ def _fail(practice: Practice, why: str) -> None:
 
 @transaction.atomic
 def record_match(key: int, index: int, result: dict[str, Any]) -> bool:
-    """Store the result of a practice match, and finish the practice if it is complete.
+    """Store a practice match's result, and mark its practice request as done if it is complete.
 
-    Returns False, storing nothing, if the practice has ended or another master process has already
+    Returns False, storing nothing, if the request has ended or another master process has already
     stored this match.
     """
     practice = Practice.objects.select_for_update().get(pk=key)

@@ -99,7 +99,7 @@ def conditions_of(course: int) -> dict[str, Any]:
 def queue() -> list[Practice]:
     """Return all open practice requests in the order in which they run.
 
-    Comparisons take long, so they come after all other requests.
+    Comparisons of two submissions take a long time, so they come after all other requests.
     """
     waiting = Practice.objects.filter(state=PracticeState.WAITING).defer("boards")
     return sorted(waiting, key=lambda one: (one.old_id is not None, one.pk))
@@ -176,10 +176,10 @@ class Row:
 
 
 def result_rows(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Row]:
-    """Return the rows of the results table for a practice.
+    """Return the rows of the results table for a practice request.
 
-    An open practice has a row for every planned match. A comparison has rows only for the matches
-    played so far, latest first.
+    An ordinary request that is still open has a row for every planned match. A comparison of two
+    submissions has rows only for the matches played so far, latest first.
     """
     known, width = opponents.by_key(practice.opponents), 2 if practice.old_id else 1
     total = practice.planned if width == 1 and practice.is_open else len(matches)
@@ -198,13 +198,16 @@ def result_rows(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Ro
 
 
 def practices_of(team: Team, *, private: bool) -> QuerySet[Practice]:
-    """Return the practices that the team requested or took part in as a partner, latest first."""
+    """Return the practice requests that the team made or allowed against itself, latest first.
+
+    Requests that are not public are included only if `private` is true.
+    """
     found = Practice.objects.filter(Q(team=team) | Q(partner=team), Q() if private else PUBLIC)
     return found.select_related("agent__team", "old").defer("boards")
 
 
 def with_titles(practices: Iterable[Practice]) -> list[tuple[Practice, str]]:
-    """Return a (practice, display title) pair for each practice. Runs one query."""
+    """Pair each practice request with its display title. Runs one query."""
     found = list(practices)
     known = opponents.by_key(key for one in found for key in one.opponents)
     return [(one, _title(one, known[one.opponents[0]])) for one in found]

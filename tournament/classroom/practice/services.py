@@ -1,4 +1,7 @@
-"""Requesting and stopping practice, and a team's choices about partners and visibility."""
+"""Requesting and stopping practice matches, and a team's settings for them.
+
+A team decides whether other teams may practise against it, and whether the results are public.
+"""
 
 from __future__ import annotations
 
@@ -80,7 +83,10 @@ def _create_practice(
 
 
 def end(*, practice: Practice, state: PracticeState, why: str) -> None:
-    """End a practice early, keeping the matches played so far. Does nothing if it has ended."""
+    """End a practice request early, keeping the matches played so far.
+
+    Does nothing if the request has already ended.
+    """
     move_all(Practice.objects.filter(pk=practice.pk), _OPEN, state, outcome=why[:300])
 
 
@@ -88,7 +94,7 @@ def end(*, practice: Practice, state: PracticeState, why: str) -> None:
 def allow(*, team: Team, allowed: bool) -> None:
     """Set whether other teams may practise against this team.
 
-    Withdrawing permission also cancels the open practices against the team.
+    Withdrawing permission also cancels the open practice requests against the team.
     """
     Team.objects.filter(pk=team.pk).update(allows_practice=allowed)
     if not allowed:
@@ -97,6 +103,6 @@ def allow(*, team: Team, allowed: bool) -> None:
 
 
 def publish(*, practice: Practice, team: Team, wanted: bool) -> None:
-    """Record whether one of the two teams in a practice agrees to make it public."""
+    """Record whether one of the two teams agrees to make a practice request's matches public."""
     field = "team_publishes" if team.pk == practice.team_id else "partner_publishes"
     Practice.objects.filter(pk=practice.pk).update(**{field: wanted})

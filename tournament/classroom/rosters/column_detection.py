@@ -130,7 +130,7 @@ def _lists_a_team(heading: str, cells: list[str]) -> bool:
 
 
 def _restarts_numbering(values: list[str], teams: list[str]) -> bool:
-    """Return True if a column divides the roster into blocks that each have their own "Team 1"."""
+    """Return True if a column divides the roster into groups that each have their own "Team 1"."""
     rows = [
         (v, team_key(t)) for v, t in zip(values, teams, strict=True) if v and t and is_numbered(t)
     ]

@@ -27,7 +27,7 @@ class Meaning(models.TextChoices):
 NAMES = frozenset({Meaning.FIRST, Meaning.LAST, Meaning.NAME})
 IDENTIFYING = (Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER, Meaning.IDENTIFIER)
 PERSONAL = NAMES.union(IDENTIFYING)
-"""The meanings of columns that describe one person, rather than everyone in a row."""
+"""The kinds of column that describe one person, rather than everyone who is listed in a row."""
 
 
 def normalise(text: str) -> str:

@@ -44,7 +44,11 @@ class Questions:
 
 
 def field_name(kind: str, topic: str) -> str:
-    """Return a form field name for a question that does not depend on the other questions asked."""
+    """Return the name of the form field for a question.
+
+    The name is derived from `kind` and `topic` alone, so it stays the same when other questions are
+    added or removed.
+    """
     return f"{kind}-{hashlib.sha256(topic.encode()).hexdigest()[:12]}"
 
 

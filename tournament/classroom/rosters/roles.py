@@ -136,8 +136,8 @@ def excluded_by_remark(
 def value_of(heading: str, cell: str) -> str:
     """Return the role or status value of a cell.
 
-    Under a heading such as "Drop date", every set cell has the same value, which is the heading
-    itself.
+    Under a heading such as "Drop date", only the presence of a value matters. The result is then
+    the heading itself, or "" if the cell is empty or means "no".
     """
     if _is_flag(heading):
         return "" if normalise(cell) in _UNSET else heading

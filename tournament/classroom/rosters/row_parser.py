@@ -168,7 +168,8 @@ def extract_email(text: str) -> str:
 def _without_empty_marks(table: Table, meanings: Sequence[Meaning]) -> Table:
     """Return the table with cells such as "n/a" cleared.
 
-    In the team column these cells are kept, because they mark the end of the team above.
+    In the team column such cells are kept, because they show that the person is not in the team
+    named in the rows above.
     """
 
     def clean(meaning: Meaning, cell: str) -> str:

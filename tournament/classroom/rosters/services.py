@@ -29,10 +29,11 @@ PLACEHOLDER_NAME = "invited member"
 def import_roster(
     *, course: Course, plan: Callable[[], Plan], seen: str, by: User, invite: bool, remove: bool
 ) -> Plan:
-    """Import a roster into the course, and return the plan that was applied.
+    """Import a roster into the course, and return the plan of changes that was applied.
 
-    `plan` is called with the course locked. Raises Refusal if a question is unanswered or the
-    plan's digest differs from `seen`, the digest of the preview.
+    `plan` is a function that builds this plan, and is called with the course locked. `seen` is the
+    digest of the plan that the instructor previewed. Raises Refusal if the plan has changed since,
+    or if a question about the roster is unanswered.
 
     With `invite`, people in the roster who have not been invited yet get an email. With `remove`,
     students who are missing from the roster are removed from the course.

@@ -156,8 +156,8 @@ def _unicode_encoding(data: bytes) -> str:
 def _encoding_score(data: bytes, encoding: str) -> tuple[int, bool]:
     """Score how plausible an encoding is for the data. A higher score is better.
 
-    The score is the number of recognised headings, followed by True if the encoding is Western or
-    Central European and no letters look garbled.
+    The score is a pair. Its first item is the number of recognised headings. Its second item is
+    True if the encoding is Western or Central European and no letters look garbled.
     """
     text = data.decode(encoding, "replace")
     return _table_score(_rows(*_detect_separator(text), _SAMPLE_LINES))[0], encoding in (

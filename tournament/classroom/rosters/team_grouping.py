@@ -24,7 +24,7 @@ def team_names(
     questions: Questions | None = None,
     previous: Mapping[Line, str] | None = None,
 ) -> dict[Line, str]:
-    """Return the team name of each student who has a team, and add warnings to the lines.
+    """Return the team name of each student who has a team, and add warnings to the roster `lines`.
 
     `previous` has the team names that the last import gave these people.
     """

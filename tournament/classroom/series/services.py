@@ -1,4 +1,4 @@
-"""Creating and editing a series, and creating its scheduled tournaments.
+"""Creating and editing a recurring series of tournaments, and creating each of its tournaments.
 
 Each tournament is created exactly once, even if its deadline passed while the site was not running.
 """
@@ -84,7 +84,10 @@ def customised_drafts(series: Series) -> list[Tournament]:
 
 
 def drafts_with_overrides(series: Series) -> list[Tournament]:
-    """Return the open draft tournaments that differ from the series in more than their deadline."""
+    """Return the series' open draft tournaments whose settings were changed individually.
+
+    A changed deadline alone does not count.
+    """
     return [
         draft
         for draft in _open_drafts().filter(series=series).order_by("night")
@@ -119,10 +122,10 @@ def _open_drafts() -> QuerySet[Tournament]:
 def _reschedule(
     series: Series, actor: controls.Actor, since: datetime | None, *, before: Series | None = None
 ) -> None:
-    """Apply the series' settings to its open drafts, keeping changes made directly to a draft.
+    """Apply the series' settings to its open draft tournaments, keeping changes made to a draft.
 
-    `before` is the series as it was when the drafts were last updated. The schedule restarts at
-    `since`, and None ends the series.
+    `before` is the series as it was when the drafts were last updated. The schedule restarts at the
+    time `since`. If `since` is None, the series ends.
     """
     before, days = before or series, series.days_from(since)
     drafts = _open_drafts().filter(series=series)
@@ -165,7 +168,10 @@ def _is_customised(draft: Tournament, series: Series) -> bool:
 
 
 def _merged(draft: Tournament, old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
-    """Return the series' `new` field values, except where the draft overrides the `old` ones."""
+    """Return the series' `new` settings for a draft tournament, keeping the draft's own changes.
+
+    A field counts as changed if it differs from the series' `old` settings.
+    """
     return new | {name: _value(draft, name) for name in _overridden(draft, old)}
 
 

@@ -35,9 +35,10 @@ class Selection:
 
 
 def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
-    """Select a submission's main file and the files it imports, without copies of the framework.
+    """Select a submission's main file and the files that it imports.
 
-    With `unused_too`, the team's other Python files are added until the size limit is reached.
+    From copies of the game's own modules, only the team's additions are kept. With `unused_too`,
+    the team's other Python files are added until the size limit is reached.
     """
     files, main = archive.files, archive.main
     imported = imported_files(files, main)[1:]
@@ -74,7 +75,7 @@ def _within_limit(main: str, main_text: str, others: Iterable[tuple[str, str]]) 
 
 
 def _additions(module: str, text: str, own_code: str) -> str:
-    """Return the code that a team added to its copy of a framework module.
+    """Return the code that a team added to its copy of one of the game's own modules.
 
     Only functions and classes that the team uses are kept. All other lines are blanked, so that
     line numbers stay correct.

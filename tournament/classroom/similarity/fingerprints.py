@@ -16,10 +16,11 @@ from itertools import combinations
 
 WINDOW_TOKENS, SAMPLE_MODULUS = 30, 3
 MIN_SHARED, MIN_SHARE, ALWAYS_REPORT_SHARED = 15, 0.2, 100
-"""Thresholds for reporting a pair of teams.
+"""Thresholds for reporting two teams' code as similar.
 
-A pair needs at least `MIN_SHARED` common fingerprints, which must be at least `MIN_SHARE` of one
-team's fingerprints. A pair with `ALWAYS_REPORT_SHARED` common fingerprints is always reported.
+The teams need at least `MIN_SHARED` common fingerprints (hashes of short code passages). These must
+make up at least the fraction `MIN_SHARE` of one team's fingerprints. Teams with
+`ALWAYS_REPORT_SHARED` common fingerprints are always reported.
 """
 _MIN_DISTINCT_TOKENS = 8  # a window with fewer distinct tokens is a data table
 _TOKEN = re.compile(
@@ -38,8 +39,9 @@ Fingerprints = dict[int, tuple[str, int, int]]
 class Pair:
     """Two teams with similar code.
 
-    `shared` is the number of rare fingerprints that both teams have. `share` is that number as a
-    fraction of the rare fingerprints of the team that has fewer.
+    `shared` is the number of fingerprints (hashes of short code passages) that both teams have,
+    ignoring those that are common in the course. `share` is that number as a fraction of such
+    fingerprints of the team that has fewer.
     """
 
     first: int

@@ -50,8 +50,9 @@ def owner_of(claims: Claims) -> User | None:
 def connect(claims: Claims, user: User) -> None:
     """Link a single sign-on identity to an existing account.
 
-    The person must have authenticated both as `user` and with the provider. Raises Refusal if
-    either side is already linked to a different account.
+    The person must have authenticated both as `user` and with the provider. Raises Refusal if the
+    identity belongs to another account, or if `user` already has another identity from this
+    provider.
     """
     owner = owner_of(claims)
     if owner != user and user.identities.filter(provider=claims.provider).exists():
@@ -63,7 +64,10 @@ def connect(claims: Claims, user: User) -> None:
 
 
 def claim_roster_entries(claims: Claims, user: User) -> None:
-    """Link the user to open roster entries, matching first by email address and then by login."""
+    """Link the user to the roster entries that describe them and have no account yet.
+
+    Entries are matched first by email address and then by login.
+    """
     for condition in (Q(email__in=claims.emails), Q(login=claims.login) & ~Q(login="")):
         for entry in unclaimed_entries().filter(condition):
             with suppress(Refusal):  # the user is already on that course's roster
@@ -71,7 +75,7 @@ def claim_roster_entries(claims: Claims, user: User) -> None:
 
 
 def is_missing_from_rosters(user: User) -> bool:
-    """Return True if the user has no roster entry although some entries are still unclaimed."""
+    """Return True if the user is on no roster while some roster entries still lack an account."""
     has_entry = Enrolment.objects.filter(user=user, on_roster=True).exists()
     return not has_entry and unclaimed_entries().exists()
 

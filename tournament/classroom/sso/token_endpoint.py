@@ -54,7 +54,8 @@ def redeem(
         else:
             cache.set(_LAST_METHOD, method, None)
             return tokens
-    # An error about anything other than the credentials comes from the method that was accepted.
+    # Prefer an error that is not about the client's credentials, because it comes from the
+    # authentication method that the provider accepted.
     raise min(errors, key=lambda error: isinstance(error, TokenError) and error.rejects_client)
 
 

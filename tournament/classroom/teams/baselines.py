@@ -35,7 +35,7 @@ def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Ag
 
 
 def retire(*, team: Team, retired: bool = True) -> None:
-    """Retire a baseline team, or reinstate it with `retired=False`.
+    """Retire a baseline team (a reference opponent), or reinstate it with `retired=False`.
 
     A retired baseline plays only in tournaments that select it explicitly.
     """
@@ -43,10 +43,9 @@ def retire(*, team: Team, retired: bool = True) -> None:
 
 
 def inherit(*, course: Course, former: Course, best: int) -> None:
-    """Copy the baseline teams of the `former` course into `course`.
+    """Copy the baseline teams (reference opponents) of the `former` course into `course`.
 
-    The published submissions of the former course's top teams become baselines too. `best` is the
-    number of these teams.
+    The published submissions of the former course's top `best` teams become baselines too.
     """
     kept = ready_agents(former).filter(team__is_baseline=True)
     sources = [(agent.team.name, agent) for agent in kept]

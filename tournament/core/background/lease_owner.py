@@ -1,6 +1,7 @@
-"""Tokens that identify the holder of a lease by host name, boot ID, process and claim.
+"""Tokens that identify the process that holds a lease.
 
-If the holder ran on this host and has exited, its lease can be taken over immediately. A process on
+A token contains the host name, the boot ID, the process and a part that is unique to each claim. If
+the holder ran on this host and has exited, its lease can be taken over immediately. A process on
 another host cannot be checked, so its lease has to expire.
 """
 
@@ -15,7 +16,10 @@ MAX_LENGTH = 200
 
 
 def new_owner() -> str:
-    """Return a unique token, at most `MAX_LENGTH` characters long, for a claim by this process."""
+    """Return a new token that identifies this process as the holder of one lease.
+
+    The token is unique and at most `MAX_LENGTH` characters long.
+    """
     host = socket.gethostname()[:64].replace("/", "_")
     pid = os.getpid()
     return f"{host}/{_boot_id()}/{pid}/{_start_time(pid)}/{secrets.token_hex(8)}"

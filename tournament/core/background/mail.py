@@ -31,13 +31,13 @@ from tournament.core.background.work import WorkState
 log = logging.getLogger(__name__)
 
 REPLY_TIMEOUT = 60.0
-"""Seconds that a background worker waits for each reply before the end of DATA."""
+"""Seconds that a background worker waits for each SMTP reply, except for the final reply."""
 FINAL_REPLY_TIMEOUT = 600.0
-"""Seconds to wait for the reply to the end of DATA (RFC 5321, section 4.5.3.2.6)."""
+"""Seconds to wait for the SMTP server to confirm a message (RFC 5321, section 4.5.3.2.6)."""
 WORKER_WAIT = 30.0
-"""Seconds that the Celery task waits for the final reply before a thread takes over the wait."""
+"""Seconds that a Celery task waits for the final SMTP reply before a thread takes over."""
 REQUEST_WAIT = 2.0
-"""Seconds that a web request waits for the final reply before a thread takes over the wait."""
+"""Seconds that a web request waits for the final SMTP reply before a thread takes over."""
 MIN_DELAY = timedelta(minutes=1)
 USUAL_DELAY = timedelta(minutes=15)
 GIVE_UP_AFTER = timedelta(days=4)
@@ -46,7 +46,7 @@ GIVE_UP_AFTER = timedelta(days=4)
 UNDELIVERED = models.Q(state=WorkState.FAILED) | models.Q(
     state=WorkState.QUEUED, deferred_since__isnull=False
 )
-"""Emails that failed, may not have arrived, or are waiting for a retry."""
+"""Filter for emails that failed, may not have arrived, or are waiting for a retry."""
 
 
 class Mail(work.Work):
@@ -87,7 +87,7 @@ class Mail(work.Work):
 
     @property
     def is_undelivered(self) -> bool:
-        """True for the rows that match UNDELIVERED."""
+        """True if this email failed, may not have arrived, or is waiting for a retry."""
         return self.state == WorkState.FAILED or self.is_deferred
 
 
@@ -95,7 +95,7 @@ M = TypeVar("M", bound=Mail)
 
 
 class NotYet(Exception):
-    """Raised by `compose` to leave the email in the queue."""
+    """Raised by the function that composes an email, to leave that email in the queue for now."""
 
 
 def register(

@@ -74,7 +74,9 @@ class Transfer:
         return None if is_smtp and self._backend.connection.is_reply_due else Outcome(Status.SENT)
 
     def wait(self, seconds: float) -> Outcome | None:
-        """Read the reply to the end of DATA. Return None if none arrives within `seconds`."""
+        """Read the server's final reply to the message. Return None if none arrives in
+        `seconds`.
+        """
         client = self._backend.connection
         if not _is_readable(client.sock, seconds):
             return None
@@ -128,7 +130,10 @@ def _is_readable(connection: socket.socket, seconds: float) -> bool:
 def _client_class(
     backend: EmailBackend, reply_timeout: float, before_end_of_data: Callable[[], None]
 ) -> type:
-    """Extend the backend's smtplib class, which depends on the TLS settings."""
+    """Return a subclass of the email backend's SMTP client that does not wait for the final reply.
+
+    The base class depends on the TLS settings.
+    """
     base: Any = backend.connection_class
 
     class Client(base):  # type: ignore[misc]

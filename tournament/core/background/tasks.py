@@ -8,5 +8,8 @@ from tournament.core.background.celery import app
 
 @app.task(name=wakeups.TASK, ignore_result=True)
 def run_work(kind: str, pk: int) -> None:
-    """Run the background work row of this `kind` with primary key `pk`, if it can be claimed."""
+    """Run one queued background task, unless it is not due or another worker has claimed it.
+
+    `kind` is the name of a registered kind of work, and `pk` is the primary key of the task's row.
+    """
     work.run(kind, pk)

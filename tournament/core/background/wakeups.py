@@ -20,7 +20,7 @@ _LOCAL_SCHEMES = ("filesystem:", "memory:")
 
 
 def send(kind: str, pk: int) -> None:
-    """Notify a worker that the row of this `kind` with primary key `pk` is queued."""
+    """Notify a background worker that the task with primary key `pk` is in the queue `kind`."""
     if app.conf.broker_url.startswith(_LOCAL_SCHEMES):
         _publish([(kind, pk)])
     else:
@@ -69,5 +69,8 @@ class _Sender:
 
 @cache
 def _sender(pid: int) -> _Sender:
-    """Return the sender for a process ID. A forked child does not inherit its parent's threads."""
+    """Return the thread that sends this process's wake-up messages.
+
+    `pid` is only the cache key, because a forked child does not inherit its parent's threads.
+    """
     return _Sender()

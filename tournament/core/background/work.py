@@ -32,15 +32,18 @@ log = logging.getLogger(__name__)
 LEASE = timedelta(seconds=180)
 """Duration of a worker's claim on a row. It must exceed Celery's time limit for one task."""
 MAX_FAILURES = 3
-"""A row is marked as failed if its runner raises an exception on this attempt or a later one."""
+"""Number of attempts after which a task that raises an exception is marked as failed."""
 MAX_ATTEMPTS = 10
-"""A row is marked as failed if its worker dies on this attempt or a later one."""
+"""Number of attempts after which a task whose worker dies is marked as failed."""
 BACKOFF = timedelta(seconds=30)
 """Time for which all work of one kind is paused after a transient error."""
 _MAX_CLOCK_SKEW = timedelta(seconds=30)
 """Maximum time by which another machine's clock may be ahead."""
 WAKEUPS_PER_SWEEP = 20
-"""Maximum queued rows of each kind that one sweep wakes, so that the broker's queue stays short."""
+"""Maximum wake-up messages that one `sweep` sends for the queued tasks of each kind.
+
+The limit keeps the broker's queue short.
+"""
 
 
 class WorkState(models.TextChoices):
@@ -84,7 +87,7 @@ class Work(models.Model):
     finished_at = models.DateTimeField(null=True, blank=True)
 
     RESET_ON_RETRY: ClassVar[dict[str, Any]] = {}
-    """Values of a subclass's own fields that `retry` restores."""
+    """Values to which `retry` resets the fields that a subclass adds."""
     is_continued = False  # set on the instance by `continue_in_thread`; not stored
 
     class Meta:
@@ -169,7 +172,9 @@ def back_off(row: Work, reason: str) -> None:
 
 
 def postpone(row: Work, **fields: Any) -> None:
-    """Requeue a claimed row without counting the attempt. The next sweep will wake it again."""
+    """Requeue a claimed task without counting the attempt. The next `sweep` wakes a
+    worker for it.
+    """
     fields = {"owner": "", "lease_until": None, **fields}
     _require_lease(_transition(row, WorkState.QUEUED, attempt=row.attempt - 1, **fields), row)
 
@@ -193,10 +198,10 @@ def retry(row: Work) -> bool:
 
 
 def retry_all(kind: str) -> int:
-    """Requeue every failed row of one kind, and return the number of rows.
+    """Requeue every failed task of one kind of work, and return the number of tasks.
 
-    The first rows are woken immediately, and later sweeps wake the rest. Raises KeyError for an
-    unknown kind.
+    Workers are notified of the first tasks immediately, and of the rest by later calls of `sweep`.
+    Raises KeyError for an unknown kind.
     """
     failed = _kinds[kind].model._default_manager.filter(state=WorkState.FAILED).order_by("pk")
     queued = [row.pk for row in failed.only("state", "attempt", "owner") if retry(row)]
@@ -241,10 +246,8 @@ def abandoned_rows(model: type[W]) -> list[W]:
 def _transition(row: Work, target: WorkState, **fields: Any) -> bool:
     """Move `row` to the `target` state and save `fields`.
 
-    Return False if another worker changed it.
-
-    All state changes go through this function. It does a compare-and-swap on state, attempt and
-    owner.
+    Returns False if another worker has changed the row. All state changes go through this function,
+    which does a compare-and-swap on state, attempt and owner.
     """
     if target not in TRANSITIONS[WorkState(row.state)]:
         raise ValueError(f"work cannot go from {row.state} to {target}")
@@ -380,10 +383,11 @@ def _record_error(row: Work, error: Exception) -> None:
 
 
 def sweep(*, everything: bool = False) -> int:
-    """Resend wake-up messages for abandoned and queued rows, and return the number sent.
+    """Resend wake-up messages for abandoned and queued tasks, and return the number sent.
 
-    Only the oldest `WAKEUPS_PER_SWEEP` queued rows of each kind are woken, unless `everything` is
-    true. An abandoned row that has had `MAX_ATTEMPTS` attempts is marked as failed instead.
+    A task is abandoned if its worker has died or its lease has expired. After `MAX_ATTEMPTS`
+    attempts, such a task is marked as failed instead. Of the queued tasks, only the oldest
+    `WAKEUPS_PER_SWEEP` of each kind get a message, unless `everything` is true.
     """
     sent = 0
     for kind in kinds():

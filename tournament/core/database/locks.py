@@ -22,7 +22,8 @@ ORDER = (
     "tournaments.QueueSweep",
     # The course lock serialises changes to a course's people and teams.
     "courses.Course",
-    # Hosts come early. A decision about a host locks it, so that it gets no work in the meantime.
+    # Volunteers' hosts come early. Blocking or trusting a host locks its row first, so that the
+    # host gets no work in the meantime.
     "volunteers.Host",
     "volunteers.Device",
     "volunteers.Volunteer",
@@ -32,7 +33,7 @@ ORDER = (
     "volunteers.WorkunitFile",
     "volunteers.Result",
     "volunteers.ProjectEvent",
-    # A decision about a host can requeue jobs, so tournaments come after hosts.
+    # Blocking a host can requeue jobs, so tournaments come after hosts.
     "tournaments.Tournament",
     "tournaments.Job",
     "tournaments.Failure",
@@ -48,7 +49,7 @@ ORDER = (
     "agents.Trial",
     "agents.Choice",
     "practice.Practice",
-    # Users come late, because the records of almost every action refer to a user.
+    # Users come late, because almost every action inserts a row that refers to a user.
     "accounts.User",
     "accounts.Identity",
     "accounts.PasswordResetMail",
@@ -57,7 +58,7 @@ ORDER = (
     "agents.Invitation",
     "courses.InvitationMail",
     "accounts.Attempts",
-    # Totals are updated at the end of every change to a tournament.
+    # The stored totals of the standings are updated at the end of every change to a tournament.
     "standings.SiteTotals",
     "notices.NoticeMail",
     "notices.Notice",
@@ -81,25 +82,30 @@ GUARDED = {
     "standings.TeamTotals": "standings.SiteTotals",
     "standings.TournamentTotals": "standings.SiteTotals",
 }
-"""Maps a model to its guard: a row is locked only while a row of the guard model is held.
+"""Maps a model to its guard, another model of which a row must be locked first.
 
-No other transaction can be waiting for a guarded row, so these models need no place in `ORDER`.
+A transaction that holds the guard's row never has to wait for a guarded row, so the guarded models
+need no place in `ORDER`.
 """
 
 _MASTER = frozenset({"volunteers.Workunit", "volunteers.Result"})
 EXCEPTIONS = {
-    # The master locks volunteers' hosts late. If that causes a deadlock, the database aborts one of
-    # the two transactions and `transactions.atomically` retries it.
+    # The master process locks a BOINC workunit and its results first, and only then updates the
+    # hosts and their owners. If that causes a deadlock, the database aborts one of the two
+    # transactions and `transactions.atomically` retries it.
     "volunteers.Host": _MASTER,
     "volunteers.Device": _MASTER,
     "volunteers.Volunteer": _MASTER,
-    # One transaction may requeue several jobs in turn. A transaction that holds one of these rows
-    # waits for no other lock.
+    # Blocking a host requeues several jobs in one transaction. The first job's audit event and
+    # totals lock the actor and the site totals before the next job's faults, GIFs and matches are
+    # deleted. This is safe because other writers of those rows either lock the job first, or never
+    # go on to lock a user or the totals.
     "tournaments.Fault": frozenset({"accounts.User", "standings.SiteTotals"}),
     "replays.Gif": frozenset({"accounts.User", "standings.SiteTotals"}),
     "tournaments.Match": frozenset({"accounts.User", "standings.SiteTotals"}),
-    # Totals refer to teams. A transaction that has locked a team waits for none of these rows
-    # except the team's own members.
+    # `update_totals` inserts rows that refer to teams while it holds the site totals, and often the
+    # actor of an audit event. A transaction that changes a team never goes on to lock the totals.
+    # It may wait for a user's row, such as that of a member who joins or leaves.
     "agents.Team": frozenset({"accounts.User", "standings.SiteTotals"}),
 }
 """Exceptions to `ORDER`: maps a model to the later models that may be locked before it."""

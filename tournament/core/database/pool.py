@@ -165,7 +165,11 @@ def _close(connection: Any) -> None:
 
 LIMITS_QUERY = "SELECT @@max_connections, @@max_user_connections"
 WEB_PROCESS_SETS = 2
-"""Allows for old and new web processes overlapping during a restart, or for a second machine."""
+"""Number of complete sets of web processes for which database connections are reserved.
+
+The second set allows for old and new processes overlapping during a restart, or for a second
+machine.
+"""
 MIN_PER_PROCESS = 4
 """Connections needed to keep a web process busy. With fewer, its threads queue for connections."""
 # Connections reserved for the master and its threads, the sweeper, `doctor`, other commands and an

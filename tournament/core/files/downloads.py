@@ -27,9 +27,10 @@ RETRY_AFTER = 60  # seconds
 def download(
     request: HttpRequest, open_file: Callable[[], BinaryIO], *, name: str, kind: str
 ) -> HttpResponseBase:
-    """Return the file from `open_file` as an attachment called `name`, or a 503 page if too busy.
+    """Return the file from `open_file` as an attachment called `name`.
 
-    `kind` is the content type. `open_file` is called only if a download slot is free.
+    `kind` is the content type. If too many downloads are in progress, a 503 page is returned and
+    `open_file` is not called.
     """
     free = slots(USER_DOWNLOADS)
     try:

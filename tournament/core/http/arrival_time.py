@@ -21,7 +21,10 @@ from django.http.response import HttpResponseBase
 from django.utils import timezone
 
 MAX_REQUEST_AGE = timedelta(minutes=10)
-"""Maximum age credited to a request, so that a slow request cannot hold a deadline open."""
+"""Maximum time by which a request's arrival is backdated for deadline checks.
+
+The limit prevents a deliberately slow request from holding a deadline open.
+"""
 
 _arrived: ContextVar[datetime | None] = ContextVar("arrived", default=None)
 

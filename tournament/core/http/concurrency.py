@@ -1,7 +1,8 @@
 """Limits on concurrent slow transfers, so that they never occupy all of the server's threads.
 
-A client that uploads or downloads one byte per second holds a thread the whole time. A client that
-gets no slot is asked to retry later, which BOINC clients do automatically.
+A client that uploads or downloads one byte per second holds a thread the whole time. Each transfer
+therefore takes one of a fixed number of slots. A client that gets no slot is asked to retry later,
+which BOINC clients do automatically.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ SOCKET_TIMEOUT = 10.0  # seconds within which a client must send or receive some
 
 
 class TooBusy(Exception):
-    """All slots are in use, so the response should ask the client to retry later."""
+    """Too many transfers are in progress, so the response should ask the client to retry later."""
 
 
 class Slots:
@@ -51,8 +52,9 @@ class Slots:
 
 
 class SlotFile:
-    """A file wrapper that releases its slot when closed. Every WSGI server closes it
-    after sending.
+    """A file wrapper that counts towards the limit on concurrent transfers until it is closed.
+
+    Every WSGI server closes the file after sending it.
     """
 
     name = ""  # hides the file's path, which FileResponse would otherwise reveal
@@ -86,7 +88,7 @@ _lock = threading.Lock()
 
 
 def slots(kind: str) -> Slots:
-    """Return this process's slots for one kind of transfer. `kind` is a key of `THREAD_SHARES`."""
+    """Return this process's semaphore for one kind of transfer, a key of `THREAD_SHARES`."""
     with _lock:
         if kind not in _slots:
             _slots[kind] = Slots(max(1, int(settings.WEB_THREADS * THREAD_SHARES[kind])))

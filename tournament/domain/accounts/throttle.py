@@ -26,7 +26,10 @@ _MAX_CLOCK_SKEW = timedelta(
 
 @dataclass(frozen=True)
 class Limit:
-    """A rate limit: at most `tries` attempts of this `kind` per subject within `window`."""
+    """A rate limit: at most `tries` attempts at the action `kind` within `window`.
+
+    Attempts are counted separately for each subject, such as a username or an IP address.
+    """
 
     kind: str
     tries: int
@@ -63,8 +66,10 @@ def client_address(request: HttpRequest) -> str:
 
 
 def retry_after(*tried: tuple[Limit, str]) -> timedelta | None:
-    """Return the time left on the first exhausted (limit, subject) pair, or None if
-    there is none.
+    """Return the time until another attempt is allowed, or None if no rate limit is reached.
+
+    Each argument pairs a limit with its subject, such as a username or an IP address. If several
+    limits are reached, the first one found is used.
     """
     now = timezone.now()
     limits = {limit.key(subject): limit for limit, subject in tried}
@@ -80,7 +85,11 @@ def retry_after(*tried: tuple[Limit, str]) -> timedelta | None:
 
 @transaction.atomic
 def record_attempt(*tried: tuple[Limit, str]) -> None:
-    """Count one attempt against each (limit, subject) pair. Expired counters restart from zero."""
+    """Count one attempt against each of the given rate limits.
+
+    Each argument pairs a limit with its subject, such as a username or an IP address. Expired
+    counters restart from zero.
+    """
     now = timezone.now()
     for limit, subject in tried:
         row, _ = Attempts.objects.select_for_update().get_or_create(

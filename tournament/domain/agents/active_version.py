@@ -28,7 +28,7 @@ _CHOSEN, _UPLOADED_SINCE = 10**10, 2 * 10**10
 
 
 def by_priority(agents: QuerySet[Agent], until: datetime | None = None) -> QuerySet[AgentInTurn]:
-    """Order `agents` by their priority for playing, highest first.
+    """Order submissions by priority, so that a team's first one is the one that plays.
 
     Each row is annotated with `turn`, its priority, and `chosen`, the primary key of the version
     that its team chose last. Choices made after `until` are ignored.
@@ -52,8 +52,9 @@ def by_priority(agents: QuerySet[Agent], until: datetime | None = None) -> Query
 def active_versions(
     teams: QuerySet[Team], agents: QuerySet[Agent], until: datetime | None = None
 ) -> QuerySet[AgentInTurn]:
-    """Return each team's active submission among `agents`, annotated with its priority
-    as `turn`.
+    """Return the submission that plays for each team, chosen from `agents`.
+
+    Each row has the annotations that `by_priority` adds.
     """
     first = by_priority(agents.filter(team=OuterRef("pk")), until).values("pk")[:1]
     found = teams.order_by().annotate(first=Subquery(first)).values("first")

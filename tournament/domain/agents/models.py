@@ -64,7 +64,10 @@ class Team(models.Model):
 
 
 PLAYS = models.Q(memberships__isnull=False) | models.Q(is_baseline=True, retired=False)
-"""Filter for teams that enter a tournament open to all. An instructor must pick any other team."""
+"""Filter for the teams that enter automatically when a tournament is open to all teams.
+
+Any other team plays only if an instructor selects it.
+"""
 
 
 class Membership(models.Model):

@@ -42,7 +42,9 @@ def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enro
 
 
 def unclaimed_entries() -> QuerySet[Enrolment]:
-    """Return the roster entries in all active courses that no registered user has claimed yet."""
+    """Return the people on active courses' rosters who are not yet linked to a
+    registered account.
+    """
     waiting = Enrolment.objects.filter(FILTERS["absent"][1], course__archived_at=None)
     return waiting.select_related("course", "user")
 

@@ -24,9 +24,9 @@ if TYPE_CHECKING:
 
 
 def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
-    """Return the active submission of each baseline and each team with members. One query.
+    """Return the submission that plays for each team with members and each baseline opponent.
 
-    The result is ordered by team name.
+    The result is ordered by team name. Runs one query.
     """
     teams = Team.objects.filter(PLAYS, course=course).distinct()
     ready = Agent.objects.filter(state=AgentState.READY)
@@ -34,7 +34,10 @@ def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
 
 
 def latest_agent(team: Team) -> AgentInTurn | None:
-    """Return the team's newest submission with its check, trial and priority loaded. One query."""
+    """Return the team's newest submission, with its check and trial matches loaded. One query.
+
+    The row has the annotations that `by_priority` adds.
+    """
     known = team.agents.select_related("check_row", "trial", "team")
     return by_priority(known).order_by("-version").first()
 
@@ -138,9 +141,7 @@ def teams_matching(search: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
 
 
 def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:
-    """Return the checks that failed because of a server error and need an instructor's
-    attention.
-    """
+    """Return the submission checks that hit a server error and need an instructor's attention."""
     return (
         Check.objects.filter(state=WorkState.FAILED, agent__team__course=course)
         .select_related("agent__team")

@@ -18,7 +18,7 @@ FIRST = 1
 MAX_NAME = 60
 MAX_TEXT = 150
 ACCESS_RULES = ("anyone_joins", "students_choose_teams")
-"""Settings that a new course inherits, so that it is no more open than its predecessor."""
+"""Access settings that a new course inherits, so that it is no more open than the previous one."""
 
 
 class CourseRole(models.TextChoices):

@@ -1,4 +1,4 @@
-"""Deadline rules shared by starts, extensions, pages, reminders and the calendar.
+"""Rules for submission deadlines and extensions, shared by all code that uses them.
 
 A deadline is shown to the minute and includes that minute: 23:59:30 is on time for 23:59.
 """
@@ -14,7 +14,9 @@ from tournament.domain.tournaments.models import Extension, Tournament
 
 MINUTE = timedelta(minutes=1)
 GRACE = timedelta(minutes=1)
-"""Delay between the end of a deadline and an automatic start, so that most uploads can finish."""
+"""Delay between a deadline and the tournament's automatic start, so that most uploads
+can finish.
+"""
 MAX_YEARS = 5
 """A date more than this many years away is treated as a typing error."""
 _NEAR = timedelta(days=180)
@@ -50,10 +52,11 @@ def team_deadline(tournament: Tournament, extended_until: datetime | None) -> da
 
 
 def cutoff(tournament: Tournament) -> datetime | None:
-    """Return the last instant that is on time without an extension, or None if there is no limit.
+    """Return the last instant at which a team without an extension can submit, or None if
+    unlimited.
 
-    A start before the deadline closes submissions at once. A start during the deadline's minute
-    does not shorten that minute.
+    Starting the tournament before its deadline closes submissions at once. Starting it during the
+    deadline's minute does not shorten that minute.
     """
     deadline = common_deadline(tournament)
     if deadline is not None and deadline == tournament.submissions_close_at:
@@ -62,10 +65,10 @@ def cutoff(tournament: Tournament) -> datetime | None:
 
 
 def active_extensions() -> QuerySet[Extension]:
-    """Return the extensions that can still change a tournament.
+    """Return the deadline extensions that can still change a tournament.
 
-    If a draft's deadline is moved past an extension, the extension is kept but inactive.
-    It applies again if the deadline is moved back.
+    If the deadline of a draft tournament is moved past an extension, the extension is kept but
+    inactive. It applies again if the deadline is moved back.
     """
     is_later = (
         Q(tournament__started_at__isnull=False)

@@ -1,7 +1,8 @@
 """A tournament's entrants: which teams take part, with which submission, and why.
 
-Only submissions and choices made before the deadline, and before the start was requested, count. A
-team with an extension has its own deadline.
+An upload, or a team's choice of its active submission, counts only if it was made before the
+deadline and before the tournament's start was requested. A team with an extension has its own
+deadline.
 """
 
 from __future__ import annotations
@@ -97,9 +98,10 @@ class Entrant:
 
 
 def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entrant]:
-    """Return an entrant for every eligible team, or only for `team` if given, sorted by name.
+    """Return the eligible teams, sorted by name, each with the submission that will play.
 
-    Runs at most five queries, plus four for each extended deadline.
+    If `team` is given, only that team is considered. Runs at most five queries, plus four for each
+    extended deadline.
     """
     teams, extensions = _candidates(tournament), tournament.extensions.all()
     if team is not None:
@@ -110,8 +112,9 @@ def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entran
 
 
 def entrant_after_extension(extension: Extension) -> Entrant:
-    """Return the team's entrant as of the end of its extension, even if the tournament
-    has started.
+    """Return the team and the submission that plays for it as of its extended deadline.
+
+    This works even if the tournament has already started.
     """
     extended = copy(extension.tournament)
     extended.submissions_close_at = extension.until
@@ -193,7 +196,11 @@ def _awaited(tournament: Tournament, teams: QuerySet[Team]) -> Iterable[Agent]:
 def _entrant(
     tournament: Tournament, team: Team, agent: AgentVersion | None, others: Iterable[AgentInTurn]
 ) -> Entrant:
-    """Build a team's entrant. `others` are submissions it might expect to play, newest first."""
+    """Build the `Entrant` for a team that plays with `agent`, or with no submission if that is
+    None.
+
+    `others` are the submissions that the team might expect to play instead, newest first.
+    """
     reasons = [(other, _reason(tournament, other, agent)) for other in others]
     # A submission with a pending check can still change who plays, so it is reported first.
     reasons.sort(key=lambda pair: pair[1] not in PENDING_REASONS)

@@ -27,8 +27,8 @@ class System(models.TextChoices):
 class Schedule:
     """A tournament's format and its parameters.
 
-    In the Swiss and group formats, baselines are not paired like teams. Instead, every team meets
-    each baseline once.
+    In the Swiss and group formats, baselines (the course's reference opponents) are not paired like
+    teams. Instead, every team meets each baseline once.
     """
 
     system: str = System.ROUND_ROBIN
@@ -48,7 +48,7 @@ class Schedule:
         return teams * baselines + sum(job_count(size, self.rounds) for size in (*sizes, final))
 
     def swiss_rounds(self, teams: int) -> int:
-        """Return the number of Swiss rounds, capped at the number in which all teams have met."""
+        """Return the number of Swiss rounds, capped at the number needed for all teams to meet."""
         return min(self.rounds, teams - 1 + teams % 2)
 
     def groups(self, teams: int) -> int:
@@ -80,9 +80,9 @@ def round_robin(teams: int, number: int) -> Iterator[Pairing]:
 
 
 def legs(teams: int) -> Iterator[list[Pairing]]:
-    """Yield the legs of a round robin as lists of pairings, in which no team appears twice.
+    """Yield the legs of a round robin. A leg is a list of pairings in which no team appears twice.
 
-    This is the circle method: one seat is fixed, and the others rotate after every leg.
+    This is the circle method: one position is fixed, and the others rotate after every leg.
     """
     seats: list[int | None] = list(range(teams))
     if teams % 2:

@@ -18,7 +18,7 @@ PROJECT_INTERFACE = "official"
 STILL_PRIVATE = Q(series__next_at__isnull=False) | Q(extensions__outcome="") | ~Q(shown_until=None)
 """Filter for tournaments whose code or results must stay private even after the deadline."""
 REASSIGNED = "reassign"
-"""The action in the activity log when an instructor changes who may compute."""
+"""The action that is logged when an instructor changes which machines compute a tournament."""
 COMPUTED_BY_DESCRIPTIONS = {
     ComputedBy.DEADLINE: "Trusted hosts until the deadline, then all volunteers. If the"
     " tournament has no deadline, only trusted hosts are used",
@@ -52,9 +52,10 @@ def uses_external_project() -> bool:
 
 
 def computed_by_choices() -> dict[str, str]:
-    """Return the `ComputedBy` values that this site offers, with descriptions, default first.
+    """Return the choices of machines that may compute a tournament on this site, default first.
 
-    The result is empty if only this server computes jobs.
+    The result maps `ComputedBy` values to descriptions. It is empty if only this server computes
+    jobs.
     """
     if uses_external_project():  # code leaves the server only if an instructor has read the warning
         return {

@@ -19,10 +19,11 @@ class LeaseHeld(Exception):
 
 
 def acquire(*, interface: str, workers: int) -> str:
-    """Acquire the master lease, and return the owner token that the master puts on its jobs.
+    """Acquire the lease that makes this process the only master, and return its owner token.
 
-    Raises LeaseHeld if another master is alive. A master on this host counts as dead as soon as its
-    process exits. A master on another host counts as alive until its lease expires.
+    The master marks the jobs that it claims with this token. Raises LeaseHeld if another master is
+    alive. A master on this host counts as dead as soon as its process exits. A master on another
+    host counts as alive until its lease expires.
     """
     owner = lease_owner.new_owner()
     now = timezone.now()

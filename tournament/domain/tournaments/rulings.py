@@ -26,7 +26,10 @@ def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
 
 
 def restore_rulings(job: Job, matches: Sequence[Match]) -> None:
-    """Reapply the earlier rulings to those matches of a re-run job that came out identically."""
+    """Reapply an instructor's earlier rulings after a job has been re-run.
+
+    A ruling is restored only if its match came out exactly as before.
+    """
     before = (job.former or {}).get("rulings", {})
     for match in matches:
         if match.evidence_digest in before:

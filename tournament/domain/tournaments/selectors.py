@@ -118,7 +118,11 @@ def tournament_todos(tournament: Tournament, found: Progress) -> list[TodoItem]:
 
 
 def _start_todos(tournament: Tournament) -> list[TodoItem]:
-    """Return a to-do item for each failed check that blocks the start. At most three queries."""
+    """Return a to-do item for each submission check whose server error blocks the tournament's
+    start.
+
+    Runs at most three queries.
+    """
     if tournament.state != TournamentState.STARTING:
         return []
     return [
@@ -188,8 +192,9 @@ def course_todos(course: AnyCourse = FIRST) -> list[TodoItem]:
 
 
 def completed_tournaments() -> list[Tournament]:
-    """Return the live tournaments with no jobs left to play, for the master to finish.
-    One query.
+    """Return the running or paused tournaments that have no jobs left to play. One query.
+
+    The master process then marks them as finished.
     """
     open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
     return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))

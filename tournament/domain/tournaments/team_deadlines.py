@@ -27,8 +27,8 @@ NEAR_MISS_WINDOW = timedelta(hours=6)
 class TeamDeadline:
     """One team's deadline and submission for one tournament.
 
-    `entrant` is set while the team's submission can still change. After that, `played` is the
-    number of the version that was entered.
+    While the team's submission can still change, `entrant` describes the submission that would
+    play. After that, `played` is the number of the version that was entered.
     """
 
     tournament: Tournament
@@ -63,7 +63,11 @@ class TeamDeadline:
 
 @dataclass(frozen=True)
 class LateSubmission:
-    """The tournament that a late submission `missed`, and the one in which it `plays`, if any."""
+    """The tournaments that matter for a submission that was made too late.
+
+    `missed` is the tournament whose deadline had passed. `plays` is the tournament in which the
+    submission plays instead, if any.
+    """
 
     missed: Tournament
     plays: Tournament | None

@@ -33,8 +33,9 @@ class Estimate:
 
 
 def parallel_jobs() -> int:
-    """Return the number of jobs that run in parallel: the master's workers, or else the
-    CPU count.
+    """Return the number of jobs that run in parallel.
+
+    This is the master process's number of workers, or the CPU count if that number is unknown.
     """
     from tournament.domain.tournaments.master_lease import current_master
 

@@ -1,4 +1,6 @@
-"""State changes of tournaments, entries, jobs and practice runs. All of them go through here."""
+"""Functions that make and validate every state change of tournaments, entries, jobs and
+practice.
+"""
 
 from __future__ import annotations
 

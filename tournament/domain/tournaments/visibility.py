@@ -14,7 +14,10 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 SETTLED = Q(
     Q(shown_until=None) | Q(finished_at__lte=F("shown_until")), state=TournamentState.FINISHED
 )
-"""Filter for finished tournaments with no hidden results. Only these have stored totals."""
+"""Filter for finished tournaments with no hidden results.
+
+Only these tournaments are included in the precomputed totals of the standings.
+"""
 
 
 def public_jobs(prefix: str = "") -> Q:
@@ -24,9 +27,9 @@ def public_jobs(prefix: str = "") -> Q:
 
 
 def visible_jobs_of(*tournaments: Tournament, prefix: str = "") -> Q:
-    """Return a filter for the visible jobs of the given tournaments.
+    """Return a filter for the given tournaments' jobs whose results are not hidden.
 
-    For a tournament object that came from `in_full()`, all jobs are visible.
+    All jobs are included for a staff copy of a tournament, as returned by `Tournament.in_full()`.
     """
     found = Q(**{f"{prefix}tournament__in": [one for one in tournaments if not one.cutoff]})
     for one in tournaments:
@@ -36,14 +39,19 @@ def visible_jobs_of(*tournaments: Tournament, prefix: str = "") -> Q:
 
 
 def not_hidden(prefix: str = "tournament__") -> Q:
-    """Return a filter for tournaments that are public, or were frozen only after they started.
+    """Return a filter for tournaments whose results are not completely hidden.
 
-    `prefix` is the lookup path from the queried model to the tournament.
+    This includes frozen tournaments, which hide only the results after a given time. `prefix` is
+    the lookup path from the queried model to the tournament.
     """
     until = f"{prefix}shown_until"
     return Q(**{until: None}) | Q(**{f"{prefix}started_at__lte": F(until)})
 
 
 def unsettled_tournaments() -> QuerySet[Tournament]:
-    """Return the live and frozen tournaments, whose public results are not in the stored totals."""
+    """Return the started tournaments that are unfinished or hide only their later results.
+
+    The public results of these tournaments are not included in the precomputed totals of the
+    standings.
+    """
     return Tournament.objects.filter(not_hidden(""), ~SETTLED, state__in=STARTED_STATES)

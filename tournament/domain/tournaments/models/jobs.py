@@ -17,10 +17,11 @@ from tournament.domain.tournaments.states import (
 
 
 class Job(models.Model):
-    """One pairing in one round: three matches that a single machine plays together.
+    """One pairing of two teams in one round: three matches that are all played on the same machine.
 
-    `outcome` and `score` are from the first team's point of view. They and the win counts are empty
-    until the job is done. The first team is not always red, so each match records its side.
+    `outcome` and `score` are from the first team's point of view. These two fields and the win
+    counts are empty until the job is done. The first team is not always red, so each match records
+    its side.
     """
 
     TRANSITIONS = JOB_TRANSITIONS
@@ -110,7 +111,8 @@ class Job(models.Model):
     def task_key(self) -> str:
         """The key of this job's PyMW task.
 
-        It includes the generation, so stale results do not count.
+        The key changes whenever the job is requeued with a new `generation`, so that results
+        computed earlier do not count.
         """
         return f"{self.key}#{self.generation}"
 
@@ -120,9 +122,9 @@ class Job(models.Model):
 
     @property
     def counts(self) -> bool:
-        """False if the job was annulled or one of its teams was removed.
+        """False if the job was annulled or one of its teams was removed from the tournament.
 
-        Loads `first` and `second`.
+        This loads the related rows `first` and `second`.
         """
         return not self.annulled and self.first.is_active and self.second.is_active
 

@@ -1,4 +1,4 @@
-"""The model that records the last sweep of each background queue."""
+"""The model that records when each background queue was last checked for waiting tasks."""
 
 from __future__ import annotations
 
@@ -7,7 +7,9 @@ from django.utils import timezone
 
 
 class QueueSweep(models.Model):
-    """The times when a worker last swept one background queue, and last found nothing due in it."""
+    """The times when a worker last checked one background queue, and last found no task
+    due in it.
+    """
 
     kind = models.CharField(max_length=40, primary_key=True)
     swept_at = models.DateTimeField(default=timezone.now)

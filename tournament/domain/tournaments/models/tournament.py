@@ -183,9 +183,10 @@ class Tournament(models.Model):
 
     @property
     def withholds(self) -> bool:
-        """True while the results are hidden or frozen.
+        """True while some or all of the results are hidden from the public.
 
-        False if the tournament ended before its freeze.
+        Results after `shown_until` are hidden, so this is False if the tournament finished before
+        that time.
         """
         end = self.finished_at or timezone.now()
         return self.shown_until is not None and self.shown_until < end
@@ -198,8 +199,9 @@ class Tournament(models.Model):
 
     @property
     def cutoff(self) -> datetime | None:
-        """The time after which results are hidden when read through this object, or None if all
-        show.
+        """The time after which results are hidden, or None if all results are shown.
+
+        Always None for the staff copy that `in_full` returns.
         """
         return self.shown_until if self.withholds and not self.shows_all else None
 
@@ -208,8 +210,9 @@ class Tournament(models.Model):
         return self.cutoff is None or (moment is not None and moment <= self.cutoff)
 
     def in_full(self) -> Tournament:
-        """Return a copy of this tournament that also shows hidden results, for staff and for
-        pairing.
+        """Return a copy of this tournament that also shows hidden results.
+
+        The copy is meant for staff pages and for scheduling further jobs.
         """
         whole = copy(self)
         whole.shows_all = True
