@@ -83,9 +83,7 @@ def check_database_version(
 
 @register(Tags.database)
 def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> list[CheckMessage]:
-    """Warn if MySQL allows too few connections for the web processes, the master and
-    the workers.
-    """
+    """Warn if MySQL allows too few connections for all of the site's processes together."""
     if not databases or connection.vendor != "mysql":
         return []
     try:
@@ -110,9 +108,10 @@ def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> 
 
 @register(Tags.database)
 def check_images(databases: Sequence[str] | None = None, **kwargs: Any) -> list[CheckMessage]:
-    """Warn about missing runtime images that unfinished tournaments need.
+    """Warn if an unfinished tournament needs a runtime image that is missing.
 
-    A tournament can continue only with the runtime image that it started with.
+    A runtime image is the WebAssembly build of Python and the game engine in which agents run. A
+    tournament can continue only with the image that it started with.
     """
     if not databases:
         return []
@@ -171,10 +170,10 @@ def check_isolation(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_backends(**kwargs: Any) -> list[CheckMessage]:
-    """Warn if a required backend for running agents is unavailable.
+    """Warn if a required backend (a way of running agents, such as `wasm`) is unavailable.
 
-    The backend that checks submissions is always required. The native backend is required if the
-    operator has set `NATIVE_TRUSTED`.
+    The backend that tests uploaded submissions is always required. The `native` backend is required
+    if the operator has set `NATIVE_TRUSTED`.
     """
     required = {settings.SANDBOX: "tournament.W002"}
     if settings.NATIVE_TRUSTED:
@@ -195,7 +194,7 @@ def check_backends(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security, deploy=True)
 def report_backends(**kwargs: Any) -> list[CheckMessage]:
-    """List the status of every backend, available or not, in the output of `check --deploy`."""
+    """List the status of every backend for running agents in the output of `check --deploy`."""
     return [Info(line, id="tournament.I001") for line in backend_lines()]
 
 
@@ -243,7 +242,10 @@ def check_debug(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_lab(**kwargs: Any) -> list[CheckMessage]:
-    """Report a file-based broker if matches are to run on lab machines, which cannot reach it."""
+    """Report an error if matches run on remote lab machines but the Celery broker is file-based.
+
+    Other machines cannot reach a file-based broker.
+    """
     if settings.PYMW_INTERFACE != LAB_INTERFACE or not settings.CELERY_BROKER_URL.startswith(
         "filesystem:"
     ):

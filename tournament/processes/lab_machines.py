@@ -1,7 +1,8 @@
-"""Playing matches on lab machines: the master's PyMW interface and the worker that they run.
+"""Playing matches on lab machines, which are remote computers that run a Celery worker.
 
-A lab machine needs access only to the message broker, which delivers the jobs, team archives and
-runtime images.
+This module has both sides: the PyMW interface through which the site sends jobs, and the worker
+that a lab machine runs. A lab machine needs access only to the message broker, which delivers the
+jobs, the teams' code and the sandbox's runtime images.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ def lab_interface(*, workers: int, nice: int) -> FallbackInterface:
 
 
 def run_lab_worker(*, processes: int) -> None:
-    """Play matches for any master that is connected to the broker, until SIGTERM arrives.
+    """Play the matches that any site sends through the message broker, until SIGTERM arrives.
 
     Raises `InterfaceException` if the broker cannot be used.
     """

@@ -1,6 +1,7 @@
 """The master process, which schedules matches and records their results.
 
-It acquires the master lease, starts PyMW and the result validator, and runs the dispatcher.
+The process first acquires a lease, so that only one master runs at a time. It then starts PyMW (the
+library that distributes jobs to workers) and the result validator, and dispatches the queued jobs.
 """
 
 from __future__ import annotations

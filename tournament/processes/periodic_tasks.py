@@ -1,7 +1,7 @@
-"""Actions that the master runs at set times, such as starting tournaments and sending reminders.
+"""Scheduled actions, such as starting tournaments and sending reminders.
 
-Due actions are found by querying the database, so the master catches up after downtime. Every
-action is idempotent.
+The master process runs these actions. It finds the due ones by querying the database, so it catches
+up after downtime. Every action is idempotent.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...
 
 
 class PeriodicTasks:
-    """A task in the master's loop that runs the due actions every `INTERVAL` seconds."""
+    """A task in the master process's main loop that runs due actions every `INTERVAL` seconds."""
 
     def __init__(self) -> None:
         self._next = 0.0

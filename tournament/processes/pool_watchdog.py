@@ -2,8 +2,8 @@
 
 The processes of Celery's pool share one queue, and a process holds the queue's lock while it waits
 for work. If the process is killed at that moment, the lock is never released and the rest of the
-pool hangs. The worker therefore re-executes itself. Rows that were being processed then have dead
-owners, and the sweeper, which runs at every start, resends them.
+pool hangs. The worker therefore re-executes itself. Tasks that the restart interrupts are not lost,
+because `work_sweeper` resends abandoned tasks at every start.
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ _RESTART_SIGNAL = signal.SIGUSR2
 
 
 def watch(pool: Any) -> None:
-    """Restart the worker if a process of Celery's started prefork `pool` is killed.
+    """Restart the Celery worker if a process in its prefork `pool` is killed.
 
-    Call this from the main thread.
+    Call this from the main thread, after the pool has started.
     """
     processes = pool._pool
 

@@ -1,4 +1,4 @@
-"""Building the sandbox's runtime images for the site processes that play matches.
+"""Building the runtime images (WebAssembly builds of Python and the engine) in which agents run.
 
 An image is built and compiled in a separate process, because the WebAssembly runtime's threads and
 memory must not exist yet when workers are forked.
@@ -47,10 +47,11 @@ def prepare_image(write: WriteLine) -> None:
 
 
 class NumpyBuilder:
-    """Builds the numpy runtime image on request, in a child process that dies with this process.
+    """Builds the variant of the sandbox's runtime image that includes numpy, on request.
 
-    Creating a builder clears any earlier failure, so that the next request tries again.
-    `core.sandbox_backends` makes the requests and reports the progress.
+    The build runs in a child process that dies with this process. Creating a builder clears any
+    earlier failure, so that the next request tries again. `core.sandbox_backends` makes the
+    requests and reports the progress.
     """
 
     def __init__(self) -> None:

@@ -77,16 +77,19 @@ def connect_signals() -> None:
 
 
 def _restore_first_course(*, plan: Any = None, **_: Any) -> None:
-    """Create the first course again after `flush`, which sends `post_migrate` without a plan."""
+    """Recreate the site's default course after `manage.py flush` has emptied the database.
+
+    `flush` is recognised by sending `post_migrate` without a migration plan.
+    """
     if plan is None:
         Course.objects.get_or_create(pk=FIRST, defaults={"name": "Pacman", "slug": "first"})
 
 
 def _store_missing_totals(*, plan: Any = None, **_: Any) -> None:
-    """Store missing totals and queue missing ratings after every complete `migrate`.
+    """Store missing tournament totals and queue missing ratings after every complete `migrate`.
 
-    A migration cannot do this, because the code that computes totals needs the current models.
-    A migration that changes the stored totals deletes their rows, and this handler recreates them.
+    A migration cannot do this, because the code that computes totals needs the current models. A
+    migration that changes the stored totals deletes their rows, and this handler recreates them.
     """
     from django.db.migrations.executor import MigrationExecutor
 

@@ -1,6 +1,7 @@
 """A thread in the background worker that resends abandoned and waiting work to the task queue.
 
-The thread also starts the build of the numpy image, which submissions may be waiting for.
+The thread also starts building the sandbox's runtime image with numpy, which submissions that
+import numpy may be waiting for.
 """
 
 from __future__ import annotations

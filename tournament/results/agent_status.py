@@ -1,7 +1,7 @@
 """The status that pages display for a submission, taking its forfeited matches into account.
 
-A check plays only a few moves. A submission that passes its check but then forfeits matches may
-still play, but it must not be displayed as healthy.
+The automatic check of an upload plays only a few moves. A submission that passes the check but then
+forfeits matches may still play, but it must not be displayed as healthy.
 """
 
 from __future__ import annotations
@@ -21,8 +21,10 @@ from tournament.domain.tournaments.visibility import not_hidden, public_jobs
 from tournament.results.standings.aggregates import COUNTED_FAULTS
 
 CHECK_FAILED, FAILING = "unchecked", "failing"
-"""Display statuses in addition to `AgentState`: the check itself broke; the agent often
-forfeits.
+"""Statuses that pages display in addition to those of `AgentState`.
+
+`CHECK_FAILED` means that a server error broke the submission's automatic check. `FAILING` means
+that the submission often forfeits matches.
 """
 MAX_FORFEIT_SHARE = 0.1
 """A submission counts as failing if it forfeits more than this share of its matches."""
@@ -65,7 +67,10 @@ def _in_trials(keys: list[int]) -> Iterator[Counts]:
 
 
 def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
-    """Yield match and forfeit counts from stored totals, or from the jobs of a live tournament."""
+    """Yield `(submission ID, matches played, matches forfeited)` for the submissions' tournaments.
+
+    The counts come from stored totals, or from the jobs of a tournament that is still in progress.
+    """
     entries = Entry.objects.filter(
         not_hidden(), agent__in=keys, tournament__state__in=STARTED_STATES
     )
@@ -92,7 +97,8 @@ def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
 
 
 def _count_by_entry(rows: QuerySet[Any], entry: str) -> Iterator[tuple[int, int]]:
-    """Yield `(entry ID, row count)`, grouping `rows` by the field named `entry`. Takes
-    one query.
+    """Yield `(tournament entry ID, row count)`, grouping `rows` by the field named in `entry`.
+
+    Takes one query.
     """
     yield from rows.order_by().values_list(entry).annotate(Count("pk"))

@@ -1,4 +1,7 @@
-"""Groups a team's faults by cause, so that pages and notifications report each bug only once."""
+"""Grouping of faults (agent errors that forfeit a match) by their cause.
+
+Pages and notifications use the groups to report each bug only once.
+"""
 
 from __future__ import annotations
 
@@ -12,11 +15,11 @@ from tournament.domain.tournaments.models.matches import MAX_PLACE
 
 T = TypeVar("T")
 LoggedFault = Mapping[str, Any]
-"""A fault as a team's log records it, with its message and traceback."""
+"""An agent error as a team's match log records it, with its message and traceback."""
 
 
 class Cause(NamedTuple):
-    """The properties shared by all faults that one fix would probably remove.
+    """The cause of an agent error. Errors with equal causes can probably be fixed by one change.
 
     `exception` is the exception's name. It is set only for crashes without a source location.
     """

@@ -22,14 +22,14 @@ from .agent_status import MATCHES_PER_JOB
 from .fault_groups import LoggedFault, cause_of_log, group_by_cause, source_location
 
 MAX_FAULTS_INSPECTED = 100
-"""The number of most recent faults to inspect. Any frequent error will be among them."""
+"""The number of a team's latest forfeits to inspect. Any frequent error will be among them."""
 MAX_ERRORS_SHOWN = 3
 MAX_MESSAGE_LENGTH = 140  # In characters.
 
 
 @dataclass(frozen=True)
 class ErrorSummary:
-    """One error and the number of matches that it cost.
+    """An error in a team's code, with the number of matches that the team forfeited because of it.
 
     `place` is the source location. `url` opens one of the matches at the move where the error
     occurred.
@@ -81,10 +81,10 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
 
 
 def in_trial(agent: Agent) -> ForfeitSummary | None:
-    """Summarise a submission's forfeits in its trial matches, or return None if it had none.
+    """Summarise a submission's forfeits in the trial matches played after its upload.
 
-    Also returns None once the submission has visible faults in a tournament. Takes at most one
-    query if `agent.trial` is already loaded.
+    Returns None if it had no forfeits, or once it has visible forfeits in a real tournament. Takes
+    at most one query if `agent.trial` is already loaded.
     """
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
@@ -108,7 +108,10 @@ def _replay_url(page: str, match: list[int], move: int) -> str:
 
 
 def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
-    """Return a fault's details from the team's logs, or only its kind if the logs are missing."""
+    """Return the details of an agent error from the team's match logs.
+
+    If the logs are missing, only the kind of error is filled in.
+    """
     job = fault.match.job
     logs = job.first_logs if job.first_id == entry.pk else job.second_logs
     try:
@@ -120,9 +123,10 @@ def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
 
 @lru_cache(maxsize=4096)
 def _faults(logs: str) -> list[LoggedFault | None]:
-    """Return the fault, or None, for each match in a job's stored log file.
+    """Return the agent error, or None, for each match in the stored log file named `logs`.
 
-    The result can be cached indefinitely, because stored files are named by their content.
+    The result can be cached indefinitely, because stored files are named by the hash of their
+    content.
     """
     return [log["fault"] for log in json.loads(store.get(logs))]
 

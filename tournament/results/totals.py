@@ -1,7 +1,7 @@
-"""Maintenance of the stored totals of finished tournaments.
+"""Maintenance of the precomputed totals (wins, points, ranks) of finished tournaments.
 
-A tournament's own totals are recomputed from its rows. The totals of its teams and of its course
-are adjusted by the difference.
+When a tournament changes, its own totals are recomputed from its results. The overall totals of its
+teams and of its course are then adjusted by the difference.
 """
 
 from __future__ import annotations
@@ -63,9 +63,10 @@ def update_totals(tournament: Tournament) -> None:
 
 
 def store_missing_totals() -> int:
-    """Store totals for the finished, public tournaments that lack them, and return how many did.
+    """Store totals for the finished, public tournaments that lack them.
 
-    Totals are missing for data from a release that did not store them, including imported rows.
+    Returns the number of such tournaments. Totals are missing for data from a release that did not
+    store them, including imported rows.
     """
     missing = Tournament.objects.filter(SETTLED, totals=None)
     pks = list(missing.order_by("pk").values_list("pk", flat=True))
@@ -76,7 +77,7 @@ def store_missing_totals() -> int:
 
 
 def _delete_entry_totals(tournament: Tournament) -> list[EntryTotals]:
-    """Delete the totals of the tournament's entries, and return the deleted rows."""
+    """Delete the stored totals of each team in the tournament, and return the deleted rows."""
     stored = EntryTotals.objects.filter(entry__tournament=tournament)
     before = list(stored.select_related("entry"))
     EntryTotals.objects.filter(pk__in=[row.pk for row in before]).delete()
@@ -112,9 +113,10 @@ def _compute_entry_totals(tournament: Tournament) -> list[EntryTotals]:
 def _update_team_totals(
     before: Iterable[EntryTotals], after: Iterable[EntryTotals], *, counts: bool
 ) -> None:
-    """Update the teams' totals by subtracting a tournament's old entry totals and adding the new.
+    """Update each team's overall totals after its totals in one tournament have changed.
 
-    `counts` is True if the tournament counts towards the leaderboard.
+    The rows in `before` are subtracted and the rows in `after` are added. `counts` is True if the
+    tournament counts towards the leaderboard.
     """
     changes = [(row, sub) for row in before] + [(row, add) for row in after]
     wanted = {row.entry.team_id for row, _ in changes}

@@ -21,12 +21,12 @@ import {name}
 def createTeam(firstIndex, secondIndex, isRed):
     return {name}.createTeam(firstIndex, secondIndex, isRed, {options})
 """
-OPTIONS = {"sleeper": 'after="45", seconds="1.1"'}
+OPTIONS_BY_TEAM = {"sleeper": 'after="45", seconds="1.1"'}
 MAX_TEAMS = len(people.STUDENTS)
 DEFAULT_OPTIONS = 'after="45"'
-"""Options that delay a faulty sample team's failure until after the submission check.
+"""Options that delay a faulty sample team's failure, so that it passes the test run on upload.
 
-An agent's 45th move is move 177 to 180 of the match, and a check plays only 100 moves.
+An agent's 45th move is move 177 to 180 of the match, and that test plays only 100 moves.
 """
 
 
@@ -41,7 +41,7 @@ def title(name: str) -> str:
 
 
 def ensure_entrants(names: list[str]) -> None:
-    """Create the missing demo teams and upload their agents. Each upload queues a check."""
+    """Create the missing demo teams and upload their agents, which queues the automatic checks."""
     for number, name in enumerate(names):
         user = people.student(number)
         team = Team.objects.filter(memberships__user=user).first()
@@ -53,11 +53,16 @@ def ensure_entrants(names: list[str]) -> None:
 
 
 def archive_of(name: str) -> TeamArchive:
-    """Return a sample team's archive. A faulty team is wrapped so that it passes its check."""
+    """Return a sample team's code as an archive that is ready for upload.
+
+    A deliberately faulty team is wrapped so that it fails only after the automatic upload check.
+    """
     archive = find_team(name)
     if name not in BAD_TEAMS:
         return archive
-    text = DELAYED_FAULT_SOURCE.format(name=name, options=OPTIONS.get(name, DEFAULT_OPTIONS))
+    text = DELAYED_FAULT_SOURCE.format(
+        name=name, options=OPTIONS_BY_TEAM.get(name, DEFAULT_OPTIONS)
+    )
     files = {"myTeam.py": text.encode(), f"{name}.py": archive.files[archive.main]}
     return TeamArchive(files, "myTeam.py")
 

@@ -28,7 +28,7 @@ def format_logins(accounts: Iterable[Login]) -> str:
 
 
 def format_check_results(agents: Iterable[Agent]) -> str:
-    """Return one line that counts the submissions that passed their check and names the rejects."""
+    """Return one line that counts the accepted submissions and names the rejected ones."""
     agents = list(agents)
     ready = sum(agent.state == AgentState.READY for agent in agents)
     rejected = [agent.team.name for agent in agents if agent.state == AgentState.REJECTED]
@@ -81,8 +81,10 @@ def verification_lines(tournament: Tournament) -> list[str]:
 
 
 def fingerprint(tournament: Tournament) -> str:
-    """Return a SHA-256 hex digest over the replay and evidence digests of all matches, in job
-    order.
+    """Return one SHA-256 hex digest that identifies the results of all the tournament's matches.
+
+    It covers, in job order, the digests of each match's replay and of its evidence (the data needed
+    to reproduce the match).
     """
     matches = Match.objects.filter(job__tournament=tournament).order_by("job__pk", "number")
     rows = matches.values_list("job__key", "number", "digest", "evidence_digest")

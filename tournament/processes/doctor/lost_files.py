@@ -59,7 +59,7 @@ class RegenerationCounts:
 def regenerate() -> RegenerationCounts:
     """Requeue the jobs whose replays or logs are missing, and queue missing GIFs for rendering.
 
-    A sandboxed match is fully determined by its job's spec, so its result does not change. A job is
+    Sandboxed matches are deterministic, so re-running a job does not change its result. A job is
     skipped if a submission, the runtime image or the engine version is no longer available.
     """
     stored = store.names()
@@ -74,7 +74,9 @@ def regenerate() -> RegenerationCounts:
 
 
 def checks_without_gif() -> list[Check]:
-    """Return the checks whose GIF is missing but whose submission is still stored, newest first."""
+    """Return the upload checks whose GIF is missing but whose code is still stored,
+    newest first.
+    """
     stored = store.names()
     with_gif = Check.objects.exclude(gif_sha256="").select_related("agent").defer("report")
     lost = (check for check in with_gif.order_by("-pk") if check.gif_sha256 not in stored)

@@ -17,7 +17,7 @@ Row = dict[str, Any]
 
 
 def course_rows(course: AnyCourse = FIRST) -> list[Row]:
-    """Return a row for each person in a course, ordered by team, with the team's active version.
+    """Return a row for each person in a course, ordered by team, with the team's active submission.
 
     People without a team come last.
     """
@@ -36,7 +36,10 @@ def course_rows(course: AnyCourse = FIRST) -> list[Row]:
 
 
 def participants(tournament: Tournament) -> dict[int, list[Participant]]:
-    """Return each team's members at the tournament's start, keyed by entry ID. Takes one query."""
+    """Return each team's members at the tournament's start, keyed by tournament entry ID.
+
+    Takes one query.
+    """
     found: dict[int, list[Participant]] = {}
     entered = Participant.objects.filter(entry__tournament=tournament)
     for one in entered.select_related("user", "entry__team"):

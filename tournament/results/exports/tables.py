@@ -114,7 +114,7 @@ def _entries(tournament: Tournament) -> dict[int, Entry]:
 
 
 def _faults(jobs: Iterable[int]) -> dict[int, list[str]]:
-    """Return descriptions of the faults in the given jobs, keyed by match ID."""
+    """Return descriptions of the agent errors in the given jobs, keyed by match ID."""
     found: dict[int, list[str]] = {}
     for fault in Fault.objects.filter(match__job__in=jobs).order_by("match", "move", "pk"):
         found.setdefault(fault.match_id, []).append(f"{fault.side} {fault.kind} at {fault.move}")
@@ -135,8 +135,9 @@ def _batches(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
 
 
 def _fuel(match: Match) -> Row:
-    """Return each side's fuel (instruction count) columns. They are None if fuel was
-    not metered.
+    """Return the export columns for the WebAssembly instructions ("fuel") that each team used.
+
+    The values are None if instructions were not counted in this match.
     """
     fuel = match.fuel or {"red": {}, "blue": {}}
     return {
@@ -213,7 +214,8 @@ def as_csv(rows: Iterable[Row]) -> Iterator[str]:
 def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator[str]:
     """Yield the chunks of one JSON object that contains the tournament's settings and the rows.
 
-    The tournament's secrets are included only once it has ended and no results are hidden.
+    The secrets from which match seeds are derived are included only once the tournament has ended
+    and no results are hidden.
     """
     is_open = tournament.has_ended and not tournament.cutoff
     late = tournament.entries.exclude(secret="").values_list("team__name", "secret")

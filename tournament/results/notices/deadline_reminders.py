@@ -36,7 +36,10 @@ def due() -> QuerySet[Tournament]:
 
 
 def remind(tournament: Tournament) -> None:
-    """Send a deadline reminder to the subscribed members of teams that have no extension."""
+    """Remind teams of the tournament's submission deadline.
+
+    Only subscribed members are reminded, and teams with a deadline extension are skipped.
+    """
     course, closes = tournament.course, tournament.submissions_close_at
     if closes is None:
         return
@@ -53,7 +56,7 @@ def remind(tournament: Tournament) -> None:
 
 
 def due_extensions() -> QuerySet[Extension]:
-    """Return the extensions that end soon, whether or not their tournament has started."""
+    """Return the teams' deadline extensions that end soon, even if the tournament has started."""
     now = timezone.now()
     soon = active_extensions().filter(
         until__gt=now, until__lte=now + REMINDER_LEAD_TIME, tournament__course__archived_at=None

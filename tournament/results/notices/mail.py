@@ -14,7 +14,7 @@ from .unsubscribe import Subscription
 
 KIND = "notices"
 DEADLINE_PREFIX = "deadline"
-"""The prefix of the keys of deadline reminders."""
+"""The prefix of `Notice.key` that marks a notification as a deadline reminder."""
 
 
 def is_subscribed(user: User, key: str) -> bool:
@@ -26,7 +26,8 @@ def is_subscribed(user: User, key: str) -> bool:
 def compose(mail: NoticeMail) -> EmailMessage | None:
     """Build the email for a notification, or return None if the user is not subscribed.
 
-    Raises `NotYet` while the notification is hidden.
+    Raises `NotYet`, which postpones the email, while the notification is about results that are
+    still hidden.
     """
     notices = Notice.objects.filter(public_jobs()).select_related("user", "course")
     notice = notices.filter(pk=mail.notice_id).first()

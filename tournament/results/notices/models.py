@@ -31,8 +31,8 @@ class Notice(models.Model):
     sentence = models.CharField(max_length=MAX_SENTENCE)
     path = models.CharField(max_length=200)  # Relative to the course's URL.
     link_words = models.CharField(max_length=30)
-    # For a notice about results: their tournament and time. The notice is hidden while those
-    # results are hidden.
+    # A notice about results records their tournament and the time at which they were finished. The
+    # notice is hidden for as long as those results are hidden.
     tournament = models.ForeignKey(
         "tournaments.Tournament",
         models.DO_NOTHING,

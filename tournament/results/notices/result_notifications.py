@@ -23,11 +23,13 @@ from .models import Notice
 from .services import Notification, notify_teams, notify_users
 
 REPEATED_ERROR_THRESHOLD = 3
-"""The number of faults with the same cause at which a team is notified during a tournament."""
+"""A team is notified during a tournament once this many of its agents' errors share a cause."""
 
 
 class ErrorGroup(NamedTuple):
-    """A team's faults that share a cause: the number of matches affected and the latest fault."""
+    """A team's agent errors that share a cause: the number of matches affected and the latest
+    error.
+    """
 
     matches: int
     fault: Fault
@@ -91,9 +93,10 @@ def notify_ranks(tournament: Tournament) -> None:
 
 
 def notify_job_change(job: Job, sentence: str, match: Match | None = None) -> None:
-    """Notify both teams of a change to a job's result, such as an annulment or a ruling.
+    """Notify both teams that the result of their pairing was changed, such as by an annulment.
 
-    Record the tournament event first, because the notification's key includes the event count.
+    Add the change to the tournament's event log first, because the number of events is part of the
+    key that prevents duplicate notifications.
     """
     tournament, notifications = job.tournament, {}
     key = f"job-{job.pk}-{tournament.events.count()}"
@@ -150,7 +153,10 @@ def _describe_errors(errors: list[ErrorGroup]) -> str:
 
 
 def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[ErrorGroup]]:
-    """Return each entry's errors, most frequent first, keyed by entry ID. Takes one query."""
+    """Return each team's agent errors, most frequent first, keyed by tournament entry ID.
+
+    Takes one query.
+    """
     found: defaultdict[int, list[ErrorGroup]] = defaultdict(list)
     for entry, group in _groups_by_entry(faults.filter(COUNTED_FAULTS).order_by("pk")):
         found[entry].append(ErrorGroup(len({fault.match_id for fault in group}), group[-1]))
@@ -160,7 +166,9 @@ def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[ErrorGroup]]:
 
 
 def _groups_by_entry(faults: Iterable[Fault]) -> Iterator[tuple[int, list[Fault]]]:
-    """Yield an entry's primary key together with each group of its faults that share a cause."""
+    """Yield `(tournament entry ID, faults)` for each group of a team's faults that
+    share a cause.
+    """
     by_entry = defaultdict(list)
     for fault in faults:
         by_entry[fault.entry_id].append(fault)

@@ -65,7 +65,8 @@ UNKNOWN = Strength(0.0, PRIOR)
 def chances(difference: float, drawing: float) -> tuple[float, float, float]:
     """Return `(expected score, variance of the score, draw probability)` for one match.
 
-    The score is that of a player who is stronger by `difference`. `drawing` is the draw parameter.
+    The score is that of a player who is stronger by `difference`. `drawing` is the model's draw
+    parameter, which is higher the more often matches are drawn.
     """
     odds = exp(difference / 2)
     total = odds + 1 / odds + drawing
@@ -112,12 +113,12 @@ class Fit:
         self.strengths = dict(zip(self._players, map(Strength, means, errors), strict=True))
 
     def relative_to(self, field: Weights) -> dict[int, Strength]:
-        """Return the strengths with standard errors that are relative to the weighted mean of
-        `field`.
+        """Return the strengths, with standard errors for comparing each player with a reference
+        group.
 
-        A player may have met the field only indirectly, or not at all. Each error therefore grows
-        by how far the player's opponents move relative to the field when all results are randomly
-        perturbed.
+        `field` maps the players of that group to their weights in its mean strength. A player may
+        have met the group only indirectly, or not at all. Each error therefore grows by how far the
+        player's opponents move relative to the group when all results are randomly perturbed.
         """
         weights, moved, rng = self._as_vector(field), [0.0] * len(self._players), Random(0)  # noqa: S311
         for _ in range(_PERTURBATIONS):

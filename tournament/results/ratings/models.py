@@ -17,24 +17,28 @@ from .rank_ranges import range_text
 
 # No foreign key constraints, so that writing thousands of these rows does not lock teams and
 # submissions.
-_LOOSE: dict[str, Any] = {"on_delete": models.DO_NOTHING, "db_constraint": False}
+_NO_CONSTRAINT: dict[str, Any] = {"on_delete": models.DO_NOTHING, "db_constraint": False}
 
 
 class Refresh(Work):
     """A request to recompute a course's ratings, after new results or a new active submission."""
 
-    course = models.ForeignKey("courses.Course", related_name="+", **_LOOSE)
-    tournament = models.ForeignKey("tournaments.Tournament", null=True, related_name="+", **_LOOSE)
+    course = models.ForeignKey("courses.Course", related_name="+", **_NO_CONSTRAINT)
+    tournament = models.ForeignKey(
+        "tournaments.Tournament", null=True, related_name="+", **_NO_CONSTRAINT
+    )
 
     def __str__(self) -> str:
         return f"ratings of course {self.course_id}"
 
 
 class TournamentRating(models.Model):
-    """The rating inputs and rank ranges of one finished, public tournament."""
+    """One finished, public tournament's data for the rating model, and its teams'
+    plausible ranks.
+    """
 
     tournament = models.OneToOneField(
-        "tournaments.Tournament", primary_key=True, related_name="+", **_LOOSE
+        "tournaments.Tournament", primary_key=True, related_name="+", **_NO_CONSTRAINT
     )
     pairs = models.JSONField()  # See `pair_counts.Pairs`.
     faults = models.JSONField()  # The number of faults by submission ID.
@@ -47,11 +51,12 @@ class TournamentRating(models.Model):
 class Rating(models.Model):
     """Abstract base model for an estimated strength (`mean`) and its uncertainty.
 
-    `error` is the standard error within the course. `link` is the standard error of the course as a
-    whole relative to its baseline teams. `drawing` is the fitted draw parameter.
+    `error` is the standard error for comparisons within the course. `link` is the additional
+    standard error for comparisons with the baseline teams, the reference opponents that anchor the
+    scale. `drawing` is the fitted tendency of matches to end in a draw.
     """
 
-    course = models.ForeignKey("courses.Course", related_name="+", **_LOOSE)
+    course = models.ForeignKey("courses.Course", related_name="+", **_NO_CONSTRAINT)
     mean = models.FloatField()
     error = models.FloatField()
     link = models.FloatField()
@@ -77,7 +82,9 @@ class Rating(models.Model):
 class VersionRating(Rating):
     """The rating of a submission that has played in a rated tournament."""
 
-    agent = models.OneToOneField("agents.Agent", primary_key=True, related_name="+", **_LOOSE)
+    agent = models.OneToOneField(
+        "agents.Agent", primary_key=True, related_name="+", **_NO_CONSTRAINT
+    )
     faults = models.PositiveIntegerField()
     # The submission's first and last tournaments: their indexes among the course's rated
     # tournaments, and their start times.
@@ -96,10 +103,13 @@ class TeamRating(Rating):
     """A team's current rating, which is the rating of its active submission.
 
     If `matches` is 0, the rating is provisional and is derived from the team's previous submission.
-    For a baseline team, `best`, `worst` and `band` are 0.
+    `best` and `worst` bound the team's plausible rank, and `band` is its tier. All three are 0 for
+    a baseline team (a reference opponent).
     """
 
-    team = models.OneToOneField("agents.Team", primary_key=True, related_name="rating", **_LOOSE)
+    team = models.OneToOneField(
+        "agents.Team", primary_key=True, related_name="rating", **_NO_CONSTRAINT
+    )
     version = models.PositiveIntegerField()
     best = models.PositiveIntegerField()
     worst = models.PositiveIntegerField()

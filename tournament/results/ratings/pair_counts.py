@@ -18,7 +18,10 @@ from tournament.results.standings.aggregates import VALID
 from tournament.results.standings.points import JobResult
 
 Pairs = list[tuple[int, int, list[str]]]
-"""A list of `(lower submission ID, higher submission ID, marks of their matches)`."""
+"""A list of `(lower submission ID, higher submission ID, matches)`, one item per pair.
+
+Each match is encoded as a short string that contains its outcome and a fingerprint of its moves.
+"""
 OUTCOMES = "wdl"
 _MATCH = ("pk", "job", "red_is_first", "winner", "ruling", "end", "fingerprint")
 
@@ -47,9 +50,9 @@ def pairs_of(tournament: Tournament) -> Pairs:
 
 
 def count_outcomes(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[int]]:
-    """Return the first submission's `[wins, draws, losses]` for each pair, over all tournaments.
+    """Return `[wins, draws, losses]` for each pair of submissions, summed over the tournaments.
 
-    Identical matches count once.
+    The wins and losses are those of the pair's first submission. Identical matches count once.
     """
     matches: defaultdict[tuple[int, int], dict[str, str]] = defaultdict(dict)
     for pairs in tournaments:
@@ -61,9 +64,10 @@ def count_outcomes(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[i
 
 
 def count_job_outcomes(jobs: Iterable[JobResult]) -> dict[tuple[int, int], list[int]]:
-    """Return the first entry's `[wins, draws, losses]` for each pair of entries in `jobs`.
+    """Return match `[wins, draws, losses]` for each pair of tournament entries that met in `jobs`.
 
-    Pairing uses this function, because it needs no match rows.
+    The wins and losses are those of the pair's first entry. The code that pairs teams for a new
+    round uses this function, because it does not need to load individual matches.
     """
     found: defaultdict[tuple[int, int], list[int]] = defaultdict(lambda: [0, 0, 0])
     for job in jobs:

@@ -29,9 +29,10 @@ BATCH_SIZE = 200
 
 
 def refresh(row: Refresh) -> None:
-    """Recompute a course's ratings, which also settles all earlier requests for that course.
+    """Recompute a course's ratings for the queued request `row`.
 
-    The request is postponed if an earlier one for the same course is still running.
+    This also fulfils all earlier requests for that course. The request is postponed if an earlier
+    one is still running.
     """
     course = row.course_id
     others = list(Refresh.objects.filter(course=course).exclude(pk=row.pk))
@@ -138,10 +139,10 @@ def _version_ratings(
 
 
 def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]:
-    """Return the baselines' strengths from an earlier course, keyed by submission ID.
+    """Return the strengths that the baseline opponents had in an earlier course, by submission ID.
 
-    Baselines are matched by archive hash, using the most recent earlier course that rated any of
-    them.
+    Baselines are matched by the hash of their code. The most recent earlier course that rated any
+    of them is used.
     """
     sources = [one.sha256 for one in baselines]
     same = VersionRating.objects.filter(agent__sha256__in=sources, course__lt=course)

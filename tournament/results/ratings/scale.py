@@ -1,4 +1,7 @@
-"""A course's rating scale, which is anchored to its baseline teams. Uses no database."""
+"""A course's rating scale, which is anchored to its baseline teams (fixed reference opponents).
+
+This module does not use the database.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ ORIGIN = 2000
 UNIT = 100 / log(2)
 """Rating points per unit of strength. A team rated 100 points higher wins twice as often."""
 PROVISIONAL_ERROR = 1.5
-"""The minimum standard error of a submission that is rated only by its predecessor's matches."""
+"""The minimum standard error of a new submission whose rating is taken from the previous one."""
 
 
 @dataclass(frozen=True)
@@ -34,11 +37,11 @@ def fit_to_scale(
     baselines: Collection[int],
     anchors: Mapping[int, Strength],
 ) -> Scaled:
-    """Fit strengths to the results in `sums`, and shift them onto the course's scale.
+    """Fit strengths to the match results in `sums`, and shift them onto the course's rating scale.
 
-    After the shift, the baselines have on average the strengths recorded for them in `anchors`. If
-    none are recorded, the baselines' mean is 0. Without baselines, the mean of the `playing`
-    submissions is 0.
+    The shift gives the baseline teams (the reference opponents) the same mean as the strengths
+    recorded for them in `anchors`. If none are recorded, the baselines' mean is 0. Without
+    baselines, the mean of the `playing` submissions is 0.
     """
     fit = Fit(sums)
     found = fit.strengths

@@ -34,8 +34,9 @@ def get_or_queue_gif(*, match: Match) -> Gif:
 
 
 def due(waiting: QuerySet[Gif]) -> QuerySet[Gif]:
-    """Return the queued GIFs that may be rendered unrequested, as their tournament is
-    not running.
+    """Return the queued GIFs whose tournament is not running.
+
+    These GIFs may be rendered even if no user has asked to see them.
     """
     return waiting.exclude(match__job__tournament__state=TournamentState.RUNNING)
 
@@ -49,8 +50,8 @@ def render_now(*, gif: Gif) -> None:
 def render_all(*, tournament: Tournament) -> None:
     """Wake background workers to render all queued GIFs of a tournament.
 
-    A scheduled tournament of a series has thousands of jobs that nobody opens, so it gets only one
-    GIF, for the front page.
+    A tournament in a recurring series gets only one GIF, for the front page, because such a
+    tournament has thousands of matches that nobody opens.
     """
     if tournament.night is not None:
         played = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))
@@ -80,7 +81,10 @@ def run_gif(gif: Gif) -> None:
 
 
 def _render(replay: Replay) -> tuple[bytes, bytes]:
-    """Return the `(GIF, still)` bytes for a replay, rendered on a lab machine if one is free."""
+    """Return the bytes of a replay's `(GIF, still image)`.
+
+    They are rendered on a remote lab machine if one is free.
+    """
     try:
         rendered = lab_workers.run_in_lab(lab_workers.DRAW, replay)
         return base64.b64decode(rendered["gif"]), base64.b64decode(rendered["still"])

@@ -1,7 +1,8 @@
-"""Tallies and fault counts computed from the current job rows, not from stored totals.
+"""Teams' wins, losses and forfeits, computed from the current jobs and not from stored totals.
 
-A job counts if it is done, was not annulled, and neither of its entries was withdrawn or
-disqualified. Hidden results are left out unless the tournament object came from `in_full()`.
+A job is one pairing of two teams. It counts if it is done, was not annulled, and neither team was
+withdrawn or disqualified. Hidden results are left out unless the tournament object came from
+`Tournament.in_full()`.
 """
 
 from __future__ import annotations
@@ -42,9 +43,9 @@ def job_result(job: Job) -> JobResult:
 
 
 def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
-    """Yield `(opponent's team ID, own tally)` for each counted job of the given entries.
+    """Yield `(opponent's team ID, tally)` for each valid result of the given tournament entries.
 
-    Takes two queries.
+    The tally is from the given entry's point of view. Takes two queries.
     """
     counted = Job.objects.filter(COUNTED, public_jobs()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):
@@ -54,7 +55,7 @@ def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
 
 
 def tallies(jobs: Iterable[JobResult]) -> dict[int, Tally]:
-    """Return each entry's total tally over `jobs`, keyed by entry ID."""
+    """Sum each team's results over `jobs`, and return the tallies keyed by tournament entry ID."""
     found: defaultdict[int, Tally] = defaultdict(Tally)
     for job in jobs:
         found[job.first] += tally_of(job, first=True)
@@ -66,7 +67,7 @@ def tallies(jobs: Iterable[JobResult]) -> dict[int, Tally]:
 def rank_entries(
     entries: Iterable[Entry], table: Mapping[int, Tally], *, by_average: bool = False
 ) -> list[RankedTeam]:
-    """Rank the active entries by their tallies in `table`.
+    """Rank the teams that are still in a tournament by their tallies in `table`.
 
     Runs no queries if the entries' teams are already loaded.
     """
@@ -84,9 +85,10 @@ def rank_entries(
 
 
 def fault_counts(tournament: Tournament) -> dict[int, int]:
-    """Return the number of faults by entry ID. Takes one query.
+    """Return the number of agent errors that forfeited a match, keyed by tournament entry ID.
 
-    Faults in annulled jobs and in matches with a ruling are not counted.
+    Errors in annulled jobs and in matches with an instructor's ruling are not counted. Takes one
+    query.
     """
     faults = Fault.objects.filter(COUNTED_FAULTS, entry__tournament=tournament)
     if tournament.cutoff:

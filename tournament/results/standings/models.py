@@ -14,9 +14,9 @@ from tournament.results.standings.points import Tally
 
 
 class Totals(models.Model):
-    """Abstract base model that stores a `Tally` as columns.
+    """Abstract base model that stores a team's `Tally` (wins, draws and score) as columns.
 
-    `against` maps each opponent's team ID to the numbers of the tally against that opponent.
+    `against` maps each opponent's team ID to the `Tally.numbers` achieved against that opponent.
     """
 
     jobs = models.PositiveIntegerField(default=0)
@@ -45,7 +45,7 @@ TALLY = [field.name for field in fields(Tally)]
 
 
 class EntryTotals(Totals):
-    """An entry's totals in a finished tournament. `rank` is None if the team was removed."""
+    """A team's totals in one finished tournament. `rank` is None if the team was removed."""
 
     entry = models.OneToOneField(
         "tournaments.Entry", on_delete=models.CASCADE, primary_key=True, related_name="totals"

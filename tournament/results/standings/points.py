@@ -1,9 +1,11 @@
 """The scoring and ranking rules, as pure functions that do not use the database.
 
 A job (a pairing of three matches) is worth three points to its winner, or one point to each team in
-a draw. A void job, in which both agents failed to load in all three matches, is worth no points, so
-not playing is never better than losing. Forfeits need no rule in this module, because a forfeited
-match is already scored as min(the forfeiting team's score on the board, -1).
+a draw. A job is void if both agents failed to load in all three matches. A void job is worth no
+points, so not playing is never better than losing.
+
+Forfeits need no rule in this module. The forfeiting team's match score is already its score on the
+board or -1, whichever is lower.
 """
 
 from __future__ import annotations
@@ -19,7 +21,9 @@ DRAW_POINTS = 1
 
 @dataclass
 class Tally:
-    """A team's results, summed over its counted jobs. `score` is the team's score difference."""
+    """A team's results, summed over its pairings (`jobs`). `score` is the team's score
+    difference.
+    """
 
     jobs: int = 0
     won: int = 0
@@ -44,7 +48,7 @@ class Tally:
 
     @property
     def average(self) -> float:
-        """Points per job, from 0 to 3, or 0 if no jobs were played."""
+        """The average points per pairing, from 0 to 3, or 0 if the team has not played."""
         return self.points / self.jobs if self.jobs else 0.0
 
     def __add__(self, other: Tally) -> Tally:
@@ -64,7 +68,7 @@ class Tally:
 
 @dataclass(frozen=True)
 class JobResult:
-    """The result of one finished job between the entries `first` and `second`.
+    """The result of one finished pairing between the tournament entries `first` and `second`.
 
     `outcome` is "first", "second", "draw" or "void". `score` is from the first team's point of
     view.
@@ -118,10 +122,12 @@ def rank(
 ) -> list[RankedTeam]:
     """Sort the teams from best to worst, set their `rank` and return them.
 
-    Teams are compared by `strengths` if given, then by points, opponents' points, jobs won, score
-    difference and matches won. With `by_average`, the points, jobs won and score difference per job
-    are compared after `strengths` instead. Tied teams share a rank and are ordered by name. The
-    ranks after a tie are skipped, as in 1, 2, 2, 4.
+    Teams are compared first by `strengths`, if given. Next come points, opponents' points, pairings
+    won, score difference and matches won. With `by_average`, those five are replaced by the points,
+    wins and score difference per pairing.
+
+    Tied teams share a rank and are ordered by name. The ranks after a tie are skipped, as in 1, 2,
+    2, 4.
     """
 
     def sort_key(place: RankedTeam) -> tuple[float, ...]:

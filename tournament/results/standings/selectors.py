@@ -105,7 +105,10 @@ def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
 
 
 def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tally]:
-    """Return each entry's group-stage tally by entry ID, or {} for a format without groups."""
+    """Return each team's group-stage tally, keyed by tournament entry ID.
+
+    Returns an empty dict if the tournament has no groups.
+    """
     if tournament.system != System.GROUPS:
         return {}
     return tournament_formats.group_tallies(
@@ -122,7 +125,7 @@ def entries_of(team: Team) -> QuerySet[Entry]:
 
 
 def history(entries: QuerySet[Entry]) -> list[Participation]:
-    """Return the team's tally and rank in the tournament of each entry. Takes four queries."""
+    """Return a team's tally and rank for each of its tournament `entries`. Takes four queries."""
     own = list(entries.select_related("tournament", "agent", "totals"))
     live = {entry.tournament for entry in own if not _has_totals(entry)}
     fields: dict[int, list[Entry]] = {one.pk: [] for one in live}

@@ -21,7 +21,10 @@ WALKOVER = Tally(jobs=1, won=1)
 def rank_entries(
     tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[JobResult]
 ) -> list[RankedTeam]:
-    """Rank the active entries according to the tournament's format, each with its overall tally."""
+    """Rank the teams that are still in the tournament, according to the tournament's format.
+
+    Each ranked team carries its tally over the entire tournament.
+    """
     table = aggregates.tallies(jobs)
     if tournament.system == System.ROUND_ROBIN:
         return aggregates.rank_entries(entries, table)
@@ -33,7 +36,8 @@ def rank_entries(
         return _swiss(tournament, teams, jobs) + baselines
     final = stages(tournament, teams, jobs)[FINAL]
     ahead = {place.key for place in final}
-    # Groups are compared with each other, so a removed opponent must not cost a group its wins.
+    # Teams from different groups are compared by their averages, so a team must keep its win
+    # against an opponent that was removed.
     in_groups = group_tallies(tournament, teams, jobs)
     rest = (one for one in teams if one.pk not in ahead)
     others = aggregates.rank_entries(rest, in_groups, by_average=True)
@@ -62,9 +66,10 @@ def stages(
 def group_tallies(
     tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[JobResult]
 ) -> defaultdict[int, Tally]:
-    """Return each entry's group-stage tally, counting a job against a removed team as a win.
+    """Return each team's group-stage tally, keyed by tournament entry ID.
 
-    If such a job was played and won, its score still counts.
+    A pairing against a removed team counts as a win. If that pairing was played and won, its score
+    still counts.
     """
     early = [job for job in jobs if job.round <= tournament.rounds]
     table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
@@ -84,9 +89,10 @@ def swiss_tallies(
     jobs: Sequence[JobResult],
     before: int = MAX_ROUNDS + 1,
 ) -> defaultdict[int, Tally]:
-    """Return each entry's tally, adding a win for every bye and every job against a removed team.
+    """Return each team's tally in a Swiss tournament, keyed by tournament entry ID.
 
-    Wins are added only for the rounds before round `before`.
+    Every bye and every pairing against a removed team adds a win, but only in the rounds before
+    round `before`.
     """
     table = defaultdict(Tally, aggregates.tallies(jobs))
     walkovers = [one.pk for one in entries for number in one.byes_in(tournament) if number < before]

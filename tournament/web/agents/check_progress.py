@@ -18,9 +18,9 @@ from tournament.pipeline.submissions.checks import WAITS_FOR_NUMPY
 SAMPLE_SIZE = 20
 """The number of recently finished checks from which a check's duration is estimated."""
 WORKER_TIMEOUT = timedelta(seconds=30)
-"""The time after which a queued check shows no queue position if no check is running.
+"""The age at which a submission's queued check stops showing a queue position.
 
-The background worker may be down in that case.
+The limit applies only while no check is running, because the background worker may be down then.
 """
 
 
@@ -111,9 +111,10 @@ SHORT_STEP_TITLES = {
 
 
 def steps_of(check: Check) -> list[dict[str, Any]]:
-    """Return all five steps of a check, including those that the worker has not reported yet.
+    """Return the five steps of a submission's automatic check, for display.
 
-    Each step is a dict with a name, title, short title, state, duration, detail text and score.
+    Steps that the worker has not reported yet are included. Each step is a dict with a name, title,
+    short title, state, duration, detail text and score.
     """
     known = {step.get("name"): step for step in check.report.get("steps", [])}
     stopped = check.state == WorkState.FAILED

@@ -22,12 +22,13 @@ LOCAL_TEAM_FOLDER = "myteam"  # the name that the guide uses for a team's folder
 
 @dataclass(frozen=True)
 class TrialProgress:
-    """The progress and results of a submission's trial matches, prepared for templates.
+    """Template data for the trial matches that a submission plays after its upload.
 
-    `steps` has one item per match for the `report_steps` component. `faults` lists the distinct
-    agent errors. `waiting_for` names the work that has priority while the trial is queued. `live`
-    is true if the page should poll for updates, which it does not do while the trial is queued
-    behind a tournament.
+    - `steps` has one item per match, for the `report_steps` component.
+    - `faults` lists the distinct agent errors.
+    - `waiting_for` names the work that has priority while the trial is queued.
+    - `live` is True if the page should poll for updates. It is False while the trial is queued
+      behind a tournament.
     """
 
     steps: list[dict[str, Any]]
@@ -104,8 +105,8 @@ def _step(match: dict[str, Any], unplayed: str) -> dict[str, Any]:
 
 
 def _faults(matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return the first occurrence of each distinct fault, with a command that
-    reproduces its match.
+    """Return the first occurrence of each distinct agent error, with a command that
+    reproduces it.
     """
     found: dict[str, dict[str, Any]] = {}
     for match in matches:

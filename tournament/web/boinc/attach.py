@@ -106,9 +106,10 @@ def lookup_account(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def create_account(request: HttpRequest) -> HttpResponse:
-    """Reject the request, because accounts can be created only on the website.
+    """Reject a BOINC client's request to create an account.
 
-    Results from an anonymous account would not count.
+    Accounts can be created only on the website, because results from an anonymous account would not
+    count.
     """
     return _error(BoincError.ACCT_CREATION_DISABLED, SIGN_UP_ON_WEBSITE)
 

@@ -23,8 +23,8 @@ from tournament.web.boinc.middleware import declared_length, plain_response
 from tournament.web.replays.views import CACHE_IMMUTABLE
 
 CHUNK_SIZE = 65_536
-# Maximum size in bytes of a download that needs no download slot. The operating system buffers this
-# much at once, so a slow client cannot block a thread.
+# Downloads up to this many bytes are exempt from the limit on concurrent downloads. The operating
+# system buffers this much at once, so a slow client cannot block a thread.
 MAX_SMALL_DOWNLOAD_BYTES = 16_384
 BUSY = UploadReply(UploadStatus.TRANSIENT, message="too many uploads; try again shortly")
 

@@ -23,8 +23,9 @@ CHUNK_SIZE = 65_536
 def scheduler(request: HttpRequest) -> HttpResponse:
     """Handle a BOINC scheduler request. A body that is too large gets a 413 response.
 
-    If no upload slot is free or the client sends too slowly, the reply is a normal one that asks
-    the client to retry later. An HTTP error would make the client wait longer after each attempt.
+    If too many uploads are in progress or the client sends too slowly, the response is a normal
+    scheduler reply that asks the client to retry later. An HTTP error would make the client wait
+    longer after each attempt.
     """
     if (declared_length(request) or 0) > MAX_REQUEST_BYTES:
         return plain_response(

@@ -1,6 +1,6 @@
 """Permission checks for views, and the messages that explain why a visitor must sign in.
 
-A view declares its message through `requires` or with a decorator of its own:
+A view sets its message through `requires`, or with a separate decorator:
 
     @sign_in_reason("Reports are for the members of a team.")
 

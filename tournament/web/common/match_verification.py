@@ -27,9 +27,9 @@ if TYPE_CHECKING:
 def verification_plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any]:
     """Return the data that `static/js/play/verify.js` needs to verify a match between `agents`.
 
-    `images` lists the digests of the runtime images, starting with the referee's. `archives` has
-    the URLs of the red and the blue team's code. If the agents cannot be re-run, `archives` is
-    empty and `reason` explains why.
+    `images` lists the digests of the WebAssembly runtime images to load. The first one runs the
+    referee, which applies the rules. `archives` has the URLs of the red and the blue team's code.
+    If the agents cannot be re-run, `archives` is empty and `reason` explains why.
     """
     current_images = public_sources.image_digests()
     rules_only = {"replay": replay, "images": [current_images["plain"]], "archives": []}

@@ -49,7 +49,8 @@ class WatchableMatch:
     """A tournament, trial or practice match whose replay is in the file store.
 
     `load_agents` returns the submissions that played. It is a function because only verification
-    needs them. If `is_private` is true, shared caches must not store the playback document.
+    needs them. If `is_private` is true, shared HTTP caches must not store the match's move-by-move
+    JSON.
     """
 
     replay_sha256: str
@@ -66,8 +67,8 @@ FindMatch = Callable[..., WatchableMatch]
 class Viewer:
     """The URLs that `components/viewer.html` needs to show one match to one visitor.
 
-    `debug_log_urls` has the sides whose log the visitor may read. `own_sides` lists the sides on
-    which the visitor's team played.
+    `debug_log_urls` maps each side (red or blue) to the URL of its log, if the visitor may read
+    that log. `own_sides` lists the sides on which the visitor's team played.
     """
 
     playback_url: str
@@ -113,7 +114,10 @@ def playback(request: HttpRequest, find: FindMatch, **url_args: Any) -> HttpResp
 def debug_log(
     request: HttpRequest, find: FindMatch, side: str, **url_args: Any
 ) -> HttpResponseBase:
-    """Send a team's output, drawings and observations. Only the team and staff may read them."""
+    """Send what a team's agents printed, drew and observed in a match, as JSON.
+
+    Only the team and the staff may read this log.
+    """
     match = find(request, **url_args)
     if side not in match.logs:
         raise Http404("There is no debug log for this team in this match.")
@@ -124,7 +128,7 @@ def debug_log(
         log = json.loads(store.get(stored.sha256))[stored.index]
         document = build_debug_log(_load_replay(match), Side(side), log)
         if document["fault"] and document["fault"]["hint"]:
-            # The engine cannot add this link, because it does not know the guide's URLs.
+            # The link is added here, because the engine has no access to the guide's URLs.
             document["fault"]["more"] = guide_link(log["fault"]["hint"]).url
         return as_json(document)
 

@@ -33,9 +33,10 @@ class TimeUse:
 
     @classmethod
     def of_match(cls, evidence: Mapping[str, Any], starter: int, side: str) -> TimeUse | None:
-        """Build a `TimeUse` from a replay's evidence.
+        """Build a `TimeUse` for one side from the instruction counts in a replay's `evidence`
+        section.
 
-        Return None if the match was not metered in fuel.
+        Return None if instructions were not counted in that match.
         """
         fuel = evidence["fuel"]
         if fuel is None:
@@ -82,7 +83,7 @@ class Line:
 
 @dataclass(frozen=True)
 class AgentUse:
-    """One agent's time usage, as an SVG path of its dots and formatted values for its table row."""
+    """One agent's move times, as an SVG path of dots for the plot and as text for the table."""
 
     agent: int
     path: str

@@ -25,8 +25,8 @@ from .forms import DisputeForm, RulingForm
 def dispute_context(request: HttpRequest, match: Match) -> dict[str, Any]:
     """Return the template context for the disputes section of a match page.
 
-    The context is empty unless the user may read the debug logs of one of the two teams, as their
-    members and the staff may.
+    The context is empty unless the user may read the private match logs of one of the two teams.
+    That applies to the teams' members and to the staff.
     """
     if not any(allowed(request.user, Resource.LOGS, one.team) for one in (match.red, match.blue)):
         return {}

@@ -137,8 +137,9 @@ OLD_WORDING = {
 
 
 class GuideLink(NamedTuple):
-    """A hint's text with the URL of its guide section. `code` is None for old hints
-    without a code.
+    """A hint about an agent error, with the URL of the guide section that explains the error.
+
+    `code` identifies the hint. It is None for hints that were stored before hints had codes.
     """
 
     text: str
@@ -156,7 +157,9 @@ class HintUrls(TypedDict):
 
 @cache
 def hint_urls() -> HintUrls:
-    """Return the guide URL for each hint code and for each pattern that matches an old
+    """Return the guide URLs for all hints about agent errors.
+
+    The URLs are keyed by hint code or, for old hints without a code, by a pattern that matches the
     hint's text.
     """
     return {

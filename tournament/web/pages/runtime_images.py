@@ -38,9 +38,7 @@ _COMPRESSION_LOCK = Lock()
 
 @dataclass(frozen=True)
 class ImageRow:
-    """A runtime image to be listed, with the names of the tournaments that are pinned
-    to the image.
-    """
+    """A row in the list of runtime images, with the names of the tournaments that use the image."""
 
     image: Image
     is_current: bool
@@ -110,7 +108,8 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
         response = send(request, lambda: path.open("rb"), name=name, kind="application/wasm")
         if response.status_code != 200:
             return response
-        response["Image-Length"] = image.path.stat().st_size  # scripts count uncompressed bytes
+        # for the browser's script, which counts uncompressed bytes
+        response["Image-Length"] = image.path.stat().st_size
         if gzipped:
             response["Content-Encoding"] = "gzip"
     response["Vary"] = "Accept-Encoding"

@@ -16,7 +16,7 @@ from tournament.domain.agents.models import Agent
 from tournament.web.common.form_fields import FastCheckboxSelect
 from tournament.web.common.number_fields import IntegerField
 
-Offered = Mapping[str, Sequence[Opponent]]
+OpponentGroups = Mapping[str, Sequence[Opponent]]
 STALE_CHOICE_ERRORS = {"invalid_choice": "This option is no longer available. Choose another one."}
 
 
@@ -37,7 +37,7 @@ class PracticeForm(forms.Form):
         self,
         *args: Any,
         versions: Sequence[Agent],
-        offered: Offered,
+        offered: OpponentGroups,
         boards: Sequence[Layout],
         **kwargs: Any,
     ) -> None:
@@ -65,7 +65,7 @@ class PracticeForm(forms.Form):
 
 class ComparisonForm(forms.Form):
     def __init__(
-        self, *args: Any, versions: Sequence[Agent], offered: Offered, **kwargs: Any
+        self, *args: Any, versions: Sequence[Agent], offered: OpponentGroups, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
         # Leave out other teams. They agreed to practice, not to the hundreds of matches in a

@@ -35,7 +35,9 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
 
 
 def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
-    """Look up a practice match for the viewer's JSON views, if the visitor may see the match."""
+    """Look up a practice match for the replay viewer's JSON endpoints, if the visitor
+    may see it.
+    """
     return _watchable(_get_match(request, pk, number))
 
 

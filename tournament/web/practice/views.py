@@ -36,7 +36,7 @@ LATEST = 8
 def index(request: SignedInRequest) -> HttpResponse:
     """Show and handle the forms for practice matches and for comparing two submissions.
 
-    A POST request that includes the `old` field is a comparison.
+    A POST request is a comparison if it has the `old` field, which names the earlier submission.
     """
     team = team_of(request.user, course_of(request))
     if team is None:
@@ -76,7 +76,7 @@ def index(request: SignedInRequest) -> HttpResponse:
 
 
 def _start_practice(data: dict[str, Any], boards: list[Layout], *, in_browser: bool) -> str:
-    """Start the requested practice or comparison, and return the URL of its page.
+    """Start the requested practice matches or comparison of two submissions, and return its URL.
 
     With `in_browser`, a comparison is not started on the server. The URL of the page that plays it
     in the browser is returned instead.
@@ -166,8 +166,8 @@ def publish(request: HttpRequest, pk: int) -> HttpResponse:
 def get_visible_practice(request: HttpRequest, pk: int) -> Practice:
     """Return the practice run with this primary key, if the visitor may see it.
 
-    A private run raises SignInNeeded or PermissionDenied unless the visitor may read the debug logs
-    of a team involved.
+    For a private run, raise `SignInNeeded` or `PermissionDenied` unless the visitor may read the
+    match logs of a team involved.
     """
     found = Practice.objects.select_related("team", "partner", "agent__team", "old__team")
     practice = get_object_or_404(found, pk=pk)

@@ -46,7 +46,9 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def find(request: HttpRequest, pk: int) -> WatchableMatch:
-    """Look up a tournament match for the viewer's JSON views, unless its result is withheld."""
+    """Look up a tournament match for the replay viewer's JSON endpoints, unless its result is
+    hidden.
+    """
     require(request.user, Resource.REPLAY)
     return _watchable(get_match(request, pk))
 

@@ -55,10 +55,9 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
 
 
 def _kept_runs_warning(series: Series) -> str:
-    """Return a warning that lists the tournaments that are kept even if their dates leave the
-    series.
+    """Return a warning that lists the series' customised draft tournaments, or "" if it has none.
 
-    Return an empty string if there are none.
+    These tournaments are kept even if the series ends or no longer includes their date.
     """
     runs = [
         f"{one} (deadline: {format_moment(one.submissions_close_at, series.course.zone)})"
@@ -76,8 +75,10 @@ def _kept_runs_warning(series: Series) -> str:
 
 
 def _removed_dates_warning(series: Series) -> str:
-    """Return a warning about what happens to individually edited tournaments if their dates are
-    removed.
+    """Return a warning that removing a date from the series deletes that date's tournament.
+
+    The warning names the tournaments whose individually edited settings would be lost, and the
+    customised tournaments that would be kept.
     """
     kept = services.customised_drafts(series)
     names = [f"“{one}”" for one in services.drafts_with_overrides(series) if one not in kept]

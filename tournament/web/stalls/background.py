@@ -26,9 +26,7 @@ FINISH_TIMEOUT = timedelta(minutes=15)
 
 @dataclass(frozen=True)
 class _Queue:
-    """The number of due background tasks of one kind, and the time since which tasks
-    have been due.
-    """
+    """The backlog of one kind of background task: how many tasks are due, and since when."""
 
     kind: work.Kind
     size: int
@@ -39,10 +37,10 @@ class _Queue:
 
 
 def record_sweep() -> None:
-    """Record that a worker is running, and which queues have no due work.
+    """Record that a background worker is running, and which task queues have no due work.
 
-    A task can become due long after it was created, for example an email after its backoff. This
-    record prevents the whole interval from being counted as time spent waiting for a worker.
+    A task can become due long after it was created, for example an email after its backoff. Without
+    this record, the task's entire age would count as time spent waiting for a worker.
     """
     now = timezone.now()
     empty = [kind.name for kind in work.kinds() if _queue(kind) is None]
@@ -54,7 +52,10 @@ def record_sweep() -> None:
 
 
 def stalls() -> list[Stall]:
-    """Return the stalls of all background queues. This takes one query if all queues are empty."""
+    """Return a `Stall` for each background queue that is making no progress.
+
+    This takes one query if all queues are empty.
+    """
     backlogs = unfinished()
     if not backlogs:
         return []
@@ -91,7 +92,9 @@ def failures() -> list[Stall]:
 
 
 def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
-    """Summarise the due and abandoned tasks of one kind. Return None if there are no such tasks."""
+    """Return the backlog of due and abandoned background tasks of one kind, or None if
+    it is empty.
+    """
     due = kind.due(kind.model._default_manager.filter(state=WorkState.QUEUED))
     found = due.aggregate(size=Count("pk"), oldest=Min("created_at"))
     abandoned = work.abandoned_rows(kind.model)
@@ -102,10 +105,10 @@ def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
 
 
 def _last_activity(kind: work.Kind) -> datetime | None:
-    """Return the time at which a worker last started or finished a task of this kind.
+    """Return the time at which a worker last started or finished a background task of this kind.
 
-    Return the current time if a task is running. A task that has run for longer than a lease
-    occupies no worker process, so it does not count.
+    Return the current time if a task is running. A task that started more than `work.LEASE` ago
+    occupies no worker process, so it does not count as running.
     """
     rows = kind.model._default_manager
     recent = rows.filter(state=WorkState.RUNNING, started_at__gt=timezone.now() - work.LEASE)

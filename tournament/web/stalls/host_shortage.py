@@ -17,7 +17,7 @@ from tournament.web.volunteers.wait_reasons import Shortage
 from .stall import Stall
 
 WARN_AHEAD = timedelta(days=1)
-"""The period before a tournament's automatic start in which a lack of online hosts is reported."""
+"""How long before a tournament's automatic start a lack of online volunteer hosts is reported."""
 
 _EXPLANATIONS = {
     Shortage.NO_APP: (
@@ -44,9 +44,10 @@ _EXPLANATIONS = {
 
 
 def host_shortage_stall(tournament: Tournament, *, only_urgent: bool = False) -> Stall | None:
-    """Return a `Stall` if no available host may play a draft or running tournament, otherwise None.
+    """Return a `Stall` if no available volunteer host may play the tournament, otherwise None.
 
-    With `only_urgent`, a draft is not reported while there is still time for hosts to come online.
+    The tournament may be a draft or running. With `only_urgent`, a draft is not reported while
+    there is still time for hosts to come online.
     """
     shortage = shortage_of(tournament)
     if shortage is None:

@@ -1,6 +1,7 @@
-"""The master process's due work other than tournaments, listed so that stalls can be detected.
+"""A list of the work other than tournaments that the master process should be doing.
 
-This work consists of practice matches, re-runs of disputed matches and scheduled actions.
+The master process schedules matches. Besides tournaments, it handles practice matches, re-runs of
+disputed matches and scheduled actions. The list is used to detect when this work is stuck.
 """
 
 from __future__ import annotations
@@ -31,8 +32,10 @@ _STOPPING_ACTIONS = ("finish", "pause", "cancel", AUTO_PAUSED)
 
 @dataclass(frozen=True)
 class MasterTask:
-    """A piece of the master's due work, with the time of its last progress and its
-    stall timeout.
+    """A piece of work that the master process should be doing.
+
+    `since` is the time of its last progress. The work counts as stuck after `timeout` without
+    progress.
     """
 
     name: str

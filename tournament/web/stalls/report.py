@@ -20,13 +20,16 @@ from .master_work import MasterTask, master_tasks
 from .stall import ASK_TO_RESTART_MASTER, FOR_INSTRUCTORS, RESTART_MASTER, Stall, age, elapsed
 
 MASTER_TIMEOUT = timedelta(seconds=30)
-"""The time that work may wait before a missing master process is reported. It allows
-for a restart.
+"""How long work may wait before the master process is reported as missing.
+
+The delay leaves time for the process to restart.
 """
 
 
 def site_stalls() -> list[Stall]:
-    """Return all of the site's stalls for the operator, including work that needs an instructor."""
+    """Return all stuck work on the site, for the operator, including work that needs an
+    instructor.
+    """
     found = [*background.stalls(), *background.failures()]
     courses = list(Course.objects.filter(archived_at=None))
     for course in courses:
@@ -42,7 +45,9 @@ def site_stalls() -> list[Stall]:
 
 
 def course_stalls(course: Course) -> list[Stall]:
-    """Return the stalls of a course, and those of the background queues that all courses share."""
+    """Return a course's stuck work, including stalls in the background queues shared by all
+    courses.
+    """
     return [*background.stalls(), *master_stalls(course)]
 
 
@@ -65,7 +70,7 @@ def master_stalls(course: Course) -> list[Stall]:
 
 
 def tournament_stalls(tournament: Tournament) -> list[Stall]:
-    """Return the stalls to show on a tournament's own pages."""
+    """Return the reports of stuck work to show on a tournament's own pages."""
     since = _due_since(tournament)
     if tournament.state == TournamentState.STARTING and since is None:
         return [stall for stall in background.stalls() if stall.is_error]
@@ -78,9 +83,9 @@ def tournament_stalls(tournament: Tournament) -> list[Stall]:
 
 
 def _due_since(tournament: Tournament) -> datetime | None:
-    """Return the time since which the tournament has been waiting for the master's next step.
+    """Return the time since which the tournament has been waiting for the master process to act.
 
-    Return None if no step is due.
+    Return None if the tournament is not waiting for the master process.
     """
     if tournament.state == TournamentState.RUNNING:
         return tournaments.last_result_time(tournament)
@@ -101,10 +106,10 @@ def _overdue(name: str, since: datetime | None) -> list[str]:
 def _shortage_and_progress_stalls(
     tournament: Tournament, since: datetime | None, no_host: Stall | None
 ) -> list[Stall]:
-    """Return a tournament's stalls, which are the given host shortage and any lack of progress.
+    """Return `no_host`, if given, and a `Stall` if the tournament is making no progress.
 
-    A host shortage already explains a lack of progress, so only the shortage is reported, unless
-    the server should have taken over.
+    `no_host` reports a shortage of volunteer hosts. A shortage already explains a lack of progress,
+    so it is returned alone, unless this server should have played the matches instead.
     """
     found = [no_host] if no_host else []
     if since is None or (no_host and no_host.is_error):

@@ -25,7 +25,7 @@ from tournament.web.volunteers.queries.availability import count_working_hosts
 from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, elapsed, latest
 
 PROGRESS_TIMEOUT = timedelta(minutes=10)
-"""The longest time that the master may go without any progress on work that is due."""
+"""The longest time that the master process may go without any progress on work that is due."""
 START_TIMEOUT = timedelta(minutes=5)
 SLOW_FACTOR = 3
 """Work may take this many times its expected duration before it counts as stalled."""
@@ -33,7 +33,9 @@ _QUEUEING_ACTIONS = ("resume", "requeue", "reinstate", "enter", REASSIGNED)
 
 
 def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
-    """Return the duration of a match in which every move just avoids a time warning."""
+    """Return the duration of a match in which every move takes as long as it may
+    without a warning.
+    """
     return timedelta(seconds=length * TimeLimits.parse(limits).warning)
 
 
@@ -48,10 +50,10 @@ def last_result_time(tournament: Tournament) -> datetime:
 
 
 def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime, datetime]:
-    """Return the times at which a job last finished and at which a job last made any progress.
+    """Return `(time of the last finished job, time of the last progress of any job)`.
 
-    Neither time is earlier than `since`. Only jobs that the master had claimed by the time
-    `claimed` count, because later jobs are further back in the queue.
+    Neither time is earlier than `since`. Only jobs that had started by the time `claimed` count,
+    because later jobs are further back in the queue.
     """
     ahead = Job.objects.filter(started_at__lte=claimed) if claimed else Job.objects.all()
     done = ahead.filter(state=JobState.DONE, finished_at__gt=since)
@@ -85,7 +87,7 @@ def progress_stall(tournament: Tournament, since: datetime) -> Stall | None:
 def _timeout(tournament: Tournament, longest_job: float) -> timedelta:
     """Return the time that a tournament may go without progress before it counts as stalled.
 
-    The timeout allows for PyMW interfaces that report no progress within a job, and for time spent
+    The timeout allows for workers that report no progress until a job ends, and for time spent
     waiting for remote hosts.
     """
     timeout = max(PROGRESS_TIMEOUT, timedelta(seconds=SLOW_FACTOR * longest_job))

@@ -42,7 +42,9 @@ class Cell:
 
     @property
     def state(self) -> str:
-        """The most urgent state among the cell's jobs, shown while the cell has no result."""
+        """The most urgent state among this pair of teams' jobs, shown until the cell
+        has a result.
+        """
         states = {JobState.CANCELLED if job.annulled else job.state for job in self.jobs}
         order = (JobState.UNDECIDED, JobState.RUNNING, JobState.WAITING, JobState.CANCELLED)
         return next((str(state) for state in order if state in states), "")
@@ -82,11 +84,11 @@ def cross_table(
     columns = list(lines[column_block * BLOCK_SIZE : (column_block + 1) * BLOCK_SIZE])
     jobs = _jobs(tournament, [*rows, *columns])
     drawn = Gif.objects.filter(match__job__in=[job.pk for job in jobs], sha256__gt="")
-    films = set(drawn.values_list("match__job", flat=True))
+    jobs_with_gif = set(drawn.values_list("match__job", flat=True))
     cells: dict[tuple[int, int], Cell] = {}
     for job in jobs:
-        _add_job(cells, job, film=job.pk in films, first=True)
-        _add_job(cells, job, film=job.pk in films, first=False)
+        _add_job(cells, job, film=job.pk in jobs_with_gif, first=True)
+        _add_job(cells, job, film=job.pk in jobs_with_gif, first=False)
     return CrossTable(columns, [Row(line, _row(line, columns, cells)) for line in rows])
 
 
@@ -196,8 +198,10 @@ def _format_cell(cell: Cell | None, own: str, other: str) -> FormattedCell:
 
 
 def _deciding_score(cell: Cell) -> int:
-    """Return the score difference if it broke a tie in matches in the cell's only job,
-    or else 0.
+    """Return the score difference if it decided the cell's pairing, or else 0.
+
+    The score decides when both teams won the same number of matches. A cell that combines several
+    pairings always gives 0.
     """
     tally = cell.tally
     on_score = tally.jobs == 1 and tally.matches_won == tally.matches_lost

@@ -16,7 +16,7 @@ from tournament.results.ratings.models import Rating, TeamRating, VersionRating
 
 _TICK_STEPS = (10, 20, 50, 100, 200, 500, 1000, 2000)
 _MAX_TICKS, _PADDING = 5, 0.12
-_FAR_BEHIND = 600  # rating points below the median, or odds of 64 to 1
+_OUTLIER_DISTANCE = 600  # outliers are this many points below the median (odds of 64 to 1)
 _LABEL_HEIGHT, _LABEL_WIDTH = 9, 7
 
 
@@ -39,7 +39,7 @@ class Axis(NamedTuple):
         of agents that always crash, because they would squeeze all the others together.
         """
         known = [one for one in ratings if one.matches] or ratings
-        minimum = median([one.points for one in known] or [0]) - _FAR_BEHIND
+        minimum = median([one.points for one in known] or [0]) - _OUTLIER_DISTANCE
         return cls.around(one for one in known if one.points >= minimum)
 
     def at(self, points: float) -> float:

@@ -276,7 +276,7 @@ class TournamentForm(VisibilityForm):
 
     @cached_property
     def ready_teams(self) -> tuple[int, int]:
-        """The numbers of (student teams, baselines) that have a submission ready to play in the
+        """The numbers of student teams and of baseline opponents that are ready to play in the
         sandbox.
         """
         ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
@@ -287,7 +287,9 @@ class TournamentForm(VisibilityForm):
 
     @cached_property
     def native_teams(self) -> int:
-        """The number of teams whose active submission can play only on the `native` backend."""
+        """The number of teams whose code can run only in native Python, not in the WebAssembly
+        sandbox.
+        """
         if not Agent.objects.filter(native_only=True).exists():
             return 0
         return ready_agents(self.course).filter(native_only=True).count()
@@ -303,7 +305,7 @@ class TournamentForm(VisibilityForm):
         return Schedule(*map(self._value, SCHEDULE))
 
     def _teams(self) -> tuple[int, int]:
-        """Return the numbers of (student teams, baselines) that the form currently selects."""
+        """Return the numbers of student teams and of baseline opponents that the form selects."""
         if self["field"].value() == CHOSEN:
             chosen = set(map(str, self["teams"].value() or ()))
             baselines = chosen & {str(key) for key, _ in self.fields["baselines"].choices}
@@ -332,7 +334,10 @@ class TournamentForm(VisibilityForm):
             self.add_error("system", problem)
 
     def _check_extensions(self, teams: Iterable[Team]) -> None:
-        """Reject a selection that omits a team with an open extension, which would play anyway."""
+        """Add a form error if the selected teams omit a team that has a deadline extension.
+
+        Such a team would play even if it were not selected.
+        """
         if self.tournament is None:
             return
         left_out = self.tournament.extensions.filter(outcome="").exclude(team__in=teams)

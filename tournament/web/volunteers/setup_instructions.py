@@ -25,12 +25,14 @@ UNTESTED_WARNINGS = {
     "x86_64-apple-darwin": "Not yet tested on a real Mac.",
     "arm64-apple-darwin": "Not yet tested on a real Mac.",
 }
-"""Caveats about the volunteer app, shown until a host on that platform has returned a
-valid result.
+"""Warnings, by platform, that the program that volunteers run may not work there.
+
+A warning is shown until a host on that platform has returned a valid result.
 """
 ENABLE_SERVICE = "sudo systemctl enable --now boinc-client"
 BOINCCMD = "sudo boinccmd"
-# `boinccmd` reads the client's password from the current directory, so run it in BOINC's own.
+# `boinccmd` reads the client's password from the current directory, so run it in BOINC's data
+# directory.
 BOINCCMD_IN_DATA_DIR = "sudo sh -c 'cd /var/lib/boinc && boinccmd {}'"
 
 
@@ -45,8 +47,10 @@ class Step:
 
 @dataclass(frozen=True)
 class System:
-    """The setup steps for one operating system, and its BOINC platforms that have a
-    published app.
+    """The steps for setting up BOINC on one operating system.
+
+    `platforms` lists the system's BOINC platforms for which this site offers a program to
+    volunteers.
     """
 
     slug: str

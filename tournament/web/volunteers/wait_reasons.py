@@ -39,7 +39,7 @@ class WaitingWorkunit:
     """The facts about a BOINC workunit that determine why it is waiting.
 
     `excluded` contains the IDs of the users who must not compute the workunit. `has_program` is
-    True if a volunteer app that can compute it is published.
+    True if the site offers a program with which volunteers' hosts can compute it.
     """
 
     reach: Reach
@@ -52,7 +52,7 @@ class WaitingWorkunit:
 
     @property
     def needs_a_host(self) -> bool:
-        """True if only a volunteer's host can take the next step."""
+        """True if the workunit cannot make progress until a volunteer's host computes it."""
         unsent = [attempt for attempt in self.attempts if attempt.phase == Phase.UNSENT]
         is_settling = self.being_checked or self.has_result or self.has_failed
         return bool(unsent) and not is_settling and not any(one.for_trusted for one in unsent)

@@ -39,8 +39,8 @@ class Command(BaseCommand):
         if error:
             raise CommandError(error, returncode=2)
         processes, threads = max(1, processes), max(1, threads)
-        # The site derives the BOINC clients' share of threads, and each process's share of database
-        # connections, from these settings.
+        # The site uses these settings to decide how many threads BOINC clients may occupy, and how
+        # many database connections each process may open.
         for name, number in (("WEB_PROCESSES", processes), ("WEB_THREADS", threads)):
             os.environ.pop(f"{name}_FILE", None)
             os.environ[name] = str(number)

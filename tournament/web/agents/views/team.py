@@ -111,8 +111,7 @@ def team_page(
 
 
 def sender_id(request: HttpRequest, team: Team) -> str:
-    """Return a "USER.TEAM" pair of primary keys that identifies whom an upload form was rendered
-    for.
+    """Return "USER_ID.TEAM_ID", which an upload form carries to identify its user and team.
 
     The upload view checks this value, so that a stale page cannot submit for another account or
     team.
@@ -141,10 +140,9 @@ def record_context(
 
 
 def outcome_context(seasons: list[Participation]) -> dict[str, Any]:
-    """Return the template context for the team's latest tournament and the matches it forfeited
-    there.
+    """Return the template context for the team's latest tournament and its forfeits in it.
 
-    `seasons` lists the team's tournament results, newest first. This takes one query.
+    `participations` lists the team's tournament results, newest first. This takes one query.
     """
     latest = seasons[0] if seasons else None
     return {"latest": latest, "lost": forfeits.in_tournament(latest) if latest else None}
@@ -179,10 +177,10 @@ def status_context(
 
 
 def active_submission_context(team: Team) -> dict[str, Any]:
-    """Return the template context for the team's active submission.
+    """Return the template context for the submission that plays in the team's next tournaments.
 
     If the team chose that submission by hand, `passed_over` is the newest ready submission, which
-    would otherwise be active.
+    would otherwise play.
     """
     playing = selectors.playing_agent(team)
     was_chosen = playing is not None and playing.chosen == playing.pk

@@ -47,7 +47,10 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
 
 
 def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
-    """Look up a trial match for the viewer's JSON views. Only the team and staff have access."""
+    """Look up a trial match for the replay viewer's JSON endpoints.
+
+    Only the submission's team and the staff have access.
+    """
     return _watchable(*_get_match_or_404(request, pk, number))
 
 

@@ -101,7 +101,7 @@ register.filter("place_of", guide_link)
 
 @register.filter
 def tone(state: str) -> str:
-    """Return the colour class for a state: "good", "warn", "bad", "live" or "soft"."""
+    """Return the CSS colour class for a status value: "good", "warn", "bad", "live" or "soft"."""
     return STATE_STYLES.get(str(state), UNKNOWN_STYLE).tone
 
 
@@ -119,7 +119,7 @@ def state_word(state: str) -> str:
 
 @register.filter
 def outcome_mark(outcome: str) -> str:
-    """Return the short symbol that represents a pairing's outcome in a cross-table."""
+    """Return the short symbol for a pairing's outcome in the table of all teams' results."""
     return OUTCOME_MARKS.get(str(outcome), "·")
 
 

@@ -225,7 +225,8 @@ def _heading_rows() -> Iterator[tuple[int, str]]:
         for heading in (location.section.title, *location.questions):
             yield number, split_camel_case(heading)
     for passage in passages():
-        # A table row defines the identifiers that precede any parameters or error message.
+        # A table row defines the identifiers in its first cell, up to any "(" or ":", which starts
+        # a parameter list or an error message.
         for name in flatten_identifiers(re.split("[(:]", passage.subject)[0]).split():
             yield passage.location, name
 
@@ -233,7 +234,7 @@ def _heading_rows() -> Iterator[tuple[int, str]]:
 def _passage_rows() -> Iterator[tuple[int, str, str, str]]:
     for number, passage in enumerate(passages()):
         if not locations()[passage.location].section.passages:
-            continue  # A list of subheadings would compete with the subsections themselves.
+            continue  # This passage only lists subheadings, and would compete with their sections.
         subject = f"{split_camel_case(passage.subject)} {flatten_identifiers(passage.subject)}"
         yield (
             number,

@@ -51,7 +51,10 @@ class Result:
 
 @dataclass
 class _Matches:
-    """The search matches in one section. Every weight is multiplied by its term's importance."""
+    """The scores of a search question's matches in one section of the guide.
+
+    Each match is weighted by the importance of its search term.
+    """
 
     terms: float = 0.0
     """The summed importance of the terms that the section contains."""
@@ -145,10 +148,10 @@ def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
 
 
 def _importance(term: Term, sections: int) -> float:
-    """Weigh a term by the number of sections that contain it.
+    """Return the importance of a search term, which is lower the more sections contain the term.
 
-    The usual IDF is flattened. The guide is so short that many everyday words are rare in it, and
-    they would otherwise outweigh the topic of the question.
+    This is a flattened inverse document frequency. The guide is so short that many everyday words
+    are rare in it, and they would otherwise outweigh the topic of the question.
     """
     rarity = math.log(1 + len(index.locations()) / (1 + sections))
     return math.sqrt(rarity) * (_IDENTIFIER if term.identifier else 1.0)

@@ -79,7 +79,9 @@ def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -
 @require_safe
 @requires(Resource.GIF)
 def gif_fragment(request: HttpRequest, pk: int) -> HttpResponse:
-    """Render only the GIF of a job's representative match, for display in the cross-table."""
+    """Render the GIF of the match that represents a pairing, as a fragment for the
+    results table.
+    """
     found = get_job(request, pk)
     gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
     if gif is None:

@@ -321,7 +321,11 @@ def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[di
 def _blocks(
     request: HttpRequest, tournament: Tournament
 ) -> tuple[list[tuple[int, int, int]], int, int]:
-    """Return (all cross-table blocks, requested row block index, requested column block index)."""
+    """Return `(all blocks, row block index, column block index)` for the team-by-team results
+    table.
+
+    The table is split into blocks to keep pages small. The two indexes come from the request.
+    """
     all_blocks = blocks(tournament.entries.filter(state=EntryState.ACTIVE).count())
     last = max(0, len(all_blocks) - 1)
     wanted = (request.GET.get(name, "0") for name in ("rows", "columns"))

@@ -66,7 +66,8 @@ def _predicted_shortage(tournament: Tournament) -> Shortage | None:
 
 
 def _reach(tournament: Tournament) -> Reach:
-    """Return the `Reach` of the tournament's jobs: all volunteers, or only trusted hosts.
+    """Return the hosts that may compute the tournament's jobs: all volunteers, or only trusted
+    hosts.
 
     The tournament is assumed to start now, or at its scheduled time if it starts automatically.
     """

@@ -43,15 +43,14 @@ class HostDescription:
 
 @dataclass(frozen=True)
 class JobAttempts:
-    """The attempts by hosts to compute a job since it was last requeued.
+    """The attempts by volunteers' hosts to compute a job since it was last requeued.
 
-    - `canonical_result` is the primary key of the result that decided the job, or 0.
-    - `waits_for` names the kind of computer that must confirm a provisional result. It is empty if
-      there is no such result.
-    - `server_note` is a message that the server took the job back to play it. Otherwise it is
-      empty.
-    - `recorded_hosts` lists the hosts that agreed on the result, once the attempts have been
-      purged.
+    - `canonical_result` is the primary key of the BOINC result that decided the job, or 0.
+    - `waits_for` names the kind of computer that must still confirm an unconfirmed result, or is
+      "".
+    - `server_note` explains that this server took the job back to play it itself, or is "".
+    - `recorded_hosts` lists the hosts that agreed on the result. It is used once the attempts have
+      been deleted.
     """
 
     lines: list[tuple[ResultRow, HostDescription]] = field(default_factory=list)

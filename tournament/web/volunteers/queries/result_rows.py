@@ -1,4 +1,4 @@
-"""BOINC results as table rows, each with its phase, an explanation and its tournament job."""
+"""BOINC results as table rows, each with its status, an explanation and its tournament job."""
 
 from __future__ import annotations
 
@@ -61,7 +61,9 @@ class ResultRow:
 
     @property
     def since(self) -> datetime | None:
-        """The time when the result entered its current phase, approximated from its timestamps."""
+        """The time at which the BOINC result reached its current status, estimated from its
+        timestamps.
+        """
         row = self.result
         if self.phase == Phase.UNSENT:
             return moment(row.created)
@@ -85,7 +87,7 @@ def build_result_rows(results: Iterable[Result]) -> list[ResultRow]:
 
 
 def job_key(task_key: str) -> str:
-    """Return the job key contained in a task key (see `Job.task_key`)."""
+    """Extract the key of a tournament job from the key of its PyMW task (see `Job.task_key`)."""
     return task_key.rpartition("#")[0]
 
 

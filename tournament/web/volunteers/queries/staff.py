@@ -138,7 +138,9 @@ def _results_of(course: AnyCourse) -> QuerySet[Result]:
 
 
 def open_workunits(course: AnyCourse = FIRST) -> QuerySet[Workunit]:
-    """Return the workunits that have not been assimilated yet, oldest first."""
+    """Return the BOINC workunits whose outcome has not been processed (assimilated) yet, oldest
+    first.
+    """
     unfinished = (AssimilateState.INIT, AssimilateState.READY)
     return workunits_of(course).filter(assimilate_state__in=unfinished).order_by("pk")
 
@@ -154,7 +156,7 @@ def workunit_counts(course: AnyCourse = FIRST) -> dict[str, int]:
 
 
 def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
-    """Count the course's results in each phase. One query."""
+    """Count the course's BOINC results by `Phase`, such as unsent or valid. One query."""
     states = ("server_state", "outcome", "validate_state")
     rows = _results_of(course).order_by().values_list(*states).annotate(n=Count("pk"))
     found: Counter[Phase] = Counter()
@@ -221,7 +223,7 @@ def online_hosts(course: AnyCourse = FIRST) -> list[OnlineHost]:
 
 
 def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Result]:
-    """Return the course's results, newest first, optionally only those in one phase."""
+    """Return the course's BOINC results, newest first, optionally only those in one `Phase`."""
     found = _results_of(course).filter(in_phase(phase) if phase else Q())
     return found.select_related("workunit", "host", "user").defer("stderr").order_by("-pk")
 
