@@ -3,5 +3,5 @@
 One implementation serves `captureAgents`, `contest.capture_agents` and all mixed forms. These names
 resolve to the modules in `modules/`, but only after `importing.install()` (in a team's child
 process) or inside `importing.installed()` (for comparisons and tests). Start reading at
-`capture_agent.py` and `game_state.py`. `hooks.py` is how the engine calls a loaded team.
+`capture_agent.py` and `game_state.py`. `agent_adapter.py` is how the engine calls a loaded team.
 """

@@ -131,8 +131,9 @@ def apply_move_in_place(state: GameState, agent: int, action: str) -> None:
 def _arrive(state: GameState, agent: AgentState, index: int) -> bool:
     """Update the agent's Pacman flag and score any food that it has carried home.
 
-    Return True if the agent may eat on this move. Under the `credits_own_food` rule, an agent that
-    has just scored may eat if agent 3 is a Pacman. This reproduces a quirk of the original contest.
+    Return True if the agent may eat on this move. If the rule set has `credits_own_food`, an agent
+    that has just scored may eat whenever the agent with index 3 is a Pacman. This reproduces a
+    quirk of the Berkeley contest.
     """
     red = state.isOnRedTeam(index)
     agent.isPacman = red != state.isRed(agent.configuration)
@@ -177,10 +178,11 @@ def _resolve_collision(state: GameState, ghost: AgentState, pacman: AgentState, 
 
 
 def _scatter(state: GameState, victim: AgentState) -> list[Cell]:
-    """Drop the victim's food on free cells, breadth first, and return those cells in order.
+    """Drop an eaten Pacman's food on nearby free cells, and return those cells in breadth-first
+    order.
 
-    Under the `keeps_all_added` rule, the list starts with the cells already filled during this
-    move.
+    If the rule set has `keeps_all_added`, the list starts with the cells on which food was already
+    dropped during this move.
     """
     free = _free_cells(state, victim)
     before = list(state.data._foodAdded or []) if state.data.rules.keeps_all_added else []
@@ -202,7 +204,9 @@ def _scatter(state: GameState, victim: AgentState) -> list[Cell]:
 
 
 def _free_cells(state: GameState, victim: AgentState) -> set[Cell]:
-    """Return the empty floor cells on the half of the layout where the victim is."""
+    """Return the empty floor cells on the half of the layout where the Pacman `victim`
+    was eaten.
+    """
     layout, red = state.data.layout, state.isRed(victim.configuration)
     taken = {state.getAgentPosition(i) for i in range(state.getNumAgents())}
     taken.update(state.data.capsules)

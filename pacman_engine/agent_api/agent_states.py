@@ -24,7 +24,7 @@ class Configuration(SnakeCaseAliases):
         return self.pos
 
     def getDirection(self) -> str:
-        """Return the direction of the agent's last move, or `Endpoint` if it has not moved."""
+        """Return the direction of the agent's last move, or "Stop" if it has not moved."""
         return self.direction
 
     def isInteger(self) -> bool:

@@ -47,7 +47,10 @@ class SnakeCaseAliases:
             bridge_overrides(cls)
 
     def _override_style(self) -> Spelling | None:
-        """Return the naming style whose overrides take effect, or None if both styles do."""
+        """Return the naming style (camelCase or snake_case) in which overrides take effect.
+
+        None means that overrides in both styles take effect.
+        """
         return active_style()
 
 
@@ -75,10 +78,12 @@ def _alias_for(value: Any, snake: str) -> Any:
 
 
 def bridge_overrides(cls: type[SnakeCaseAliases]) -> None:
-    """For each method that a student's class overrides, add a forwarder under its other name.
+    """Make each method that a student's class overrides callable by its camelCase and snake_case
+    names.
 
-    The forwarder calls the override only if the override is in the team's naming style, or if that
-    style is unknown. Otherwise it calls the inherited method.
+    A forwarding method is added under the name that the student did not use. It calls the override
+    only if the override is in the team's naming style, or if that style is unknown. Otherwise it
+    calls the inherited method.
     """
     for name in [name for name in vars(cls) if name in cls._partners]:
         partner, value = cls._partners[name], vars(cls)[name]

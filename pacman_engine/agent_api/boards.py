@@ -1,5 +1,6 @@
-"""`layout.Layout`: the agent API's layout class, backed by an engine layout when one is
-available.
+"""The `layout.Layout` class that students' agents use to inspect a map.
+
+An instance wraps the game engine's own `Layout` object when one is available.
 """
 
 from __future__ import annotations
@@ -69,7 +70,10 @@ class Layout(SnakeCaseAliases):
 
     @classmethod
     def of(cls, core: CoreLayout) -> Layout:
-        """Wrap an engine layout. The grids and lists are built on first access."""
+        """Create a `Layout` that wraps the game engine's layout `core`.
+
+        The grids and lists are built on first access.
+        """
         layout = cls.__new__(cls)
         layout._core = core
         layout._parts = {}
@@ -124,7 +128,9 @@ class Layout(SnakeCaseAliases):
             agents.append((1, (x, y)))
 
     def core(self) -> CoreLayout:
-        """Return the equivalent engine layout, including any changes made to the walls."""
+        """Return this layout in the game engine's format, including any changes made to
+        the walls.
+        """
         if self._core is None:
             self._core = CoreLayout(str(self.layout_name), list(self.layoutText))
         walls = self.walls.bits() if self.walls_exposed() else self._core.walls
@@ -187,7 +193,7 @@ class Layout(SnakeCaseAliases):
 
 
 def _with_walls(core: CoreLayout, walls: int) -> CoreLayout:
-    """Return a copy of the engine layout with its wall bitboard replaced by `walls`."""
+    """Return a copy of the game engine's layout `core` with different walls (one bit per cell)."""
     new = copy(core)
     vars(new).pop("legal", None)
     new.walls = walls

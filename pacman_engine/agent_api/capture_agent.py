@@ -21,7 +21,10 @@ class Agent(SnakeCaseAliases):
     """Base class of all agents. An agent has an `index` and chooses its moves in `getAction`."""
 
     _spelling: Spelling | None = None
-    """The team's naming style, set when the team is loaded. None means the running team's style."""
+    """The team's naming style (camelCase or snake_case), set when the team is loaded.
+
+    None means that the style of the currently running team applies.
+    """
 
     def __init__(self, index: int = 0) -> None:
         self.index = index
@@ -94,8 +97,8 @@ def _has_action(cls: type, name: str) -> bool:
 
 
 def styled_method(agent: Agent, camel: str) -> Callable[..., Any]:
-    """Return the agent's bound method for a camelCase name, looked up in the agent's
-    naming style.
+    """Return the agent's method named `camel`, or its snake_case form if the agent uses
+    that style.
     """
     method: Callable[..., Any] = getattr(agent, naming_style_of(agent).name_of(camel))
     return method
@@ -128,8 +131,9 @@ class CaptureAgent(Agent):
 
     @property
     def observation_history(self) -> Any:
-        """Alias of `observationHistory`, unless a camelCase team has assigned its own value to this
-        name.
+        """The snake_case alias of `observationHistory`.
+
+        A team that uses camelCase names may assign its own, unrelated value to this attribute.
         """
         return vars(self).get("_other_history", self.observationHistory)
 

@@ -50,7 +50,7 @@ class Actions(SnakeCaseAliases):
 
     @staticmethod
     def reverseDirection(action: Any) -> Any:
-        """Return the opposite direction. `Endpoint` and unknown actions are returned unchanged."""
+        """Return the opposite direction. "Stop" and unknown actions are returned unchanged."""
         return Directions.REVERSE.get(action, action)
 
     @staticmethod

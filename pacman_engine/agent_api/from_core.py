@@ -1,8 +1,8 @@
-"""Conversion from the engine's states to the `GameState` objects that agents receive.
+"""Conversion from the game engine's states to the `GameState` objects that agents receive.
 
 `observed_state` is used for moves. `full_state` is used for `registerInitialState`, and for every
-call in identity mode (see `pacman_engine.shared_rng`). The returned states share no mutable data
-with the engine.
+call in games that are compared with the Berkeley engine (see `pacman_engine.shared_rng`). The
+returned states share no mutable data with the engine.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ def full_state(state: State) -> GameState:
 
 
 def observed_state(observation: Observation) -> GameState:
-    """Return the `GameState` for an observation from the referee.
+    """Return the `GameState` that an agent receives for the referee's `observation`.
 
-    Out-of-sight opponents have no configuration. As in any copied state, `isOver()` is false and
+    Out-of-sight opponents have no position. As in any copied state, `isOver()` is false and
     `scoreChange` is 0. Calling `makeObservation` for the same agent returns a copy, so a custom
     `observationFunction` works unchanged and gains no extra information.
     """

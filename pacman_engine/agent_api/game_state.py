@@ -138,8 +138,10 @@ class GameState(SnakeCaseAliases):
         return new
 
     def _with_modified_walls(self, core: State, index: int) -> State:
-        """Return the engine state, with the student's modified walls if they affect the agent's
-        moves.
+        """Return the game engine's state `core`, updated with any walls that agent code has
+        changed.
+
+        The changed walls are applied only if they affect the moves of agent `index`.
         """
         if not core.agents[index].visible:
             return core
@@ -300,9 +302,10 @@ class GameState(SnakeCaseAliases):
     def makeObservation(self, index: int) -> GameState:
         """Return this state as agent `index` sees it, with hidden opponents and noisy distances.
 
-        The noise takes four values from `random`. If the referee delivered this state to the same
-        agent, a copy with the existing distances is returned instead. Any other state with
-        out-of-sight agents raises `TypeError`, as in the Berkeley contest.
+        Generating the noise consumes four numbers from `random`. If this state is already the
+        referee's observation for that agent, a copy with the existing distances is returned
+        instead. Any other state with out-of-sight agents raises `TypeError`, as in the Berkeley
+        contest.
         """
         state = self.deepCopy()
         if self._delivered_to == index:
@@ -348,7 +351,9 @@ class GameState(SnakeCaseAliases):
 
 
 def state_of(core: State, place: Place | None = None) -> GameState:
-    """Wrap an engine state in a `GameState` that has no noisy distances."""
+    """Wrap the game engine's state `core` in a `GameState`, without noisy distances to other
+    agents.
+    """
     # Bypass `__init__` for speed, because this runs on every move of every agent.
     state = GameState.__new__(GameState)
     state._delivered_to = None

@@ -1,7 +1,8 @@
 """`game.Grid`: a two-dimensional array of booleans, stored as a bitboard until it is indexed.
 
-Bit `x * height + y` of the bitboard is cell (x, y). Agent code can modify any column that it has
-accessed, so the column lists are authoritative from the first access onwards.
+A bitboard is one integer in which bit `x * height + y` is cell (x, y). Indexing the grid expands it
+into one list per column. Agent code can modify these lists, so they are authoritative from the
+first access onwards.
 """
 
 from __future__ import annotations
@@ -25,7 +26,9 @@ _cells_memo: dict[tuple[int, int], list[Cell]] = {}
 
 
 def cells_of(bits: int, width: int, height: int) -> list[Cell]:
-    """Return a new list of the cells set in the bitboard, sorted by x and then y."""
+    """Return a new list of the `(x, y)` cells whose bit is set in `bits`, sorted by x
+    and then y.
+    """
     known = _cells_memo.get((bits, height))
     if known is None:
         if len(_cells_memo) >= _MAX_CACHE_SIZE:
@@ -36,14 +39,15 @@ def cells_of(bits: int, width: int, height: int) -> list[Cell]:
 
 
 def columns_of(bits: int, width: int, height: int) -> list[list[bool]]:
-    """Expand a bitboard into new lists of booleans, one list per column."""
+    """Expand `bits`, which has one bit per cell, into a new list of booleans for each column."""
     return [column[:] for column in _cached_columns(bits, width, height)]
 
 
 @lru_cache(maxsize=256)
 def _cached_columns(bits: int, width: int, height: int) -> list[list[bool]]:
-    """Return cached columns for a bitboard. The lists must not be modified or passed to
-    agent code.
+    """Expand `bits` into a list of booleans for each column, and cache the result.
+
+    The lists must not be modified or passed to agent code.
     """
     full = (1 << height) - 1
     return [_column(bits >> x * height & full, height) for x in range(width)]
@@ -109,7 +113,9 @@ class Grid(SnakeCaseAliases):
         return self._columns is not None
 
     def _untouched(self) -> bool:
-        """Return True if the cached bitboard still matches the column lists."""
+        """Return True if the grid's compact form (one bit per cell) still matches its
+        column lists.
+        """
         if self._columns is None:
             return True
         return _cached_columns(self._bits, self.width, self.height) == self._columns
@@ -126,10 +132,11 @@ class Grid(SnakeCaseAliases):
         return self._bits
 
     def way(self, position: Any) -> Neighbourhood | None:
-        """Return the cached `Neighbourhood` of a cell, treating this grid as the walls.
+        """Return the cached legal actions and open neighbours of a cell, treating this grid as the
+        walls.
 
-        Return None if the cache does not apply: between cells, on the border, or next to a modified
-        cell.
+        Return None if the position is between cells, on the border, or next to a modified cell,
+        because the cache does not apply there.
         """
         ways = self._ways
         if ways is None:

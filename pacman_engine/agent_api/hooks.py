@@ -1,4 +1,4 @@
-"""Creation of a team's agents, and calls to their methods in the team's naming style.
+"""Creates a student's agents and calls their methods, whether named in camelCase or snake_case.
 
 Exceptions from student code, including `SystemExit`, propagate unchanged.
 """
@@ -46,8 +46,8 @@ class HookedAgent:
     def observe(self, state: GameState) -> GameState:
         """Return the state after applying the agent's `observationFunction`, if it has one.
 
-        The default `observationFunction` is skipped for a state that the referee has already
-        filtered.
+        The default `observationFunction` is skipped if the referee has already hidden the
+        out-of-sight opponents in the state.
         """
         with using_style(self.spelling):
             return self._observed(state)
@@ -97,7 +97,8 @@ def make_team(
 
 
 def team_naming_style(module: Any) -> Spelling:
-    """Return the team's naming style, depending on whether it has `createTeam` or `create_team`.
+    """Return camelCase for a team module with `createTeam`, or snake_case for one with
+    `create_team`.
 
     A function defined in the module takes precedence over an imported one. Raises `NoTeam` if the
     module has neither function.

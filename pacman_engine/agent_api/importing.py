@@ -71,22 +71,23 @@ class AgentApiFinder(Loader):
         return None
 
     def create_module(self, spec: ModuleSpec) -> ModuleType | None:
-        """Return a placeholder for the shared module, or None to create an empty
-        `contest` package.
+        """Return a placeholder that `exec_module` replaces with the real agent API module.
+
+        For the `contest` package itself, return None so that Python creates an empty package.
         """
         if spec.name == _PACKAGE:
             return None
         return _PlaceholderModule(spec.name, FLAT_NAMES[spec.name.removeprefix(f"{_PACKAGE}.")])
 
     def exec_module(self, module: ModuleType) -> None:
-        """Replace the placeholder in `sys.modules` with the shared module."""
+        """Replace the placeholder module in `sys.modules` with the real agent API module."""
         if isinstance(module, _PlaceholderModule):
             sys.modules[module.__name__] = importlib.import_module(module.source)
 
 
 class _PlaceholderModule(ModuleType):
-    """Placeholder module that is replaced in `sys.modules` by the shared module during
-    the import.
+    """A temporary module that is replaced in `sys.modules` by the real module,
+    `source`, on import.
     """
 
     def __init__(self, name: str, source: str) -> None:

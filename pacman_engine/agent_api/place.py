@@ -20,11 +20,12 @@ from pacman_engine.layout import Layout as CoreLayout
 
 
 class Place:
-    """The layout shared by an observed game state and all its successors.
+    """Layout data shared by an observed game state and all its successors.
 
-    `core` is the engine layout, and `board` is the agent API's `Layout`, created on demand.
-    `cells[x][y]` is the cached tuple `(x, y)`, or None for the coordinates of a hidden agent.
-    `floats` holds the same tuples as floats.
+    - `core` is the game engine's layout.
+    - `board` is the `Layout` object that agents see. It is created on demand.
+    - `cells[x][y]` is the cached tuple `(x, y)`, or None for the coordinates of a hidden agent.
+    - `floats` contains the same tuples as floats.
     """
 
     __slots__ = ("board", "cells", "columns", "core", "floats", "starts", "ways")
@@ -62,9 +63,10 @@ class Place:
         return self.starts
 
     def way(self, position: Any) -> Neighbourhood | None:
-        """Return the `Neighbourhood` of a position, or None if the cached table does not apply.
+        """Return the cached legal actions and open neighbours of a position.
 
-        Changes that agent code has made to the walls are detected as in `Grid.way`.
+        Return None if the cache does not apply. As in `Grid.way`, that includes positions next to a
+        wall that agent code has changed.
         """
         if self.board is not None:
             walls = self.board._walls

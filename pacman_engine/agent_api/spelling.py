@@ -31,7 +31,7 @@ def is_camel(name: str) -> bool:
 
 @lru_cache(maxsize=2048)
 def snake_case(name: str) -> str:
-    """Return the snake_case name that the `contest` package uses for a camelCase name.
+    """Return the snake_case form of a camelCase API name, as in the Berkeley `contest` package.
 
     Other names are returned unchanged.
     """
@@ -64,8 +64,8 @@ _active_styles: list[Spelling] = []
 
 
 def active_style() -> Spelling | None:
-    """Return the naming style of the team whose code is running, or None if no team's code is
-    running.
+    """Return the naming style (camelCase or snake_case) of the team whose code is
+    running, or None.
     """
     return _active_styles[-1] if _active_styles else None
 

@@ -1,8 +1,8 @@
-"""`game.GameStateData`: the readable and writable view of an engine state that is `state.data`.
+"""`game.GameStateData`, through which agents read and modify a game state (as `state.data`).
 
-The engine state is authoritative until agent code accesses a mutable part (an `AgentState`, the
-food grid or the capsule list). These parts are created on first access. Before the next move,
-`synced` copies any changes to them back into the engine state.
+It wraps the game engine's own state, which is authoritative until agent code accesses a mutable
+part (an `AgentState`, the food grid or the capsule list). These parts are created on first access.
+Before the next move, `synced` copies any changes to them back into the engine's state.
 """
 
 from __future__ import annotations
@@ -45,9 +45,9 @@ class GameStateData(SnakeCaseAliases):
     )
 
     _odd: bool
-    """True if agent code has set values that the engine cannot represent.
+    """True if agent code has set values that the game engine cannot represent.
 
-    Moves then use `AgentRules`.
+    Moves are then computed by the slower `AgentRules`.
     """
     _core: State
     _capsules: list[Cell] | None
@@ -62,8 +62,9 @@ class GameStateData(SnakeCaseAliases):
 
     @classmethod
     def of(cls, core: State, place: Place, owned: bool) -> GameStateData:
-        """Wrap an engine state. Unless `owned` is true, the state is copied before it
-        is modified.
+        """Create a `GameStateData` that wraps the game engine's state `core`.
+
+        Unless `owned` is true, `core` is copied before it is first modified.
         """
         data = cls.__new__(cls)
         data._core = core  # `_take` is inlined for speed, since every successor runs this.
@@ -226,8 +227,9 @@ class GameStateData(SnakeCaseAliases):
         return self._core
 
     def synced(self) -> State:
-        """Copy changes to the agent states, food and capsules into the engine state,
-        and return it.
+        """Return the game engine's state, after copying in agent code's changes.
+
+        Agent code can change the agent states, the food and the capsules.
         """
         if self._views is not None:
             self._sync_agents(self._views)
@@ -254,8 +256,9 @@ class GameStateData(SnakeCaseAliases):
         agents[index] = agents[index].hidden()
 
     def settle(self) -> None:
-        """Recheck whether the engine can represent this state, after a move made by
-        `AgentRules`.
+        """Recheck whether the game engine can represent this state and so compute the next move.
+
+        Call this after a move that was made by the slower fallback, `AgentRules`.
         """
         core = self.synced()
         self._odd = any(needs_slow_rules(view, i, core) for i, view in enumerate(self.agentStates))

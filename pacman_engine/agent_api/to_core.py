@@ -13,9 +13,10 @@ HIDDEN = -1
 
 
 def is_unmodified(view: AgentState, known: CoreAgent, start: Cell) -> bool:
-    """Return True if the `AgentState` still matches the engine's agent and start cell.
+    """Return True if agent code has not changed the `AgentState` `view`.
 
-    This must be fast, because it runs on every simulated move.
+    `view` is compared with `known`, the game engine's record of the agent, and with the `start`
+    cell. This check must be fast, because it runs on every simulated move.
     """
     configuration = view.configuration
     if configuration is None:

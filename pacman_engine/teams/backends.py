@@ -69,10 +69,11 @@ _REQUIRE = {"wasm": _require_wasm, "native": _require_native, "process": _requir
 
 
 def opener(backend: str, archive: TeamArchive, image: Image | None = None) -> Opener:
-    """Return a function that takes a `TeamSetup` and starts the team in `archive` on `backend`.
+    """Return a factory that takes a match's `TeamSetup` and starts the team in `archive`.
 
-    `image` is used only by the `wasm` backend. It defaults to this engine's runtime image, which is
-    built if it is missing. Raises `BackendUnavailable` if the backend cannot be used.
+    `backend` names the environment that runs the team's code. `image` is used only by the `wasm`
+    backend. It defaults to this engine's runtime image, which is built if it is missing. Raises
+    `BackendUnavailable` if the backend cannot be used.
     """
     require_backend(backend)
     if backend == "wasm":
@@ -82,7 +83,10 @@ def opener(backend: str, archive: TeamArchive, image: Image | None = None) -> Op
 
 
 def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
-    """Return the `Team` class for a backend. Imports are deferred because the jail is Unix-only."""
+    """Return the `Team` class for a backend.
+
+    The classes are imported lazily, because process isolation works only on Unix.
+    """
     if backend == "none":
         from pacman_engine.teams.runners.inprocess import InProcessTeam
 

@@ -50,14 +50,15 @@ class IdleTeam:
 
 @dataclass
 class TimeUsage:
-    """The time that a team has used during a check, in seconds as measured by its backend.
+    """The time that a team has used while its upload is checked, in seconds.
 
     - `startup` maps each agent to its start-up time. Loading and `createTeam` count for the first
       agent.
     - `moves` lists `(agent, seconds)` for each move, in order.
-    - `calls` maps each kind of call to its total time.
-    - `spared` lists the failed imports that were tolerated.
-    - `doubt` is a fault in `final` after a shortened match, which may not occur in a full match.
+    - `calls` maps the name of each `Team` method to the total time spent in it.
+    - `tolerated` lists the imports that failed but were tolerated because no code uses them.
+    - `final_fault` is an error from the agent's `final` method after a shortened match. The error
+      might not occur in a full match.
     """
 
     startup: dict[int, float] = field(default_factory=dict)
@@ -72,7 +73,7 @@ class TimeUsage:
         self.startup[agent] = self.startup.get(agent, 0.0) + seconds
 
     def call(self, name: str, seconds: float) -> None:
-        """Add `seconds` to the total for the kind of call `name`."""
+        """Add `seconds` to the total time spent in the `Team` method called `name`."""
         self.calls[name] = self.calls.get(name, 0.0) + seconds
 
 
@@ -96,12 +97,12 @@ class RecordingTeam:
 
     @property
     def fuel(self) -> int | None:
-        """The fuel that the team has used so far, or None if the backend does not measure fuel."""
+        """The fuel (WebAssembly instruction count) used so far, or None if it is not measured."""
         return self._team.fuel
 
     @property
     def spared(self) -> tuple[MissingModule, ...]:
-        """The imports that failed while the team was loading and were tolerated."""
+        """The imports that failed during loading but were tolerated because no code uses them."""
         return self._team.spared
 
     def ready(self) -> None:
@@ -145,8 +146,8 @@ class RecordingTeam:
     def final(self, agent: int, state: State, seconds: float) -> float:
         """Call the agent's `final` method and return the seconds taken.
 
-        If the match was cut short, a fault is stored in `account.doubt` instead of being raised,
-        because real matches are never cut short.
+        If the match was cut short, a fault is stored in `account.final_fault` instead of being
+        raised, because real matches are never cut short.
         """
         if self.account.doubt is not None:
             return 0.0
@@ -179,9 +180,9 @@ class RecordingTeam:
 
 
 class RecordingOpener:
-    """A team factory that wraps each team in a `RecordingTeam`.
+    """A team factory that records how much time its teams use.
 
-    The times are collected in `account`.
+    Each team is wrapped in a `RecordingTeam`, which adds its times to `account`.
     """
 
     def __init__(

@@ -156,7 +156,7 @@ class Team(Protocol):
 
     @property
     def fuel(self) -> int | None:
-        """The fuel that the team has used so far, or None if the backend does not measure fuel."""
+        """The fuel (WebAssembly instruction count) used so far, or None if it is not measured."""
 
     @property
     def spared(self) -> tuple[MissingModule, ...]:

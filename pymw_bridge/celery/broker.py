@@ -39,7 +39,9 @@ _PROGRAM_NAME = re.compile(r"[\w.+-]{1,60}")
 
 @dataclass(frozen=True)
 class Broker:
-    """A message broker's URL, and the name of the wake-up queue for one program's workers."""
+    """A message broker's URL, and the name of the queue on which workers are notified
+    of new tasks.
+    """
 
     url: str
     queue: str

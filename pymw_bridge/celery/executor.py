@@ -43,8 +43,9 @@ _IGNORE_SECONDS = 10.0  # How long to discard wake-ups from an unresponsive mast
 
 
 class Executor:
-    """Runs tasks for any master that sends a wake-up message. Many threads call `work` at once.
+    """Worker-side component that requests tasks from remote masters and runs them on this machine.
 
+    Many threads call `work` at once, one for each notification that a master has tasks waiting.
     `pymw` is the local master that executes the tasks. `entries` maps each "module:name" that
     remote masters may request to the function that is actually called. All other functions arrive
     as source code and run in the sandbox. Only tests override `compute`.
@@ -71,7 +72,9 @@ class Executor:
         self._unresponsive: dict[str, float] = {}
 
     def app(self) -> Celery:
-        """Create a Celery application that passes wake-up messages to `work`."""
+        """Create a Celery application that calls `work` whenever a master announces a
+        waiting task.
+        """
         app = self._broker.app()
         app.task(name=WAKEUP_TASK, shared=False)(self.work)
         return app
@@ -116,7 +119,7 @@ class Executor:
 
     def _on_message(self, message: Message) -> None:
         if message.kind == "answer":
-            self._rpc.answered(message)
+            self._rpc.deliver_reply(message)
         elif message.kind == "gone":
             self._rpc.mark_ended(message.sender)
         elif message.kind == "stop" and (task := self._tasks.get(message.attempt)):

@@ -29,11 +29,11 @@ class Job:
     timeout: float | None
 
     def content(self) -> tuple[dict[str, Any], bytes]:
-        """Serialise the job and return `(message content, oversized document)`.
+        """Serialise the job for a broker message and return `(message content, separate document)`.
 
-        A task document that fits into one message is embedded in the content, and the second item
-        is empty. Otherwise the content has only the document's SHA-256, and the worker fetches the
-        document separately.
+        The task document describes the function call to run. If it fits into one message, it is
+        embedded in the content, and the second item is empty. Otherwise the content has only the
+        document's SHA-256, and the worker fetches the document separately.
         """
         text, rest = self.document.dump(), {"files": self.files, "timeout": self.timeout}
         if len(text) <= CHUNK_SIZE:
@@ -66,7 +66,11 @@ class Job:
 
 
 def result_of(task: Task) -> ResultDocument:
-    """Return the result document for a finished local task that ran `server_task.compute`."""
+    """Return the result to send to the remote master for a task that has finished on this worker.
+
+    The task must have run `server_task.compute`. If the task failed, the result describes the
+    error.
+    """
     error = task.exception()
     if error is None:
         document: ResultDocument = task.result()

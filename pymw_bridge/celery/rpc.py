@@ -31,7 +31,7 @@ class ShuttingDown(Exception):
 class RpcClient:
     """Thread-safe client that sends a worker's requests to masters and waits for the replies.
 
-    The owner must pass every reply that the `Transport` receives to `answered`.
+    The caller must pass every reply that the `Transport` receives to `deliver_reply`.
     """
 
     def __init__(self, transport: Transport) -> None:
@@ -77,7 +77,7 @@ class RpcClient:
             raise MasterUnavailable
         return request.content
 
-    def answered(self, message: Message) -> None:
+    def deliver_reply(self, message: Message) -> None:
         """Deliver a reply to the thread that is waiting for it. Ignore unexpected replies."""
         request = self._pending.get(message.number)
         if request is not None:

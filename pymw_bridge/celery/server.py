@@ -125,7 +125,9 @@ class TaskServer:
         return {name: names.count(name) for name in sorted(set(names))}
 
     def add(self, tasks: Iterable[Task]) -> None:
-        """Queue the tasks. A task that has already been cancelled is returned to the master."""
+        """Queue the tasks for workers. Tasks that have already been cancelled are
+        released instead.
+        """
         for task in tasks:
             try:
                 pending = _PendingTask(self._image_of(task))
@@ -160,22 +162,26 @@ class TaskServer:
         return pending is not None and not pending.attempt
 
     def pop_cancelled(self) -> list[tuple[str, str]]:
-        """Return `(worker inbox, attempt ID)` for each attempt cancelled since the last call."""
+        """Return `(worker's queue name, attempt ID)` for each running task cancelled since the last
+        call.
+        """
         with self._lock:
             unwanted, self._cancelled = self._cancelled, []
             return unwanted
 
     def workers(self) -> list[str]:
-        """Return the inboxes of the workers that sent a message in the last minute."""
+        """Return the queue names of the workers that sent a message in the last minute."""
         latest = time.monotonic() - _RECENT_SECONDS
         with self._lock:
             return [inbox for inbox, heard in self._last_seen.items() if heard > latest]
 
     def requeue_expired(self, since: float, until: float) -> list[str]:
-        """Requeue the tasks of workers whose lease has expired, and return those workers' inboxes.
+        """Requeue the tasks of workers that have stopped responding, and return those workers'
+        queue names.
 
-        The broker connection is known to have worked from `since` to `until`, and only that period
-        counts against a lease. A task that has lost `_MAX_LOST_WORKERS` workers fails instead.
+        A worker is lost after `LEASE` seconds without a message. Only the period from `since` to
+        `until` counts, during which the broker connection is known to have worked. A task that has
+        lost `_MAX_LOST_WORKERS` workers fails instead of being requeued.
         """
         latest = min(time.monotonic(), until + _MAX_MESSAGE_GAP) - LEASE
         with self._lock:
@@ -194,7 +200,10 @@ class TaskServer:
         return [attempt.worker for _, attempt in lost]
 
     def _requeue_lost(self, name: str, attempt: _Attempt) -> bool:
-        """Requeue a lost worker's task. Return False instead if it has lost too many workers."""
+        """Requeue the task of a worker that has stopped responding.
+
+        Return False, without requeuing, if too many workers have been lost while running the task.
+        """
         _log.warning(
             "a worker on %s has not responded for %g seconds; requeueing %s",
             attempt.host,

@@ -21,7 +21,11 @@ _PING_TIMEOUT = 1.0
 
 
 class WakeupSender:
-    """Keeps one wake-up message in the broker's queue for each waiting task. Not thread-safe."""
+    """Notifies workers of waiting tasks by keeping one wake-up message per task in the broker's
+    queue.
+
+    Not thread-safe.
+    """
 
     def __init__(self, broker: Broker, inbox: str) -> None:
         self._broker = broker

@@ -1,5 +1,6 @@
-"""Loads functions and classes that the master sent as source code, each bundle in its
-own module.
+"""Loads bundles: functions and classes that the master has sent to a worker as source code.
+
+Each bundle is loaded as a separate module.
 """
 
 from __future__ import annotations
@@ -50,7 +51,7 @@ class Bundle:
 
     @classmethod
     def load(cls, target: str) -> Bundle:
-        """Return the bundle for `target`, ready to run one task.
+        """Load the source code bundle that `target` names, ready to run one task.
 
         `target` is a file path, optionally followed by two NUL-separated fields. If the first field
         is not empty, the bundle is loaded afresh instead of taken from the cache. The second field
@@ -65,8 +66,9 @@ class Bundle:
 
     @classmethod
     def _cached(cls, path: str) -> Bundle:
-        """Load the bundle once per process. This is safe because the file name contains
-        its hash.
+        """Load the source code bundle at `path` once per process.
+
+        Caching is safe because the file name contains the hash of the file's content.
         """
         if path not in cls._loaded:
             if len(cls._loaded) >= _MAX_CACHED_BUNDLES:
@@ -75,7 +77,8 @@ class Bundle:
         return cls._loaded[path]
 
     def run(self, body: bytes, report: Report) -> bytes:
-        """Call the bundle's function with the pickled arguments and return the pickled result.
+        """Call the task's function with the pickled arguments in `body`, and return the pickled
+        result.
 
         The result is the first value passed to `pymw_emit_result`, or else the return value.
         """

@@ -1,9 +1,9 @@
 """A process that preloads the worker modules and forks a worker whenever the master requests one.
 
-It is started as `python -I -c BOOT socket directory`. It has one thread, runs no tasks, and
-unpickles only the master's short commands. It exits when the master closes the socket or exits. The
-only information it gets about tasks is whether they import PyMW, in which case it preloads PyMW
-too.
+It is started with `python -I -c`, and its arguments are a socket and a directory. It has one
+thread, runs no tasks, and unpickles only the master's short commands. It exits when the master
+closes the socket or exits. The only information it gets about tasks is whether they import PyMW, in
+which case it preloads PyMW too.
 """
 
 from __future__ import annotations

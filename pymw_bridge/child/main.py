@@ -1,8 +1,8 @@
-"""The main loop of a local worker process.
+"""The main loop of a local worker process, which runs the tasks that its master sends.
 
-It is started as `python -I -c BOOT inbox outbox lifeline out_pipe err_pipe tails directory`. All
-arguments but the last are inherited file descriptors. The first message on the inbox is the
-configuration.
+It is started with `python -I -c` and the arguments `inbox outbox lifeline out_pipe err_pipe tails
+directory`. All arguments but the last are inherited file descriptors. The first message on the
+inbox is the configuration.
 """
 
 from __future__ import annotations

@@ -20,8 +20,9 @@ if TYPE_CHECKING:
 def perform(code: Code, body: bytes, report: Report) -> tuple[Any, ...]:
     """Run a task and return `("ok", pickled value)` or `("error", type, message, traceback)`.
 
-    `body` is the pickled `(args, kwargs)`, or `(callable, args, kwargs)` if the kind of `code` is
-    "pickle". Every exception from the task, including `SystemExit`, becomes an "error" result.
+    `code` is a `(kind, target)` pair that identifies the function to call. `body` is the pickled
+    `(args, kwargs)`, or `(callable, args, kwargs)` if the kind is "pickle". Every exception from
+    the task, including `SystemExit`, becomes an "error" result.
     """
     try:
         return ("ok", _dispatch(code, body, report))
@@ -30,7 +31,10 @@ def perform(code: Code, body: bytes, report: Report) -> tuple[Any, ...]:
 
 
 def perform_function(function: Callable[..., Any], body: bytes, report: Report) -> tuple[Any, ...]:
-    """Call `function` with the pickled `(args, kwargs)` and return an outcome like `perform`."""
+    """Call `function` with the pickled `(args, kwargs)` in `body`.
+
+    Return `("ok", pickled value)` or `("error", type, message, traceback)`.
+    """
     try:
         args, kwargs = loads(body)
         return ("ok", dump_result(call_with_progress(function, args, kwargs, report)))

@@ -29,7 +29,7 @@ def ensure(
     progress: Progress | None = None,
     packages: Path | None = None,
 ) -> Image:
-    """Return the recipe's runtime image, building it first if the store does not have it.
+    """Return the runtime image that `recipe` describes, building it first unless it is in `store`.
 
     `packages` is the folder with the compiled packages that `recipe.packages` names. If several
     processes need the image at once, one builds it and the others wait. Raises `ImageError` if the

@@ -9,21 +9,33 @@ from __future__ import annotations
 WASMTIME = "50.0.1"
 """The wasmtime version whose table of fuel costs per instruction is used."""
 FUEL_PER_SECOND = 10**10
-"""Fuel per reference second, which is about one second of run time on a typical machine."""
+"""Fuel (executed WebAssembly instructions) that counts as one second of a program's time.
+
+This is about one second of real run time on a typical machine.
+"""
 HOST_CALL = 10**5
-"""Fuel charged for each call from the guest to the host. Such a call takes about 10 µs."""
+"""Fuel (instruction count) charged for each call out of the sandbox, which takes about 10 µs."""
 RANDOM_BYTE = 10**4
-"""Fuel charged per random byte for the guest's C library, which receives the bytes one by one."""
+"""Fuel (instruction count) charged for each random byte that the sandbox's C library requests.
+
+The library receives the bytes one by one.
+"""
 TEXT_BYTE = 10
-"""Fuel charged per byte of output, and per random byte that is transferred as part of a string."""
+"""Fuel (instruction count) charged for each byte that enters or leaves the sandbox as text.
+
+This applies to output, and to random bytes that are transferred as a string.
+"""
 RANDOM_LIMIT = 64 * 1024
-"""Maximum number of random bytes per host call."""
+"""Maximum number of random bytes that sandboxed code can request in one call."""
 TEXT_LIMIT = 64 * 1024
-"""Maximum bytes of output per host call. Larger writes take more time than their fuel covers."""
+"""Maximum bytes of output that sandboxed code can write in one call.
+
+A larger write would take more real time than the program is charged for.
+"""
 EPOCH = 1_700_000_000
 """The value of `time.time()` when a guest starts, which is in November 2023."""
 TICK = FUEL_PER_SECOND // 10**9
-"""Fuel per nanosecond of the guest's clock."""
+"""Fuel (instruction count) that advances the sandbox's clock by one nanosecond."""
 
 MEMORY = 256 * 1024 * 1024
 """Maximum memory of one guest, in bytes."""
@@ -37,4 +49,4 @@ THREAD_STACK = 256 * 1024 * 1024
 """Stack size of a host thread that runs guests, in bytes."""
 
 ENVIRONMENT = {"HOME": "/home", "TMPDIR": "/tmp", "TZ": "UTC", "LANG": "C.UTF-8"}  # noqa: S108
-"""The complete set of environment variables inside a guest."""
+"""The complete set of environment variables inside the sandbox."""

@@ -1,4 +1,4 @@
-"""Configuration of the wasmtime engine that compiles and runs guests.
+"""Configuration of the wasmtime engine that compiles and runs guests (sandboxed programs).
 
 Each guest reserves all the virtual address space that it could ever address, so its code needs no
 bounds checks. Reserving address space uses no physical memory.
@@ -14,7 +14,10 @@ if TYPE_CHECKING:
     from wasmtime import Engine
 
 STORE_LIMITS = {"table_elements": 50_000, "instances": 200, "tables": 50, "memories": 10}
-"""Limits on a guest's resources other than memory. They are higher than any image needs."""
+"""wasmtime's limits on a sandbox's resources other than memory.
+
+They are higher than any runtime image needs.
+"""
 
 
 def make_engine() -> Engine:

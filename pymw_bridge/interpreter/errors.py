@@ -12,9 +12,10 @@ class ImageError(InterpreterError):
 
 
 class Interrupted(InterpreterError):
-    """The guest was terminated during a call and cannot be used again.
+    """The sandboxed guest was terminated during a call and cannot be used again.
 
-    `fuel` is the fuel that the call used, or 0 if that amount could differ between machines.
+    `fuel` is the number of instructions that the call used, or 0 if that number could differ
+    between machines.
     """
 
     def __init__(self, message: str, fuel: int = 0) -> None:
@@ -27,11 +28,11 @@ class OutOfFuel(Interrupted):
 
 
 class StackExhausted(Interrupted):
-    """The guest overflowed its native stack."""
+    """The sandboxed guest overflowed its native stack."""
 
 
 class OutOfMemory(Interrupted):
-    """The guest crashed because it reached its memory limit."""
+    """The sandboxed guest crashed because it reached its memory limit."""
 
 
 class Trapped(Interrupted):
@@ -39,7 +40,7 @@ class Trapped(Interrupted):
 
 
 class WallClock(InterpreterError):
-    """A call took far more real time than its fuel budget allows for.
+    """A call into the sandbox took far more real time than its instruction budget allows for.
 
-    The guest is not blamed, because the machine may be at fault.
+    The sandboxed code is not blamed, because the machine may be at fault.
     """

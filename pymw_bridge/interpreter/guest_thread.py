@@ -1,9 +1,9 @@
-"""Threads with stacks large enough to run guests, and a wall-clock watchdog for guest calls.
+"""Threads with stacks large enough to run sandboxed guests, and a wall-clock watchdog for them.
 
 A guest runs on the thread that calls it, because passing each call to another thread would cost
-more than the call. A whole match therefore runs on a guest thread while the calling thread waits.
-Code that must run on the calling thread, for example to use that thread's database connection, goes
-through `in_calling_thread`.
+more than the call. A whole match therefore runs on one large-stack "guest thread" while the calling
+thread waits. Code that must run on the calling thread, for example to use that thread's database
+connection, goes through `in_calling_thread`.
 
 Time during which the process is suspended, for example by a volunteer's BOINC client, does not
 count towards a deadline. The calling thread wakes up regularly, and subtracts any long delay in
@@ -30,7 +30,10 @@ _MIN_SUSPENSION = 1.0  # In seconds. A machine that is merely busy delays a thre
 
 
 class _GuestThread:
-    """State shared by a guest thread and its caller: message queues and the current deadline."""
+    """State shared by a thread that runs sandboxed guests and the thread that waits for it.
+
+    The state consists of two message queues and the current deadline.
+    """
 
     def __init__(self) -> None:
         self.messages: SimpleQueue[tuple[str, Any]] = SimpleQueue()
@@ -44,7 +47,10 @@ class _GuestThread:
         return monotonic() - self.stopped
 
     def record_delay(self, seconds: float) -> None:
-        """Record that the calling thread woke up `seconds` late. A long delay is a suspension."""
+        """Record that the waiting thread woke up `seconds` late.
+
+        A long delay means that the process was suspended, and does not count towards the deadline.
+        """
         if seconds > _MIN_SUSPENSION:
             self.stopped += seconds
 
@@ -60,10 +66,11 @@ class _GuestThread:
 
 
 def in_guest_thread(function: Callable[[], T]) -> T:
-    """Run `function` on a thread that can run guests, and return its result or raise its error.
+    """Run `function` on a thread with enough stack for sandboxed guests, and return its result.
 
-    Raises `WallClock` if a guest call misses its deadline. The thread is then abandoned, and ends
-    when the guest runs out of fuel.
+    Exceptions from `function` are re-raised. Raises `WallClock` if a call to a guest misses its
+    deadline. The thread is then abandoned, and ends when the guest has used up its instruction
+    budget.
     """
     if current() is not None:
         return function()
@@ -79,21 +86,21 @@ def in_guest_thread(function: Callable[[], T]) -> T:
 
 
 def in_calling_thread(function: Callable[[], T]) -> T:
-    """Run `function` on the thread that is waiting for the current guest thread.
+    """Run `function` on the thread that called `in_guest_thread` and is waiting for this thread.
 
-    Outside a guest thread, call `function` directly.
+    If this thread was not started by `in_guest_thread`, call `function` directly.
     """
     thread = current()
     return function() if thread is None else thread.call_in_caller(function)
 
 
 def current() -> _GuestThread | None:
-    """Return the state of the current guest thread, or None if this is not a guest thread."""
+    """Return this thread's state if the thread was started by `in_guest_thread`, otherwise None."""
     return getattr(_local, "thread", None)
 
 
 def has_abandoned_guest() -> bool:
-    """Return True if an abandoned guest thread is still running and would block process exit."""
+    """Return True if a timed-out sandbox thread is still running and would block process exit."""
     guests = [thread for thread in threading.enumerate() if thread.name == _NAME]
     return any(not thread.daemon for thread in guests)
 

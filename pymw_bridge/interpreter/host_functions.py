@@ -1,8 +1,8 @@
-"""The only host functions that a guest can call: clocks, randomness and output.
+"""The only outside functions that a sandboxed guest can call: clocks, randomness and output.
 
-Their results depend only on the fuel used and on the seed. Every other import of the guest's C
-library traps. Each call is charged more fuel than its run time is worth, so a guest cannot gain
-computing time by looping over host calls.
+Their results depend only on the seed and on the fuel (instruction count) used so far. Any other
+function that the guest's C library imports terminates the guest. Each call is charged more fuel
+than its run time is worth, so a guest cannot gain computing time by looping over these calls.
 """
 
 from __future__ import annotations
@@ -30,10 +30,10 @@ class Refused(Exception):
 
 
 class HostFunctions:
-    """The host functions for one guest.
+    """The clock, randomness and output functions that the host provides to one sandboxed guest.
 
-    `used()` returns the guest's total fuel over all calls. `charge(fuel)` deducts fuel, at the
-    rates in `metering`. `write(stream, data)` receives the guest's output.
+    `used()` returns the guest's total fuel (instruction count) over all calls. `charge(fuel)`
+    deducts fuel, at the rates in `metering`. `write(stream, data)` receives the guest's output.
 
     An exception in a host function terminates the guest and is stored in `failure`. `Refused` means
     that the guest is at fault.
@@ -137,7 +137,9 @@ class HostFunctions:
         return SimpleNamespace(seconds=0, nanoseconds=self.resolution(context))
 
     def sleep(self, context: object, nanoseconds: int) -> None:
-        """Simulate sleeping by charging the fuel that corresponds to the duration."""
+        """Simulate sleeping by charging as much fuel (instruction count) as the
+        duration is worth.
+        """
         self._charge(self._costs.host_call + nanoseconds * TICK)
 
     def random_bytes(self, context: object, count: int) -> bytes:
@@ -165,7 +167,9 @@ class HostFunctions:
         return shake_128(self._seed + self._random_calls.to_bytes(8, "little")).digest(count)
 
     def write(self, context: object, target: int, text: str) -> None:
-        """Pass on the guest's output. `target` is 1 for stdout, 2 for stderr and 3 for notes."""
+        """Pass on the guest's output. `target` is 1 for stdout, 2 for stderr or 3 for
+        debug data.
+        """
         if len(text) > self._costs.text_limit:
             raise Refused(f"writing more than {self._costs.text_limit} bytes at once")
         self._charge(self._costs.host_call + self._costs.text_byte * len(text))

@@ -56,7 +56,9 @@ class Image:
 
 
 class ImageStore:
-    """A folder of runtime images, with an index from recipe keys to the images built from them."""
+    """A folder of runtime images, with an index from the hash of each image's build inputs to the
+    image.
+    """
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -108,7 +110,9 @@ class ImageStore:
             return Image(hashlib.sha256(data).hexdigest(), path.absolute())
 
     def of_recipe(self, key: str) -> Image | None:
-        """Return the image built from the recipe with this key, or None."""
+        """Return the image built from the `Recipe` whose hash is `key`, or None if
+        there is none.
+        """
         try:
             sha256 = (self._recipes / key).read_text("ascii").strip()
         except OSError:
@@ -120,7 +124,7 @@ class ImageStore:
         return self.folder / "recipes"
 
     def add(self, data: bytes, recipe_key: str) -> Image:
-        """Store an image and record which recipe it was built from."""
+        """Store an image and index it under `recipe_key`, the hash of its build inputs."""
         image = self.keep(data)
         self._recipes.mkdir(exist_ok=True)
         write_atomically(self._recipes / recipe_key, image.sha256.encode(), PUBLIC)

@@ -1,4 +1,4 @@
-"""Fuel costs and size limits for a guest's calls to host functions."""
+"""Prices, in fuel (instruction count), and size limits for calls from the sandbox to the host."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from pymw_bridge.interpreter import constants
 
 @dataclass(frozen=True)
 class Metering:
-    """Fuel costs and size limits for host functions. The defaults come from `constants`.
+    """Prices, in fuel (instruction count), and size limits for calls from the sandbox to the host.
 
-    Code that stores results must keep these values for as long as it keeps the runtime images that
-    produced the results.
+    The defaults come from `constants`. Code that stores results must keep these values for as long
+    as it keeps the runtime images that produced the results.
     """
 
     host_call: int = constants.HOST_CALL

@@ -1,4 +1,7 @@
-"""Classifies a WebAssembly trap as a fault of the guest or of the host, for any kind of host."""
+"""Decides whether a WebAssembly trap (a crash) is the fault of the sandboxed code or of the host.
+
+The logic does not depend on which WebAssembly runtime reported the trap.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,10 @@ class TrapInfo:
 
 
 def classify_trap(ending: TrapInfo) -> InterpreterError:
-    """Return the exception to raise for a trap. Only an `Interrupted` subclass blames the guest."""
+    """Return the exception to raise for a WebAssembly trap.
+
+    The exception is a subclass of `Interrupted` only if the sandboxed code is at fault.
+    """
     if ending.left == 0 and not (ending.refused or ending.failed):
         return OutOfFuel("It had used all of its fuel.", ending.spent)
     if "call stack exhausted" in ending.error:

@@ -1,7 +1,8 @@
-"""The wasmtime releases that may run guests. They all use the same table of fuel costs.
+"""The wasmtime releases that may run the sandbox, all of which count instructions identically.
 
-Stored documents identify the table by the first release that used it, `constants.WASMTIME`. Work
-that was started with one of these releases can continue with another and produces the same digests.
+They share one table of fuel costs per instruction. Stored documents identify the table by the first
+release that used it, `constants.WASMTIME`. Work that was started with one of these releases can
+continue with another and produces the same results.
 """
 
 from __future__ import annotations

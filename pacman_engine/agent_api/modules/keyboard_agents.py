@@ -20,7 +20,7 @@ class KeyboardAgent(Agent):
         self.keys: list[str] = []
 
     def getAction(self, state: Any) -> str:
-        """Always return `Endpoint`."""
+        """Always return "Stop"."""
         return Directions.STOP
 
 

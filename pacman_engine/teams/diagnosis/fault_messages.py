@@ -1,9 +1,9 @@
-"""Readable versions of the fault messages that the referee records.
+"""Readable versions of the messages that the referee records when an agent forfeits a match.
 
-A fault's message is part of the result that hosts must agree on, and those hosts may run different
-releases. The recorded wording therefore cannot change, and is translated here for display. Messages
-of the agent's own exceptions are shown as they are. The same applies to the messages that the
-sandbox writes to an agent's stderr.
+Such a message is part of the result on which volunteers' computers must agree, and those computers
+may run different releases. The recorded wording therefore cannot change, and is translated here for
+display. The sandbox's messages on an agent's stderr are translated in the same way. Messages of the
+agent's own exceptions are shown as they are.
 """
 
 from __future__ import annotations
@@ -111,8 +111,8 @@ def readable_fault(fault: Mapping[str, Any]) -> dict[str, Any]: ...
 @overload
 def readable_fault(fault: None) -> None: ...
 def readable_fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
-    """Return a copy of a match log's fault with a readable message.
+    """Return a copy of a fault from a match log, with its message reworded for display.
 
-    Do not use this for job results.
+    Do not use this for job results, whose wording must be identical on all computers.
     """
     return None if fault is None else {**fault, "message": readable_message(fault["message"])}

@@ -72,7 +72,9 @@ def missing_hint(fault: TeamFault) -> Hint | None:
 
 
 def unused_imports_note(spared: Iterable[MissingModule]) -> str:
-    """Return a note about failed imports that were tolerated, or "" if there are none."""
+    """Return a note for the student about failed imports that no code uses, or "" if there are
+    none.
+    """
     lines: dict[str, list[str]] = {}
     for each in spared:
         places = lines.setdefault(each["module"], [])

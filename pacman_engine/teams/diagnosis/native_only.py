@@ -14,11 +14,11 @@ from pacman_engine.teams.upload.archive import TeamArchive
 
 
 def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
-    """Return the missing packages that restrict a team to native tournaments, or [] for other
-    faults.
+    """Return the missing packages that a team could import outside the WebAssembly sandbox.
 
-    Every missing package must exist outside the sandbox: in the standard library, installed on this
-    machine, or in `COMMON_PACKAGES`. None may be one of the team's own files.
+    Such a team can play only in tournaments that use native Python. Return [] if the fault has any
+    other cause. Every missing package must be in the standard library, installed on this machine,
+    or in `COMMON_PACKAGES`. None of them may be one of the team's own files.
     """
     if fault is None or fault.error != "ModuleNotFoundError" or not fault.module:
         return []

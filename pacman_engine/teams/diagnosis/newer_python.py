@@ -152,7 +152,7 @@ def _needs_new_rules(text: str, position: int, quote: str) -> bool:
 
 
 def _field(text: str, start: int) -> str:
-    """Return the replacement field at `start`, or an empty string if it is malformed."""
+    """Return the f-string `{…}` field that begins at `start`, or "" if it is malformed."""
     depth = 0
     for token in _FIELD_TOKEN.finditer(text, start):
         if token[0] in ("'", '"'):

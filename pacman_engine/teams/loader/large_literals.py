@@ -118,8 +118,8 @@ class TableFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return the spec from `PathFinder`, with the loader replaced for a large file
-        of the team.
+        """Return the spec from `PathFinder`, using `TableLoader` if the module is a large team
+        file.
         """
         spec = PathFinder.find_spec(fullname, path, target)
         if spec is not None and (spec.origin or "").startswith(self._top):

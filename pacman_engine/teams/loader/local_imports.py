@@ -181,8 +181,8 @@ class LocalImporter:
                 yield name, path
 
     def _find_namesakes(self) -> Iterator[tuple[str, str]]:
-        """Yield `(module name, path)` for each team file that is named like a module available
-        without it.
+        """Yield `(module name, path)` for each team file whose name clashes with an existing
+        module.
         """
         for folder in reversed(self._folders):
             for prefix in ("", _CONTEST):
@@ -198,10 +198,11 @@ class LocalImporter:
         return spec is not None and not str(spec.origin).startswith(self._top)
 
     def _needs_team_module(self, name: str, path: str) -> bool:
-        """Return True if the team's code uses a name that its file `path` has but the module `name`
-        lacks.
+        """Return True if importing `name` should give the team's file `path` instead of the
+        standard module.
 
-        Only files that the main file imports, directly or indirectly, are searched.
+        That is the case if the team's code uses a name that only the team's file defines. Only
+        files that the main file imports, directly or indirectly, are searched.
         """
         asked = {each for file, text in self._imported_sources.items() if file != path
                  for each in names_used_from(name, text)}  # fmt: skip
@@ -214,11 +215,10 @@ class LocalImporter:
         )
 
     def _extended_classes(self, text: str, known: ModuleType) -> set[str]:
-        """Return the names of the classes in source `text` that extend their namesakes in module
-        `known`.
+        """Return the names of classes in source `text` that add a method to a standard class.
 
-        A class counts if it defines a method that the team's code uses and that the standard class
-        lacks.
+        The standard class is the class of the same name in the module `known`. Only methods that
+        the team's code uses are counted.
         """
         used = set(re.findall(r"\.(\w+)", "\n".join(self._imported_sources.values())))
         found = set()

@@ -130,8 +130,10 @@ class RequiredImports:
         return [file for path in paths for file in self._files_at(path, each.file)]
 
     def _files_at(self, path: str, importer: str) -> Iterator[str]:
-        """Yield the file at module path `path` nearest to `importer`, or else every file that might
-        match.
+        """Yield the team's file for module `path` that is closest to the importing file,
+        `importer`.
+
+        If there is no such file, yield every file that might match.
         """
         for folder in (os.path.dirname(importer), os.path.dirname(self._main), ""):
             file = self._modules.get(f"{folder}/{path}".lstrip("/"))

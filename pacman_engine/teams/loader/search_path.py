@@ -47,8 +47,8 @@ def enter_team_folder(top: str, main: str, link: Link) -> None:
 
 
 def _link_top_level_paths(top: str, here: str, link: Link) -> None:
-    """Create symlinks in `here` so that paths which the code gives relative to `top`
-    still resolve.
+    """Create symlinks so that paths relative to the team's root `top` also work from the folder
+    `here`.
     """
     named = {name for source in sources(top) for name in _FIRST_PART.findall(source)}
     for name in sorted(os.listdir(top)):
@@ -77,9 +77,9 @@ def _link_longer_paths(top: str, here: str, link: Link) -> None:
 
 
 def _link(target: str, path: str, link: Link) -> None:
-    """Create a symlink at `path` to `target`.
+    """Create a symlink at `path` that points to `target`.
 
-    If both are directories, link each missing entry instead.
+    If `path` and `target` are existing directories, link each entry of `target` that `path` lacks.
     """
     if not os.path.lexists(path):
         link(os.path.relpath(target, os.path.dirname(path)), path)

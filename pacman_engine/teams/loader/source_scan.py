@@ -18,8 +18,8 @@ class Import:
     """One imported name: `name` from `module`, or `module` itself if `name` is empty.
 
     `bound` is the name that the import binds. `scope` is the enclosing function or class, or None
-    at module level. `expects` is True if the import is guarded by `try` or `suppress`, so the agent
-    expects that it may fail. `certain` is False if the import is under an `if`.
+    at module level. `guarded` is True if the import is inside `try` or `suppress`, so the agent
+    allows for its failure. `unconditional` is False if the import is under an `if`.
     """
 
     file: str
@@ -32,7 +32,7 @@ class Import:
     certain: bool
 
     def brings(self, module: str) -> bool:
-        """Return True if this imports `module` or something inside it."""
+        """Return True if this statement imports `module` or something inside that module."""
         path = (f"{self.module}.{self.name}" if self.name else self.module).lstrip(".")
         return f"{path}.".startswith(f"{module}.")
 

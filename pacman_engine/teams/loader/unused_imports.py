@@ -40,9 +40,10 @@ class UnusedImportFinder(Loader):
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return a stub's spec if the module is unused or inside a stub.
+        """Return a spec for a stub if the team never uses the missing module or its parent is a
+        stub.
 
-        Runs after all other finders.
+        This finder runs only after all other finders have failed.
         """
         within = isinstance(sys.modules.get(fullname.rpartition(".")[0]), StubModule)
         if within or self._is_unused([fullname]):
@@ -97,7 +98,7 @@ class UnusedImportFinder(Loader):
         """Return True if the team imports a module under any of `names` but never uses it.
 
         Return False if an import is guarded by `try`, because the team then handles the failure
-        itself. Tolerated imports are recorded in `spared`.
+        itself. Tolerated imports are recorded in `tolerated`.
         """
         try:
             found = [(n, each) for n in names for each in self._needs.imports if each.brings(n)]

@@ -57,9 +57,9 @@ class InProcessTeam(RpcTeam):
         self._stdout, self._stderr = text_stream(1, self._write), text_stream(2, self._write)
 
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Execute the request directly and return `(reply, seconds)`.
+        """Execute the request in this process and return `(reply, seconds taken)`.
 
-        Timeouts are raised afterwards.
+        The call cannot be interrupted, so a timeout is raised only after the call has returned.
         """
         began = monotonic()
         with self._team_context():

@@ -16,7 +16,8 @@ OUT_OF_MEMORY = {"fault": tracebacks.OUT_OF_MEMORY}
 def prepare(folder: str, note: Callable[[str], None]) -> Callable[[list[Any]], dict[str, Any]]:
     """Import the agent API and return the function that handles the referee's requests.
 
-    This runs before the jail is closed, while the engine's files are still readable.
+    This runs before the process restricts its own file access, while the engine's files are still
+    readable.
     """
     debug_draw.note = note
     importing.install()

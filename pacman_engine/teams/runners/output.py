@@ -10,10 +10,10 @@ from pacman_engine.teams.interface import CallOutput, Output
 from pymw_bridge.interpreter.output_buffer import OutputBuffer, Outputs
 
 OUTPUT_BYTES = 64_000
-"""Bytes kept from the start and from the end of each stream, both per match and per call."""
+"""Number of bytes kept from each end of a team's stdout and stderr, per match and per call."""
 NOTES_BYTES = 8_000
 CAPACITY = 1_000_000
-"""Maximum JSON characters for the per-call output of one team in one match."""
+"""Maximum total size, in JSON characters, of the output stored for one team's calls in a match."""
 _NON_MOVE_CALLS = 6
 
 
@@ -74,7 +74,7 @@ class OutputByCall:
 
 @dataclass(frozen=True)
 class _Kept:
-    """The text retained from one stream during one call."""
+    """The text kept from one output stream during one call to a team."""
 
     text: str
     truncated: bool

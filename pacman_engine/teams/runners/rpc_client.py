@@ -69,9 +69,9 @@ def _read_fault(reply: Any, kind: FaultKind, seconds: float) -> TeamFault:
 
 
 def missing_in(entries: Any) -> tuple[MissingModule, ...]:
-    """Parse a reply's list of missing modules.
+    """Parse the list of missing modules in a team's reply.
 
-    Return () if it is malformed or, in old images, absent.
+    Return () if the list is malformed or absent. Older runtime images do not send it.
     """
     try:
         return tuple(_missing(each) for each in entries[:MAX_MISSING])
@@ -150,12 +150,14 @@ class RpcTeam(ABC):
 
     @property
     def fuel(self) -> int | None:
-        """The fuel used so far. This is None unless a subclass measures fuel."""
+        """The fuel (WebAssembly instruction count) used so far. None unless a subclass
+        measures it.
+        """
         return None
 
     @property
     def spared(self) -> tuple[MissingModule, ...]:
-        """The imports that failed while the team was loading and were tolerated."""
+        """The imports that failed during loading but were tolerated because no code uses them."""
         return self._spared
 
     @abstractmethod

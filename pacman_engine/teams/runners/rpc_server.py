@@ -25,9 +25,10 @@ from pacman_engine.teams.runners.wire import Message, read_observation, read_sta
 
 MAX_ACTION_TEXT = 80
 RESERVE = 3 * 1024 * 1024
-"""Bytes set aside and freed after an error, so that running out of memory can still be reported.
+"""Bytes of memory reserved in advance, so that an out-of-memory error can still be reported.
 
-CPython allocates a whole MiB even when it needs space for a small object.
+The reserve is freed after an error. CPython allocates a whole MiB even when it needs space for a
+small object.
 """
 
 

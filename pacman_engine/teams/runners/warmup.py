@@ -1,8 +1,8 @@
-"""Short warm-up matches that are played while a runtime image is built.
+"""Short warm-up matches that are played while the sandbox's runtime image is built.
 
-They let the interpreter specialise its bytecode and fill its caches, and the image keeps that
-state, so real matches run less code for the first time. Nothing from the warm-up team or its
-layouts remains in the image.
+The image is a snapshot of the interpreter's memory. Warming up specialises the bytecode and fills
+caches, so real matches start from that faster state. Nothing from the warm-up team or its layouts
+remains in the image.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from pacman_engine.teams.runners.wire import observation_message, state_message
 MOVES = 60
 MAIN = "rehearsal.py"
 TEAM = b"from baselineTeam import createTeam\n"
-_BOARDS = ("RANDOM1", "RANDOM2")  # Generated mazes, so cached data favours no real layout.
+_LAYOUTS = ("RANDOM1", "RANDOM2")  # Generated mazes, so cached data favours no real layout.
 
 
 def warm_up(folder: str) -> None:
@@ -30,7 +30,7 @@ def warm_up(folder: str) -> None:
     real teams.
     """
     random_state, finders = random.getstate(), sys.meta_path[:]
-    for name in _BOARDS:
+    for name in _LAYOUTS:
         for rules in (CLASSIC, MODERN):
             _play(folder, load_layout(name), rules)
     random.setstate(random_state)

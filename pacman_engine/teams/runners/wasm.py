@@ -32,7 +32,11 @@ REPLY_CHARACTERS = 64_000
 
 
 class WasmTeam(RpcTeam):
-    """A `Team` that runs in its own WebAssembly sandbox. It must be used from a guest thread."""
+    """A `Team` that runs in its own WebAssembly sandbox.
+
+    Use it only on a thread started by `in_guest_thread`, whose stack is large enough for the
+    sandbox.
+    """
 
     _python = None
 
@@ -47,7 +51,9 @@ class WasmTeam(RpcTeam):
             raise HostFault(f"The sandbox could not be started: {error}") from error
 
     def _start_guest(self, image: Image) -> Guest:
-        """Start a sandboxed guest with the settings of the engine version that built `image`."""
+        """Start a sandbox from the runtime `image`, with the settings of the engine version that
+        built it.
+        """
         version = VERSIONS.get(version_of(image))
         if version is None:
             raise _incompatible_image(image)
@@ -67,7 +73,7 @@ class WasmTeam(RpcTeam):
 
     @property
     def fuel(self) -> int:
-        """The fuel that the team has used so far."""
+        """The fuel (WebAssembly instruction count) that the team has used so far."""
         return self._guest.fuel
 
     def load(self, seconds: float) -> float:
@@ -80,7 +86,10 @@ class WasmTeam(RpcTeam):
         return self._load([files], seconds)
 
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Execute a request with `seconds` worth of fuel, and return `(reply, seconds taken)`."""
+        """Execute a request in the sandbox and return `(reply, seconds taken)`.
+
+        The time limit `seconds` is enforced as a budget of WebAssembly instructions (fuel).
+        """
         call = request[0]
         before = self._guest.fuel
         try:

@@ -39,9 +39,10 @@ _files: list[_Files] = []
 
 
 def prepare(machine: _Machine) -> None:
-    """Import the agent API and mount the built-in layouts.
+    """Import the agent API and add the built-in layouts to the sandbox's in-memory file system.
 
-    This is called while the image is built, before the sandbox's simulated `machine` is installed.
+    This is called while the runtime image is built, before the emulated operating system `machine`
+    is installed.
     """
     importing.install()
     debug_draw.note = machine.note
@@ -54,9 +55,9 @@ def prepare(machine: _Machine) -> None:
 
 
 def rehearse(machine: _Machine) -> None:
-    """Play the warm-up matches.
+    """Play a few short matches to fill the interpreter's caches while the runtime image is built.
 
-    This is called after the sandbox's simulated `machine` is installed.
+    This is called after the emulated operating system `machine` has been installed.
     """
     path = f"{HOME}/{warmup.MAIN}"
     machine.files.mount(path, warmup.TEAM)

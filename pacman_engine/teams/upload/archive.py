@@ -117,9 +117,9 @@ def _module_name(filename: str) -> str:
 
 
 def _read_canonical(data: bytes, limits: Limits, main: str) -> TeamArchive | None:
-    """Return the team if `data` is a canonical zip, otherwise None.
+    """Return the team if `data` is a zip in the site's own canonical format, otherwise None.
 
-    The files are left unchanged, so a submission downloaded from the site keeps its identity when
+    The files are left unchanged, so a submission downloaded from the site has the same SHA-256 when
     it is uploaded again.
     """
     if data[8:14] != _STORED_IN_1980:

@@ -1,4 +1,7 @@
-"""`TeamArchive`, a team's files in memory, and the canonical zip used to store and transfer it."""
+"""`TeamArchive`, a team's files in memory, and the zip format used to store and transfer them.
+
+The format is canonical: the same files always give the same bytes.
+"""
 
 from __future__ import annotations
 

@@ -26,9 +26,9 @@ _ROOT = re.compile(r"(?:[A-Za-z]:)?/+")
 _MODULE = re.compile(r"(.+)\.pyw?", re.IGNORECASE | re.DOTALL)
 _MODULE_AS_TEXT = re.compile(r"(?<=.)\.py\.txt$", re.IGNORECASE)
 _SKIPPABLE_ERRORS = frozenset({"compiled", "link", "special", "encrypted", "method"})
-"""Error codes for files that can be skipped.
+"""Error codes of uploaded files that can be skipped, such as links or encrypted files.
 
-They reject the upload only if the code needs the file.
+Such a file causes the upload to be rejected only if the agent's code needs the file.
 """
 _SIGNATURE_BYTES = 64  # Leading bytes used to detect compiled programs.
 _MAX_LISTED = 5
@@ -42,9 +42,10 @@ def cleaned(members: Sequence[Member]) -> list[Member]:
 
 
 def contents(members: Sequence[Member], limits: Limits) -> tuple[dict[str, bytes], list[str]]:
-    """Return `(the agent's files by path, notes on skipped files)` for members from `cleaned`.
+    """Read the agent's files and return `(contents by path, notes about skipped files)`.
 
-    Raises `ArchiveError` if the files are too many or too large, or if any of them is unsafe.
+    `members` must have been passed through `cleaned`. Raises `ArchiveError` if the files are too
+    many or too large, or if any of them is unsafe.
     """
     code, others = _split(members, lambda m: m.path.endswith(".py") and not is_hidden(m.path))
     _check_limits(code, limits)
@@ -161,11 +162,10 @@ def _normalise_path(path: str) -> str:
 def _prefix_length(
     members: Sequence[Member], kept: Sequence[Member], references: FileReferences
 ) -> int:
-    """Return the length of the path prefix to strip: the enclosing folders that the code never
-    names.
+    """Return the length of the leading folder path to strip from the upload's file names.
 
-    The folder that encloses the whole upload is always stripped. Imports that use its name still
-    work (see `loader.root_package`).
+    Enclosing folders are stripped if the code never names them. The folder that encloses the whole
+    upload is always stripped. Imports that use its name still work (see `loader.root_package`).
     """
     whole = _common_folders(members)[:1]
     inner = takewhile(

@@ -37,8 +37,9 @@ OTHER_FRAMEWORKS = frozenset({"pacai", "pelita"})
 
 
 def imported_files(files: Mapping[str, bytes], main: str) -> list[str]:
-    """Return `main` and all files that it imports transitively, without following
-    framework files.
+    """Return `main` and all files that it imports, directly or indirectly.
+
+    Imports in copies of Pacman framework files (see `is_framework_file`) are not followed.
     """
     modules = _Modules(files, main)
     found, waiting = {main: None}, deque([main])
@@ -97,8 +98,10 @@ class _Modules:
             self._by_name.setdefault(posixpath.basename(module), []).append(module)
 
     def find(self, module: str, importer: str) -> list[str]:
-        """Return a module's file nearest to `importer`, or else all that a changed `sys.path` could
-        find.
+        """Return the files that `module` may refer to when the file `importer` imports it.
+
+        The file closest to `importer` is preferred. If there is none, return every file that could
+        be found after a change to `sys.path`.
         """
         for folder in (posixpath.dirname(importer), self._home, ""):
             if path := self._files.get(posixpath.join(folder, module)):

@@ -53,11 +53,10 @@ _MAX_REPAIRS = 10_000  # Lines.
 
 
 def normalise_source(name: str, data: bytes) -> tuple[bytes, str]:
-    """Return `(source that the sandbox can read, note)`.
+    """Convert a Python file to an encoding that the sandbox can read, and return `(source, note)`.
 
-    The note is "" unless characters were lost.
-
-    Raises `ArchiveError`, naming the line where possible, if the file cannot be decoded.
+    The note for the student is "" unless characters were lost. Raises `ArchiveError`, naming the
+    line where possible, if the file cannot be decoded.
     """
     _check_kind(name, data)
     wide = _decode_utf16_or_utf32(data)

@@ -58,11 +58,15 @@ def find_main_and_sources(
 def selections(
     members: Sequence[Member], main_path: str, sources: Mapping[str, bytes], limits: Limits
 ) -> Iterator[list[Member]]:
-    """Yield progressively smaller subsets of the upload's files to try.
+    """Yield progressively smaller subsets of a rejected upload's files, for the caller to try in
+    turn.
 
-    The subsets are all valid files, the agent's folder, the files that the agent appears to need,
-    and a stricter version of the last. Each includes the files that the agent needs. The final
-    subset omits files that merely share their extension with a file named in the code.
+    Every subset includes the files that the agent needs. The subsets are:
+
+    - all valid files;
+    - the agent's folder;
+    - the files that the agent appears to use;
+    - the same, without files that merely share their extension with a file named in the code.
     """
     home = _folder(main_path)
     code = _mentioned_sources(main_path, sources)
@@ -121,7 +125,7 @@ def _sources(members: Sequence[Member], limits: Limits) -> dict[str, bytes]:
     return found
 
 
-def _mentioned_sources(plays: str, sources: Mapping[str, bytes]) -> set[str]:
+def _mentioned_sources(main_path: str, sources: Mapping[str, bytes]) -> set[str]:
     """Return the paths of the main file and of the Python files that it mentions, transitively.
 
     A word matches a module of that name next to the mentioning file, next to the main file, at the
@@ -131,11 +135,11 @@ def _mentioned_sources(plays: str, sources: Mapping[str, bytes]) -> set[str]:
     for path in sources:
         folder, _, name = path.removesuffix(".py").rpartition("/")
         by_name.setdefault(_name(folder) if name == "__init__" else name, []).append(path)
-    reached, waiting = {plays}, [plays]
+    reached, waiting = {main_path}, [main_path]
     while waiting:
         source = waiting.pop()
         words = set(_WORD.findall(_text(sources[source])))
-        near = {_folder(source), _folder(plays), ""}
+        near = {_folder(source), _folder(main_path), ""}
         for word in words & by_name.keys():
             for path in by_name[word]:
                 folder = _folder(path)

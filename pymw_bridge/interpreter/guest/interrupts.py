@@ -1,7 +1,8 @@
-"""Periodically interrupts an agent's code while an alarm is pending, so that timers fire on time.
+"""Periodically interrupts an agent's code while a timer is pending, so that the timer fires on
+time.
 
-`sys.monitoring` reports every loop iteration and function call. Code that is part of the runtime
-image is not interrupted, because it always finishes on its own.
+`sys.monitoring` reports every loop iteration and function call. Library code that is built into the
+sandbox's runtime image is not interrupted, because it always finishes on its own.
 """
 
 from __future__ import annotations

@@ -120,7 +120,9 @@ def replace_everywhere(replacements: dict[int, Any]) -> None:
 
 
 def yielding(method: Callable[..., Any]) -> Callable[..., Any]:
-    """Wrap a method that reports on other threads, so that runnable threads run before it."""
+    """Wrap a method that reports other threads' progress, so that those threads get to
+    run first.
+    """
 
     def wrapper(self: Any, *arguments: Any, **options: Any) -> Any:
         SCHEDULER.run_pending()

@@ -28,8 +28,10 @@ class WitWorld:
     """The functions that the guest exports to the host, as declared in `world.wit`."""
 
     def call(self, request: str) -> str:
-        """Pass a request to the image's entry module, run any pending threads and
-        return the reply.
+        """Handle a request from the host and return the reply.
+
+        The request goes to the `answer` function of the module that `Recipe.entry` names. Any
+        pending emulated threads run before the reply is returned.
         """
         reply: str = guest_entry.answer(request)
         SCHEDULER.finish()

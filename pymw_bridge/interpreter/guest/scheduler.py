@@ -36,16 +36,20 @@ TERMINATED_MESSAGE = (
 
 SECOND = 10**9
 START_DELAY = SECOND // 4
-"""Nanoseconds after which a thread starts anyway if the expected timed wait has not begun."""
+"""Maximum nanoseconds by which the start of an emulated thread is postponed.
+
+A start is postponed when the code that created the thread is expected to wait for it with a
+timeout.
+"""
 LONG_WAIT_SECONDS = 0.25
-"""Minimum length, in seconds, of a wait that also limits how long other threads may run.
+"""Minimum timeout, in seconds, at which a wait also acts as a time limit for the other threads.
 
 During a shorter wait, other threads run to completion.
 """
 MAX_IDLE = SECOND
-"""Total nanoseconds that a thread may wait while the agent's main thread could continue."""
+"""Maximum total nanoseconds that a thread may wait while it blocks the agent's main thread."""
 BUSY_WAIT_THRESHOLD = 2_000
-"""A loop that polls an event in fewer nanoseconds per iteration counts as busy-waiting."""
+"""Nanoseconds per iteration below which a loop that polls an event counts as busy-waiting."""
 MAX_TIMER_DELAY = SECOND // 20
 """Maximum nanoseconds that a timer is delayed by a `with lock:` block or by another timer."""
 MAX_SKIPPED_EVENTS = 200
@@ -114,7 +118,9 @@ class Job:
 
 
 class Scheduler:
-    """Runs a guest's emulated threads and alarms on its single stack."""
+    """Scheduler that runs a sandboxed program's emulated threads and timers on a single
+    call stack.
+    """
 
     def __init__(self) -> None:
         self.clock: Callable[[], int] = lambda: 0
@@ -133,7 +139,7 @@ class Scheduler:
     # Alarms.
 
     def time(self) -> int:
-        """Fire all due alarms and return the current time in nanoseconds."""
+        """Run all timer callbacks that are due, and return the current time in nanoseconds."""
         now = self.clock()
         if not self.alarms.is_due(now):
             return now
@@ -142,7 +148,7 @@ class Scheduler:
         return self.clock()
 
     def fire_due(self) -> None:
-        """Fire all due alarms. The clock is read only if an alarm is pending."""
+        """Run all timer callbacks that are due. The clock is read only if a timer is pending."""
         if self.alarms.next is not None:
             self.time()
 
@@ -167,9 +173,10 @@ class Scheduler:
         return self.locked > 0 and now < alarm.when + MAX_TIMER_DELAY
 
     def poll(self, events: int) -> int:
-        """Fire due alarms during a computation, and return how many monitoring events to skip.
+        """Run the timer callbacks that have become due while the agent's code is computing.
 
-        `events` is the number of monitoring events since the previous call.
+        `events` is the number of `sys.monitoring` events since the previous call. Return the number
+        of events to skip before the next call.
         """
         now = self.clock()
         if self.alarms.is_due(now):
@@ -188,9 +195,10 @@ class Scheduler:
     # Running jobs.
 
     def start(self, job: Job) -> None:
-        """Run a new job now, or defer it until a timed wait determines its time limit.
+        """Start an emulated thread, either now or when the calling code next waits with a timeout.
 
-        If no such wait begins within `START_DELAY`, the job starts without a limit.
+        In the second case, the timeout becomes the thread's time limit. If no such wait begins
+        within `START_DELAY`, the thread starts without a limit.
         """
         job.began = self._last_fired = self.clock()
         if job.starts_with_wait or not (self.locked or will_wait_with_timeout(sys._getframe(1))):
@@ -200,7 +208,8 @@ class Scheduler:
             self._unstarted.append(job)
 
     def run_pending(self) -> None:
-        """Fire due alarms and, on the main thread, run all runnable jobs.
+        """Run the timer callbacks that are due and, if called on the main thread, all runnable
+        threads.
 
         Called when code checks on the progress of other threads.
         """
@@ -210,7 +219,9 @@ class Scheduler:
                 self.begin(job)
 
     def finish(self) -> None:
-        """Run all runnable jobs at the end of a request, before the agent's next move."""
+        """Run all runnable emulated threads at the end of a request, before the agent's
+        next move.
+        """
         while (job := self._runnable()) is not None:
             try:
                 self.begin(job)
@@ -229,10 +240,11 @@ class Scheduler:
         return None
 
     def begin(self, job: Job, *, alone: bool = False) -> None:
-        """Run a job as a nested call until it finishes, is deferred or reaches its time limit.
+        """Run an emulated thread as a nested call until it finishes, has to wait or reaches its
+        time limit.
 
-        The available time is shared equally with the jobs that have not started yet, unless `alone`
-        is true.
+        The available time is shared equally with the threads that have not started yet, unless
+        `alone` is true.
         """
         self._unschedule(job)
         saved = self.current, self.locked, self._next_limit
@@ -315,7 +327,7 @@ class Scheduler:
         until = self._deadline(seconds, wakes)
         if self.current is None and (seconds is None or of is not None or not wakes):
             # A caller that waits again has either asked these terminated jobs to stop, or would
-            # wait in vain.
+            # wait for jobs that can never finish.
             while self._ended:
                 self.close(self._ended.pop())
         saved = self._next_limit
@@ -336,7 +348,7 @@ class Scheduler:
             self._next_limit = saved
 
     def sleep(self, nanoseconds: int) -> None:
-        """Advance the virtual clock, running other jobs and alarms in the meantime."""
+        """Advance the virtual clock, running other emulated threads and timers in the meantime."""
         if self.alarms.next is None and not (self.current or self._unstarted or self._sleepers):
             self.advance_clock(nanoseconds)
             return
@@ -364,8 +376,9 @@ class Scheduler:
         raise Deferred(until, wakes)
 
     def _step(self, until: int | None) -> bool:
-        """Fire one alarm, run one job or advance the clock. Return False once `until`
-        has passed.
+        """Fire one timer, run one emulated thread or advance the clock.
+
+        Return False once the time `until` has passed.
         """
         now = self.clock()
         if until is not None and now >= until:

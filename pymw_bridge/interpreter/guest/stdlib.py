@@ -1,8 +1,8 @@
 """The standard library modules that are available in the sandbox.
 
 They are imported while the runtime image is built, and no others can be imported later. The list
-has every module that real agents use and that works without an operating system. It also has the
-modules that these import lazily, which were found by importing them in a guest. GUI toolkits,
+has every module that real agents use and that works without an operating system. It also has their
+lazily imported dependencies, which were found by running the imports in the sandbox. GUI toolkits,
 servers, compilers and modules that need an operating system are deliberately left out.
 """
 

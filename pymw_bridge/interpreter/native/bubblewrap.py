@@ -124,7 +124,9 @@ def _read_only(paths: Iterable[str]) -> Iterator[str]:
 
 
 def _libpython() -> list[str]:
-    """Return the path of `libpython` as a list, or `[]` unless it is outside the system folders."""
+    """Return a list with the path of `libpython` if it is outside the system folders,
+    otherwise [].
+    """
     if not sysconfig.get_config_var("Py_ENABLE_SHARED"):
         return []
     path = os.path.join(

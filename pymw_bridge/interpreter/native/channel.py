@@ -28,9 +28,10 @@ class TooSlow(Exception):
 
 
 class Stalled(Exception):
-    """A call exceeded its wall-clock limit although the process was within its own time limit.
+    """A call exceeded its wall-clock limit, although the time charged to the process was within
+    limits.
 
-    `seconds` is the wall-clock limit.
+    Time spent waiting for a CPU may go uncharged. `seconds` is the wall-clock limit.
     """
 
     def __init__(self, seconds: float) -> None:
@@ -103,8 +104,9 @@ class Channel:
         )
 
     def wait(self, seconds: float) -> Any:
-        """Wait for the next reply and return it. Raise `TooSlow` after `seconds` on the
-        stopwatch.
+        """Wait for the next reply and return it.
+
+        Raises `TooSlow` once more than `seconds` have been charged to the process.
         """
         cap = self._wall_cap(seconds)
         last = monotonic() + cap

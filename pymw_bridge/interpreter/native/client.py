@@ -28,7 +28,7 @@ _STDERR_TAIL_LENGTH = 500
 
 
 class JailClient:
-    """Starts one jailed process and sends requests to it.
+    """Starts one jailed (isolated) process and sends requests to it.
 
     The constructor does not wait for the process, so several processes can start in parallel.
     `files` maps relative paths to the files to create in the process's folder. `packages` is an
@@ -38,8 +38,9 @@ class JailClient:
     `layers` are the isolation layers. All of them are active before any untrusted code runs, or
     else `NotIsolated` is raised.
 
-    A call that is within its time limit by the stopwatch raises `Stalled` once its wall-clock time
-    exceeds ten times that limit plus a minute.
+    If `exclude_cpu_wait` is true, waiting for a CPU does not count towards a call's time limit. A
+    call that is within its limit still raises `Stalled` once its wall-clock time exceeds ten times
+    the limit plus a minute.
     """
 
     def __init__(

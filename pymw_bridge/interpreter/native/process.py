@@ -188,7 +188,8 @@ class JailedProcess:
             raise NotStarted from error
 
     def inspect(self) -> None:
-        """Verify the process's isolation from outside, and open its tmpfs for `watch`.
+        """Verify the process's isolation from outside, and open its working directory for size
+        checks.
 
         Raises `NotIsolated` if a check fails. Does nothing for a process without namespaces.
         """

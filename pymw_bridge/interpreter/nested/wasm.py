@@ -32,7 +32,10 @@ _CHUNK_SIZE = 1 << 20
 
 
 def unavailable_reason() -> None:
-    """Return None: this code already runs in a guest, so the host is able to run guests."""
+    """Return None, which means that the sandbox is available.
+
+    This code already runs inside a sandbox, so the host is able to start further ones.
+    """
 
 
 class Guest:

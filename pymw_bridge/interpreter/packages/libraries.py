@@ -34,7 +34,10 @@ _SETTINGS = "_sysconfig_vars__wasi_wasm32-wasi.json"
 _ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
 _WASM, _EXPORTS = b"\0asm", 7
 _MAX_EXPORTS = 4_000
-"""Only the combined module that contains all the libraries has more exports than this."""
+"""Number of exports from which a WebAssembly module is skipped instead of taken for a library.
+
+Only the combined module that contains all the libraries has that many.
+"""
 
 
 def unpack(folder: Path) -> dict[str, Any]:
