@@ -36,12 +36,15 @@ __all__ = [
 _ABORTED_EXITS = frozenset({202, 203})
 """Exit statuses of results that were aborted by the project or by the volunteer."""
 EXIT_OUT_OF_MEMORY = 205
-"""Exit status with which the volunteer app returns a job that exceeds its client's swap limit."""
+"""Exit status with which the volunteer app gives up a job that exceeds the BOINC client's swap
+space limit.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Device:
-    """The device that a valid account key identifies, with details of its owner.
+    """A volunteer's registered device, identified by a valid account key, with details of its
+    owner.
 
     `admitted` is True if the owner's hosts may receive work. If `batches` is set, the hosts receive
     only workunits from those batches.
@@ -250,7 +253,9 @@ class Result:
 
     @property
     def exceeded_swap_limit(self) -> bool:
-        """True if the host returned the job for lack of swap. The workunit is not at fault."""
+        """True if the host gave up the job for lack of swap space, so the workunit is
+        not at fault.
+        """
         return self.exit_status == EXIT_OUT_OF_MEMORY
 
 

@@ -72,7 +72,7 @@ class ProjectSettings:
     most_per_request: int = 16
     daily_quota: int = 1000
     retake_delay: float = 300.0
-    trusted_wait: float = 60.0  # how long a `for_trusted` result is reserved for the server
+    trusted_wait: float = 60.0  # seconds before trusted hosts may take a `for_trusted` result
     delete_delay: float = 3600.0
     purge_delay: float = 30 * 86_400.0
 

@@ -26,11 +26,15 @@ __all__ = [
 ]
 
 TASK_NAME = "task"
-"""Logical file name (BOINC's "open name") of the task document in the client's slot directory."""
+"""Logical file name (BOINC's "open name") of the task document in a job's working directory on the
+BOINC client.
+"""
 IMAGE_NAME = "image"
-"""Logical file name of the runtime image in the client's slot directory."""
+"""Logical file name of the WebAssembly runtime image in a job's working directory on the BOINC
+client.
+"""
 RESULT_NAME = "result"
-"""Logical file name of the output file in the client's slot directory."""
+"""Logical file name of the output file in a job's working directory on the BOINC client."""
 
 WORKUNIT_FORMAT = "pymw-workunit/1"
 _SHA256 = re.compile(r"[0-9a-f]{64}")

@@ -176,10 +176,10 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
         Fault.objects.filter(match__job=locked).delete()
         Match.objects.filter(job=locked).delete()
         was = locked.get_state_display().lower()
-        again = locked.generation + 1
-        changes: dict[str, Any] = {"generation": again, "former": before}
+        generation = locked.generation + 1
+        changes: dict[str, Any] = {"generation": generation, "former": before}
         if new_seeds:
-            changes["spec"] = with_new_seeds(locked.spec, row, f"{locked.key}#{again}")
+            changes["spec"] = with_new_seeds(locked.spec, row, f"{locked.key}#{generation}")
         if new_seeds or locked.state == JobState.CANCELLED:
             changes["annulled"] = ""
         move(locked, JobState.WAITING, **UNPLAYED_FIELDS, **changes)
@@ -230,8 +230,9 @@ def unpair(entry: Entry) -> None:
 def reset_job(*, job: Job, actor: Actor, why: str) -> None:
     """Requeue a job so that nothing computed for it so far can become its result.
 
-    Unlike `requeue`, this also accepts a waiting job, which gets a new generation. Otherwise the
-    next master process would reattach to a BOINC workunit left by a previous master.
+    Unlike `requeue`, this also accepts a waiting job. The job's `generation` counter is
+    incremented, which changes its task key. Otherwise the next master process would reattach to a
+    BOINC workunit left by a previous master.
     """
     with locked_tournament(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)
@@ -244,9 +245,10 @@ def reset_job(*, job: Job, actor: Actor, why: str) -> None:
 
 
 def annul_job(*, job: Job, actor: Actor, reason: str = "") -> None:
-    """Annul a played or undecided job, so that it counts for neither team.
+    """Annul a job, so that it counts for neither team.
 
-    Both teams are notified of the `reason`.
+    The job may have been played, or be undecided because no machine could play it. Both teams are
+    notified of the `reason`.
     """
     reason = reason.strip()[:MAX_REASON] or NO_REASON
     with locked_tournament(job.tournament) as row:
@@ -329,8 +331,8 @@ def _requeue_cancelled(entry: Entry) -> int:
     still_in = entry.tournament.entries.filter(state=EntryState.ACTIVE)
     against = Q(first=entry, second__in=still_in) | Q(second=entry, first__in=still_in)
     jobs = Job.objects.filter(against, annulled="")
-    anew = {**UNPLAYED_FIELDS, "generation": F("generation") + 1}
-    return move_all(jobs, [JobState.CANCELLED], JobState.WAITING, **anew)
+    reset_fields = {**UNPLAYED_FIELDS, "generation": F("generation") + 1}
+    return move_all(jobs, [JobState.CANCELLED], JobState.WAITING, **reset_fields)
 
 
 @contextmanager

@@ -49,7 +49,9 @@ def backend_unavailable_message(backend: BackendStatus) -> str:
 
 
 def size_error(schedule: Schedule, teams: int, baselines: int) -> str:
-    """Return an error message if the number of teams does not suit the schedule, or else ""."""
+    """Return an error message if the tournament format does not allow this number of teams, or else
+    "".
+    """
     if schedule.system == System.ROUND_ROBIN:
         return (
             TOO_FEW_TEAMS

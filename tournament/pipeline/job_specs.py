@@ -26,7 +26,7 @@ def layouts_of(tournament: Tournament) -> list[Layout]:
 def spec_of(
     tournament: Tournament, key: str, first: Entry, second: Entry, layouts: list[Layout]
 ) -> dict[str, Any]:
-    """Build the spec of the job between two tournament entries.
+    """Build the spec (JSON description) of the job in which the entrants `first` and `second` meet.
 
     The spec uses the runtime and versions pinned at the tournament's start, even if the site has
     been upgraded since.

@@ -15,16 +15,16 @@ from tournament.pipeline.controls import STOPPED_FIELDS, Actor
 
 
 class CannotReassign(Exception):
-    """The tournament cannot be given to these machines; `str()` is a message for the user."""
+    """The requested choice of machines is not possible. `str()` is a message for the user."""
 
 
 @transaction.atomic
 def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -> None:
     """Change which machines may compute the tournament's unfinished jobs.
 
-    A BOINC workunit keeps the host restrictions that it was created with, so the jobs get a new
-    generation. The master then cancels their old workunits. Raise CannotReassign if `computed_by`
-    is already selected or is not available.
+    A BOINC workunit keeps the host restrictions that it was created with. Each job's `generation`
+    counter is therefore incremented, so that the job gets a new workunit and the master cancels the
+    old one. Raise CannotReassign if `computed_by` is already selected or is not available.
     """
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if computed_by not in computed_by_alternatives(row):

@@ -1,8 +1,8 @@
 """BOINC account keys for devices, and passwords for attaching a client by email address.
 
-Neither is stored. Both are derived from a nonce in the database and the site's secret key, so they
-can be displayed again, and a copy of the database alone grants no access. Replacing the nonce
-changes the password. Revoking a device invalidates its key.
+Keys and passwords are not stored. They are derived from a nonce in the database and the site's
+secret key, so they can be displayed again, and a copy of the database alone grants no access.
+Replacing the nonce changes the password. Revoking a device invalidates its key.
 """
 
 from __future__ import annotations

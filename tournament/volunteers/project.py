@@ -29,7 +29,9 @@ APPS = {version: APP_NAME if version == "1" else f"{APP_NAME}_{version}" for ver
 LEGACY_APPS = (APPS["1"], APPS["2"])
 """The BOINC apps of older releases, whose single-file volunteer app includes the engine."""
 _WITHOUT_PROGRAM = frozenset({"1"})
-"""Engine versions whose runtime images can run only the teams' code, not a whole job."""
+"""Engine versions whose runtime images can run the teams' code but cannot play a job on
+their own.
+"""
 DAY = 86_400.0
 
 
@@ -66,7 +68,9 @@ def native_app(wasmtime: str = WASMTIME) -> str:
 
 
 def programs() -> dict[str, tuple[str, ...]]:
-    """Map each job's BOINC app name to the apps whose programs can play it, preferred app first."""
+    """Return a dict from the BOINC app name of a job to the apps that can play the job, preferred
+    app first.
+    """
     native = native_app()
     return {
         app: (app,) if version in _WITHOUT_PROGRAM else (native, app)
@@ -75,7 +79,8 @@ def programs() -> dict[str, tuple[str, ...]]:
 
 
 def playable_apps() -> set[str]:
-    """Return the app names of jobs that a published program or an online browser tab can play.
+    """Return the BOINC app names of the jobs that a published volunteer app or an online browser
+    tab can play.
 
     Takes one query.
     """

@@ -49,7 +49,10 @@ def visible_to(course: AnyCourse) -> Q:
 
 
 def batches_for(user: int) -> frozenset[str]:
-    """Return the slugs of live tournaments that the user's hosts may compute, in one query."""
+    """Return the slugs of the live tournaments that the user's hosts may compute, in one query.
+
+    A tournament's slug is the BOINC batch name of its workunits.
+    """
     teaches = Enrolment.objects.filter(user=user, role__in=TEACHING).values("course")
     approved = Volunteer.objects.filter(user=user).values("courses")
     tournaments = Tournament.objects.filter(Q(course__in=teaches) | Q(course__in=approved))
@@ -57,7 +60,7 @@ def batches_for(user: int) -> frozenset[str]:
 
 
 def other_courses_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
-    """Return a subquery for the slugs of other courses' tournaments."""
+    """Return a subquery for the BOINC batch names (tournament slugs) of all other courses."""
     return Tournament.objects.exclude(course=course).values("slug")
 
 

@@ -45,15 +45,18 @@ _file_contents: dict[str, bytearray] = {}
 
 
 def prepare(machine: _Machine) -> None:
-    """Keep a reference to the virtual file system.
+    """Keep a reference to the sandbox's virtual file system, `machine.files`.
 
-    Called during the image build, before `machine` is installed.
+    Called once while the runtime image is built, before the virtual `machine` is installed.
     """
     _files.append(machine.files)
 
 
 def rehearse(machine: _Machine) -> None:
-    """Warm up the image by running a trivial function, after `machine` has been installed."""
+    """Warm up the runtime image during its build by running a trivial function.
+
+    Called after the virtual `machine` has been installed.
+    """
     _run(_WARM_UP_SOURCE, "rehearse", [], {}, lambda share: None)
     del sys.modules[MODULE]
     machine.files.remove(SOURCE)

@@ -23,19 +23,26 @@ _ENTRY = "pymw_bridge.boinc.functions.program"
 
 @cache
 def recipe() -> Recipe:
-    """Return the build recipe of the image: its entry point and source files."""
+    """Return the build recipe (entry point and source files) of the runtime image that runs
+    submitted functions.
+    """
     return Recipe(entry=_ENTRY, sources=sources([_ENTRY], _locate), label="pymw functions")
 
 
 def _locate(module: str) -> Path | None:
-    """Return the source file for a module of the image, or None for modules provided elsewhere."""
+    """Return the source file of a module to include in the runtime image, or None if this package
+    does not provide the module.
+    """
     if module in REPLACEMENTS:
         return REPLACEMENTS[module]
     return module_file(_ROOT, module) if module.startswith("pymw_bridge.") else None
 
 
 def function_image(store: ImageStore, progress: Progress | None = None) -> Image:
-    """Return the image from `store`, building it first if it is missing. Raises `ImageError`."""
+    """Return the runtime image that runs submitted functions, building it if `store` lacks it.
+
+    Raises `ImageError` if the build fails.
+    """
 
     def log_step(step: str) -> None:
         _log.warning("%s; the image is stored in %s", step, store.folder)
@@ -44,8 +51,9 @@ def function_image(store: ImageStore, progress: Progress | None = None) -> Image
 
 
 def user_images_folder() -> Path:
-    """Return the current user's image folder: `$IMAGES_DIR`, or a folder in the user's cache
-    directory.
+    """Return the current user's folder for runtime images.
+
+    The folder is `$IMAGES_DIR` if that is set, and is otherwise in the user's cache directory.
     """
     # Imported late, because PyMW's local interfaces must work without third-party packages.
     from platformdirs import user_cache_path

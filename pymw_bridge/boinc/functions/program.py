@@ -1,8 +1,9 @@
 """Entry point of the runtime image for functions that are sent as source code.
 
-The volunteer app gives the first guest of a job additional host functions (see `world.wit`). That
-guest reads the task from BOINC's slot directory and runs the function in a second guest. All other
-requests are passed to the `guest` module.
+The volunteer app runs a job in two guests (sandbox instances). The first guest can call additional
+functions of the app (see `world.wit`). It reads the task from the job's working directory, BOINC's
+"slot", and runs the function in the second guest. The `guest` module handles the second guest's
+requests.
 """
 
 from __future__ import annotations
@@ -28,23 +29,22 @@ rehearse = guest.rehearse
 
 
 def prepare(machine: Any) -> None:
-    """Keep a reference to the virtual file system.
+    """Keep a reference to the sandbox's virtual file system, `machine.files`.
 
-    Called during the image build, before `machine` is installed.
+    Called once while the runtime image is built, before the virtual `machine` is installed.
     """
     guest.prepare(machine)
     _files.append(machine.files)
 
 
 def answer(request: str) -> str:
-    """Run the task in the slot directory if `request` is "task". Pass any other request to
-    `guest.answer`.
-    """
+    """Run the BOINC job's task if `request` is "task". Pass any other request to `guest.answer`."""
     return _task() if request == TASK_NAME else guest.answer(request)
 
 
 def _task() -> str:
-    """Run the task in the slot directory, and return a status word, a newline and a payload.
+    """Run the task in the BOINC job's working directory, and return a status word, a newline and a
+    payload.
 
     - "done" is followed by the content of the output file.
     - "refused" is followed by the reason why this app can never run the task.
@@ -70,7 +70,9 @@ def _result(document: WorkunitDocument) -> bytes:
 
 
 def _read(name: str) -> bytes:
-    """Read a file from BOINC's slot directory. Raises OSError if the file cannot be read.
+    """Read a file from the BOINC job's working directory.
+
+    Raises OSError if the file cannot be read.
 
     The sandbox runtime replies either with "ok", a newline and the content, or with "no".
     """

@@ -26,7 +26,9 @@ from pymw_bridge.plain_json import check_plain
 __all__ = ["DEFAULT_FUEL", "run_function"]
 
 DEFAULT_FUEL = 600 * FUEL_PER_SECOND
-"""Fuel limit for a function whose document sets no limit: 600 reference seconds."""
+"""Instruction (fuel) limit for a function whose task document sets none: 600 reference seconds of
+CPU time.
+"""
 MAX_REPLY_LENGTH = 32_000_000
 """Maximum length of a result's JSON, in characters."""
 _CAPTURED_BYTES = 32_000  # bytes kept from the start and from the end of each stream
@@ -59,7 +61,9 @@ def _ignore(share: float) -> None:
 
 
 class _Call:
-    """One call of a function in its own guest, with the captured stdout and stderr."""
+    """One call of a function in a separate sandbox instance, with the captured stdout
+    and stderr.
+    """
 
     def __init__(
         self, image: Image, document: WorkunitDocument, files: Mapping[str, Path], report: Report
@@ -123,9 +127,10 @@ class _Call:
 
 
 def _seed(document: WorkunitDocument) -> bytes:
-    """Return the guest's random seed.
+    """Return the random seed for the sandbox that runs the task.
 
-    Without an explicit seed, hash the document so that all hosts agree.
+    If the task document has no seed, the document's hash is used, so that all hosts get the same
+    result.
     """
     text = document.seed or hashlib.sha256(document.dump()).hexdigest()
     return f"function:{text}".encode()

@@ -131,7 +131,8 @@ class Client:
         except BrokenReply as problem:
             if b"<completed_job>" not in problem.body:
                 raise
-            return JobStatus.NO_RESULT  # the server always fails on a job without a valid result
+            # the server's reply always breaks off if the job has no valid result
+            return JobStatus.NO_RESULT
         return JobStatus.DONE
 
     def abort_jobs(self, names: Collection[str]) -> None:

@@ -85,7 +85,8 @@ class Ledger:
         self._spent: dict[str, int] = {}
 
     def attempt(self, prefix: str, number: int = 0) -> Attempt:
-        """Create an attempt without adding it to the ledger.
+        """Create an attempt at the task whose job names start with `prefix`, without registering
+        the attempt.
 
         A `number` of 0 selects the task's next attempt number.
         """
@@ -100,7 +101,7 @@ class Ledger:
         self._spent[prefix] = number
 
     def add(self, attempt: Attempt, batch: Batch | None = None) -> None:
-        """Add an attempt whose job exists on the server."""
+        """Register an attempt at a task, after its job has been created on the server."""
         attempt.batch = batch
         self._by_id[attempt.id] = self._by_name[attempt.name] = attempt
         latest = self._latest.get(attempt.prefix)
@@ -168,7 +169,7 @@ class Ledger:
     def end(self, attempt: Attempt) -> Batch | None:
         """Record that the attempt's job is no longer needed.
 
-        Return its batch if that was the batch's last open job.
+        Return the job's batch if none of the batch's jobs is needed any more, and otherwise None.
         """
         self.stop_waiting(attempt)
         batch = attempt.batch

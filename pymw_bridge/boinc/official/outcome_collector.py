@@ -47,11 +47,12 @@ _FAILURE_MESSAGES = {
 
 
 class Collector:
-    """Completes the tasks whose jobs have ended, and cancels the jobs of dropped tasks.
+    """Completes the PyMW tasks whose BOINC jobs have ended, and cancels the jobs of tasks that are
+    no longer wanted.
 
-    A batch is retired only after the results of all its tasks are final, which includes being
-    written to the journal if there is one. Until then, a restarted master can reattach to the
-    batch's jobs.
+    A batch of jobs is retired (released for deletion) only after the results of all its tasks are
+    final. If the master has a journal, a result is final once it is written there. Until then, a
+    restarted master can reattach to the batch's jobs.
     """
 
     def __init__(
@@ -75,7 +76,10 @@ class Collector:
         )  # failed copies per task
 
     def end_dropped(self) -> bool:
-        """Cancel the jobs of a limited number of dropped tasks. Return True if there were any."""
+        """Cancel a limited number of jobs whose tasks are no longer wanted.
+
+        Return True if there were any.
+        """
         numbers = self._tasks.dropped(_JOBS_PER_STEP)
         dropped = [one for number in numbers if (one := self._ledger.by_id(number)) is not None]
         self._abort([attempt.name for attempt in dropped if attempt.state not in ("DONE", "ERROR")])
@@ -99,8 +103,9 @@ class Collector:
         return bool(ended)
 
     def retire(self) -> bool:
-        """Retire the batches whose outcomes have all been delivered. Return True if
-        there were any.
+        """Retire (release for deletion) the batches whose outcomes have all been delivered.
+
+        Return True if there were any.
         """
         delivered, self._delivered = self._delivered, []
         for attempt in delivered:
@@ -123,7 +128,8 @@ class Collector:
     def _abort(self, names: Sequence[str]) -> None:
         """Cancel the named jobs.
 
-        The server stops at the first unknown name, so retry without that name.
+        The server stops at the first unknown name, so the request is then repeated without that
+        name.
         """
         left = list(names)
         while left:
@@ -204,7 +210,7 @@ class Collector:
             self._settle(task, attempt, TaskOutcome(kind=WorkunitFailed, message=problem))
 
     def _renew(self, task: Task, attempt: Attempt) -> None:
-        """End this attempt and queue the task for a new job."""
+        """End the task's current attempt, and queue the task so that it gets a new BOINC job."""
         self._end(attempt, spent=True)
         self._tasks.renew(task)
 

@@ -121,9 +121,9 @@ class PollInterval:
         self._hurried = True
 
     def look(self, query: Callable[[], bool]) -> None:
-        """Run one poll by calling `query`, and schedule the next.
+        """Run one poll by calling `query`, and schedule the next poll.
 
-        `query` returns True if anything changed.
+        `query` must return True if any job's state has changed.
         """
         self._hurried = False
         started = time.monotonic()

@@ -15,7 +15,10 @@ from pymw_bridge.task import Task
 __all__ = ["Examine", "InvalidOutput", "Quorum", "QuorumSettings", "UnusableOutput", "examine"]
 
 Examine = Callable[[Task, bytes], Finding]
-"""A function that checks a task's output. The bytes are untrusted, and several threads call it."""
+"""The type of a function that checks a task's output.
+
+The output bytes are untrusted, and the function may be called from several threads at once.
+"""
 
 MAX_OUTPUT_BYTES = 64 << 20
 _MAX_FETCHED_COPIES = 16
@@ -51,8 +54,10 @@ class UnusableOutput(Exception):
 
 
 class InvalidOutput(Exception):
-    """The output makes a claim that hosts are not trusted to make. Another attempt
-    would not help.
+    """The output reports something that untrusted hosts may not decide, such as a fault of a
+    submitted program.
+
+    Another attempt would not help.
     """
 
 
@@ -94,7 +99,9 @@ class Quorum:
         raise UnusableOutput(problem or "the hosts' results do not agree")
 
     def _outputs(self, job: str) -> Iterator[bytes]:
-        """Yield the canonical output if the quorum is 1, and otherwise the output of every copy."""
+        """Yield the job's canonical (accepted) output if the quorum is 1, and otherwise the output
+        of each of its copies (BOINC results).
+        """
         if self._votes.quorum == 1:
             try:
                 yield self._client.output(job)

@@ -19,8 +19,8 @@ _UNCLAIMED_RETENTION = 7 * _DAY  # how long unclaimed outcomes are kept
 
 
 class Reconciler:
-    """Synchronises the ledger with the batches that PyMW masters have created under
-    this account.
+    """Updates the master's record of jobs (the `Ledger`) with the batches that PyMW masters have
+    created under this BOINC account.
     """
 
     def __init__(self, client: Client, ledger: Ledger) -> None:
@@ -29,7 +29,7 @@ class Reconciler:
         self._incomplete: dict[str, float] = {}  # batch name -> time first seen incomplete
 
     def reconcile(self) -> None:
-        """Add all of the server's jobs that are missing from the ledger, and retire abandoned
+        """Add the server's jobs that are missing from the master's `Ledger`, and retire abandoned
         batches.
 
         Raises ServerAway while a batch is still being submitted, because its job list is

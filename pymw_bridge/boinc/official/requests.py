@@ -125,12 +125,12 @@ def _input_template(job: Job) -> list[str]:
 
 
 def _output_template(job: Job, batch: int) -> list[str]:
-    """Return the lines of a job's output template, made unique per batch by adding the batch ID to
-    the size limit.
+    """Return the lines of a job's output template.
 
+    The batch ID is added to the output size limit, so that no two batches have the same template.
     The server names a template file after its content and rewrites the file on every submission. If
-    batches shared a file, a copy of an earlier job created at that moment would read an empty
-    template and hang until its deadline.
+    batches shared a file, a BOINC result of an earlier job could be created from the momentarily
+    empty file, and would hang until its deadline.
     """
     return [
         "<output_template>",

@@ -76,8 +76,8 @@ def _submission_problems(client: Client, app: str) -> Iterator[str]:
 
 
 def explain_delay(copies: Sequence[str], app: str) -> str:
-    """Explain why a job has not finished, given the states that the server reports for
-    its copies.
+    """Explain why a job has not finished, given the server's status texts for its copies (BOINC
+    results).
     """
     if any(state.startswith("Completed") for state in copies):
         return (
@@ -102,7 +102,7 @@ def _capitalise(text: str) -> str:
 
 
 PROBLEMS_FOUND = 1
-_RETENTION_WAIT = 30  # seconds to wait before checking that the project still has the output
+_RETENTION_WAIT = 30  # seconds by which a project that deletes outputs early has done so
 
 
 def check(options: argparse.Namespace) -> int:

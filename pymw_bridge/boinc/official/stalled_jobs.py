@@ -1,11 +1,12 @@
-"""Cancellation of stalled jobs: jobs with failed copies whose replacement copy no host takes.
+"""Cancellation of stalled jobs, in which a copy (BOINC result) has failed and no host takes its
+replacement.
 
 A project gives each user at most one copy of a job. In a small project, every user may have had a
 copy before the job reaches its error limit, so the job would wait forever. The same users can still
 take a new job.
 
-A copy also waits when the queue is long or all hosts are busy. Such a job must be left alone:
-cancelling it would discard its finished copies and its position in the queue.
+A copy also waits when the queue is long or all hosts are busy. Such a job must be left alone,
+because cancelling it would discard its finished copies and its position in the queue.
 """
 
 from __future__ import annotations
@@ -61,10 +62,11 @@ class StalledJobCanceller:
         self._next = time.monotonic() + self._interval
 
     def _passed_over(self, waiting: Sequence[Attempt], started: Sequence[Attempt]) -> list[Attempt]:
-        """Return the waiting attempts whose copy the hosts could have taken by now.
+        """Return the attempts in `waiting` whose replacement copy (BOINC result) the hosts have
+        skipped.
 
-        A new copy joins the end of the queue. Hosts have reached it once no older job is unsent,
-        and either they have taken a newer job or none of them is computing.
+        A new copy joins the end of the queue. The copy counts as skipped once no older job is
+        unsent, and either a host has taken a newer job or all hosts are idle.
         """
         oldest_unsent = min((one.since for one in self._ledger.awaited("UNSENT")), default=math.inf)
         hosts_idle = not any(one.computing for one in started)

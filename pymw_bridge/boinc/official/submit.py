@@ -290,8 +290,10 @@ class BatchSubmitter:
 
 
 def _first_free(client: Client, attempt: Attempt) -> tuple[int, JobStatus]:
-    """Return the number and status of the first attempt, from `attempt` on, whose job has a result
-    or does not exist.
+    """Find the task's first attempt, from `attempt` on, whose job has a result or does not exist
+    yet.
+
+    Return the attempt number and the job's status.
     """
     number = attempt.number
     while (status := client.job_status(job_name(attempt.prefix, number))) is JobStatus.NO_RESULT:

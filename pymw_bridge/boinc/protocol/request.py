@@ -256,7 +256,7 @@ def _platforms(root: Element) -> tuple[str, ...]:
 def _gpus(root: Element) -> Iterator[GpuRequest]:
     """Return one work request per GPU type.
 
-    A client may list its GPUs a second time without requesting work.
+    A client may list a GPU type twice, the second time without requesting work.
     """
     found: dict[str, float] = {}
     for gpu in (gpu for container in root.all("coprocs") for gpu in container.children):

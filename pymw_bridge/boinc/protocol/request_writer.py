@@ -1,5 +1,5 @@
-"""Serialisation of scheduler requests like BOINC client 7.20.5, for scripted clients and load
-generators.
+"""Serialisation of scheduler requests in the format of BOINC client 7.20.5, for scripted clients
+and load generators.
 """
 
 from __future__ import annotations

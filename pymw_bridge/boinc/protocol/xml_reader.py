@@ -128,7 +128,8 @@ def parse(
     """Parse the element named `root` in linear time, ignoring anything before and after it.
 
     The content of the elements named in `raw` is copied verbatim up to the end tag. A missing end
-    tag for `root` raises ProtocolError, unless `closed` is False.
+    tag for `root` means that the message was truncated, and raises ProtocolError unless `closed` is
+    False.
     """
     if len(data) > limits.nbytes:
         raise ProtocolError(f"the message is longer than {limits.nbytes} bytes")

@@ -90,11 +90,12 @@ def choose(
     fits: Callable[[Assignment], bool],
     draw: Callable[[str], float],
 ) -> Selection:
-    """Choose results from one page of the queue until the host's allowance is used up.
+    """Choose results for a host from one page of the queue, until the host's work `allowance` is
+    used up.
 
-    The only side effect is on `allowance`. `had` contains the IDs of the workunits that the host's
-    owner has already tried. `draw` maps a result name to a random number, and within a priority the
-    lowest numbers are chosen first.
+    The only side effect is on `allowance`. `tried_workunits` contains the IDs of the workunits that
+    the host's owner has already tried. `random_for` maps a result name to a random number, and
+    within a priority the lowest numbers are chosen first.
     """
     chosen = Selection()
     tried = set(had)

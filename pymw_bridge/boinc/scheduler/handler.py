@@ -91,7 +91,7 @@ def handle(
 ) -> bytes:
     """Handle a scheduler RPC and return the reply body.
 
-    Invalid input and an unavailable store never raise.
+    Invalid input or an unavailable database produces a reply, never an exception.
 
     `ip` is the client's IP address. `outputs` is the project's `Uploads` object, and
     `gzipped_nbytes` is the method of its `Downloads` object. Send the reply as text/xml with HTTP
@@ -170,8 +170,10 @@ def _uploaded_outputs(
 
 
 def _busy_reply(settings: ProjectSettings) -> SchedulerReply:
-    """Return a reply that makes the client retry after a random delay, even if it has long been
-    without work.
+    """Return a "server busy" reply that schedules the client's next request after a random delay.
+
+    The random delay keeps clients from returning all at once. The reply also sets `next_rpc_delay`,
+    so that even a client that has long been without work returns.
     """
     delay = _SHORT_DELAY * random.uniform(1, 2)  # noqa: S311 - only jitter
     return replace(_message_reply(settings, delay, _BUSY), next_rpc_delay=delay)
@@ -186,7 +188,10 @@ def _message_reply(
 
 @dataclass(frozen=True, slots=True)
 class _Call:
-    """The state of one scheduler RPC. `answer` runs inside a transaction and may be retried."""
+    """The state of one scheduler RPC.
+
+    Its `answer` method runs inside a transaction and may be retried.
+    """
 
     store: Store
     settings: ProjectSettings
@@ -228,8 +233,10 @@ class _Call:
         versions: Mapping[str, AppVersion],
         device: Device,
     ) -> SchedulerReply:
-        """Add lost and newly assigned results to the reply, and count the new ones towards the
-        host's daily quota.
+        """Add newly assigned results to the reply, along with earlier results that the client never
+        received.
+
+        Only the new results count towards the host's daily quota.
         """
         allowance = Allowance(
             host,
@@ -263,12 +270,12 @@ class _Call:
         )
 
     def _next_call(self, queued_seconds: float, *, progressing: bool) -> float:
-        """Return the delay in seconds before the next RPC of a host that has `queued_seconds` of
-        work.
+        """Return the seconds after which a host with `queued_seconds` of work must send its next
+        request.
 
         A client does not report or request work on its own while it is uploading, and with short
-        jobs it is always uploading. Without this delay, the client would call only after running
-        out of work.
+        jobs it is always uploading. The server must therefore schedule the request, or the client
+        would call only after running out of work.
         """
         idle = self.settings.next_rpc_delay
         return (
@@ -290,8 +297,8 @@ class _Call:
         )
 
     def _base_reply(self, device: Device, contact: Contact, intake: Intake) -> SchedulerReply:
-        """Build the parts of the reply that are not new work: account details, acknowledgements,
-        aborts and the key.
+        """Build a reply without work, containing account details, acknowledgements, abort commands
+        and the code-signing key.
         """
         host, settings = contact.host, self.settings
         reply = SchedulerReply(

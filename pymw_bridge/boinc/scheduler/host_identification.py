@@ -44,7 +44,8 @@ class Claim(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Contact:
-    """The locked host of the current request, updated with the details that its client sent.
+    """The host that sent the current request, locked in the database and updated with the request's
+    details.
 
     `assigned` is True if the client does not know its host ID yet. `detached` is True if the client
     has lost all its jobs, so the results still assigned to the host will never be reported.
@@ -87,10 +88,11 @@ def identify(
 def check_claim(
     named: Host | None, device: Device, request: SchedulerRequest, *, linked: bool
 ) -> Claim:
-    """Decide whether the host named in a request is really the caller.
+    """Decide whether the host whose ID is in the request (`named`) is really the caller.
 
-    `linked` is True if `named` was reached through a merged host, so its sequence number is not the
-    caller's. An equal sequence number means a repeated request, which is accepted.
+    `linked` is True if the ID belongs to a host that was merged into `named`. The request sequence
+    numbers are then not comparable. An equal sequence number means a repeated request, which is
+    accepted.
     """
     if named is None or named.owner != device.owner:
         return Claim.NONE
@@ -100,8 +102,9 @@ def check_claim(
 
 
 def _check_number_of_hosts(store: Store, device: Device, now: float) -> None:
-    """Raise TooManyHosts if the owner has reached the daily limit, so that repeated attaching
-    cannot fill the store.
+    """Raise TooManyHosts if the device's owner has reached the daily limit of new hosts.
+
+    The limit keeps a client that attaches repeatedly from filling the database.
     """
     limit = _MAX_NEW_HOSTS if device.admitted else _MAX_NEW_HOSTS_UNADMITTED
     if store.new_hosts(owner=device.owner, since=now - _DAY) >= limit:
@@ -121,9 +124,9 @@ def cpid_of(host_cpid: str, email: str) -> str:
 
 
 def _lock_by_id(store: Store, host_id: int) -> tuple[Host | None, bool]:
-    """Lock and return the host with this ID, following merges.
+    """Lock the host with this ID, or the host that it was merged into.
 
-    The second value is True if a merge was followed.
+    Return the host (None if unknown), and True if a merge was followed.
     """
     host = store.host(host_id, lock=True) if host_id > 0 else None
     for links in range(_MAX_MERGE_DEPTH):

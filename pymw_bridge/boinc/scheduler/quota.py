@@ -119,8 +119,10 @@ class Allowance:
         return None if self._fits_horizon(seconds) else Refusal.FULL
 
     def _fits_horizon(self, seconds: float) -> bool:
-        """Return True if another job of this duration would use an idle core or fit within the
-        `horizon` setting.
+        """Return True if another job of this duration would use an idle core or fit into the host's
+        work buffer.
+
+        The buffer holds `horizon` seconds of work per core.
         """
         if self._running < self._cores:
             return True
@@ -135,9 +137,9 @@ class Allowance:
         self.send(workunit)
 
     def send(self, workunit: Workunit) -> None:
-        """Count a workunit towards the current reply.
+        """Count a workunit towards the size of the current reply, but not towards the host's quota.
 
-        Call this directly only for a workunit that is being resent.
+        Call this directly only for a workunit that is being resent. Use `deduct` for new work.
         """
         self._replies_left -= 1
         self._given += 1

@@ -25,9 +25,10 @@ from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 __all__ = ["FLOPS", "GzippedNbytes", "add_work", "never_gzipped", "output_name"]
 
 FLOPS = 1e9
-"""The nominal speed of every app version.
+"""The nominal speed of every app version, in floating-point operations per second.
 
-Clients divide by it, so their time limits equal the server's seconds.
+Clients divide a workunit's operation counts by this speed, which gives back the time estimates and
+limits that the server set in seconds.
 """
 
 

@@ -28,9 +28,9 @@ from pymw_bridge.boinc.store import Store
 __all__ = ["MAX_RESULTS_PER_REQUEST", "Intake", "process_reports"]
 
 MAX_RESULTS_PER_REQUEST = 2000
-"""Maximum number of reported results, and of other results, processed per request.
+"""Maximum number of finished results, and separately of unfinished results, processed per request.
 
-The client reports the rest again.
+The client repeats the remaining reports in its next request.
 """
 
 
@@ -146,8 +146,10 @@ def _results_to_resend(
 
 
 def _write(store: Store, contact: Contact, changes: Changes, now: float) -> set[int]:
-    """Save the changes in the store's lock order, and return the IDs of the results that were
+    """Save the changes to results and their host, and return the IDs of the results that were
     saved.
+
+    The writes follow the lock order described in `boinc.store`.
     """
     if not changes.results:
         return set()

@@ -70,9 +70,10 @@ class Changes:
     expected: list[float] = field(default_factory=list)  # the estimate for each entry in `elapsed`
 
     def put(self, before: Result, after: Result, *, wake: bool = True) -> None:
-        """Record an update to a result.
+        """Record an update to a result, to be saved later.
 
-        With `wake`, the transitioner will also process its workunit.
+        With `wake`, the result's workunit is also made due for the transitioner, which advances
+        workunit states.
         """
         self.results[after.id] = after
         self.was[after.id] = (before.server_state, before.outcome)
@@ -212,8 +213,8 @@ def mean_run_time(changes: Changes, *, known: bool) -> float | None:
     successes.
 
     A host's first job is slow because it compiles the runtime image. If the host's speed is not
-    `known` yet, only a tenth of the time above the estimate counts. The running average gives later
-    results the same weight.
+    `known` yet, only a tenth of the time above the estimate counts. A tenth is also the weight of
+    each later result in the host's running average.
     """
     elapsed, expected = average(changes.elapsed), average(changes.expected)
     if known or elapsed is None or not expected:

@@ -131,7 +131,9 @@ class _Stream(io.RawIOBase):
         self._deadline = 0.0
 
     def allow(self, seconds: float) -> None:
-        """Set the deadline to `seconds` from now. Later reads raise TimeoutError."""
+        """Set the read deadline to `seconds` from now. Reads after the deadline raise
+        TimeoutError.
+        """
         self._deadline = time.monotonic() + seconds
 
     def readable(self) -> bool:

@@ -98,7 +98,10 @@ class Router:
         }
 
     def answer(self, request: Request) -> Response:
-        """Return the response to a request. Invalid input and an unavailable store never raise."""
+        """Return the response to a request.
+
+        Invalid input or an unavailable database produces an error response, never an exception.
+        """
         segment, parts = self._split_path(request.path)
         methods, route = self._routes.get((segment, len(parts)), ((), _not_found))
         if methods and request.method not in methods:

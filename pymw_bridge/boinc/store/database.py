@@ -70,14 +70,16 @@ class Database(ABC):
         """
 
     def converter_for(self, kind: type, name: str) -> Convert | None:
-        """Return a function that makes any value of the field storable, or None if no conversion is
-        needed.
+        """Return a function that converts values of the field `name` of the row class `kind` for
+        storage.
+
+        Return None if no conversion is needed.
         """
         return None
 
     def place(self, number: int) -> int | None:
-        """Return the value to store in the `place` column for a workunit's input file at this
-        index.
+        """Return the value of the `place` column, which orders a workunit's input files, for the
+        file at index `number`.
         """
         return number
 

@@ -145,8 +145,9 @@ class Hosts(StoreMixin):
         self._db.atomically(distrust)
 
     def server_host(self) -> Host:
-        """Return the trusted host with owner 0 that represents this server, creating it if
-        necessary.
+        """Return the special trusted host that represents this server, creating it if necessary.
+
+        Its owner ID is 0.
         """
         return self._server_host() or self._db.atomically(
             lambda: self._server_host() or self._make_server_host()
@@ -172,7 +173,8 @@ class Hosts(StoreMixin):
         return self._tables.workunits.find(_UNCONFIRMED_WITHOUT, [host_id, host_id])
 
     def established(self, owners: Collection[int]) -> set[int]:
-        """Return the given owners who have a confirmed valid result and no distrusted host.
+        """Return those of `owners` who have had a valid result confirmed and have no distrusted
+        host.
 
         Reputation is tracked per owner, because a new host is much easier to create than a new
         account.

@@ -90,11 +90,10 @@ class Results(StoreMixin):
         return self._with_workunits(found)
 
     def unsent_for_trusted(self, *, limit: int) -> list[Assignment]:
-        """Return unsent `for_trusted` results with their workunits, highest priority first and then
-        oldest first.
+        """Return the unsent results that need a trusted host (`for_trusted`), with their workunits.
 
-        The rows are not locked, and input files are not loaded. The cost does not depend on the
-        number of other unsent results.
+        The order is highest priority first and then oldest first. The rows are not locked, and
+        input files are not loaded. The cost does not depend on the number of other unsent results.
         """
         waiting = f"{_UNSENT} AND for_trusted = 1 {_IN_ORDER}"
         found = self._tables.results.find(waiting, [limit], index="result_trusted_queue")
@@ -115,10 +114,10 @@ class Results(StoreMixin):
     def save_results(
         self, results: Sequence[Result], *, was: Mapping[int, tuple[int, int]]
     ) -> set[int]:
-        """Save each result whose stored (server_state, outcome) still equals `was[id]`, and return
-        the saved IDs.
+        """Save the results that nobody else has changed since they were read, and return their IDs.
 
-        A result that was already over keeps the validator's fields (`validate_state`, `digest`,
+        `was` maps each result's ID to the (server_state, outcome) that its row must still have. A
+        result that was already over keeps the validator's fields (`validate_state`, `digest`,
         `faults`, `problem` and `credit`), unless the caller has changed them.
         """
         ordered = sorted(results, key=lambda result: result.id)
@@ -156,9 +155,10 @@ class Results(StoreMixin):
 
 
 def _index_ranges(after: tuple[int, float, int] | None) -> Iterator[tuple[str, list[float]]]:
-    """Yield (SQL condition, parameters) pairs that cover the queue after `after`.
+    """Yield (SQL condition, parameters) pairs that together select the unsent results after the
+    position `after`.
 
-    Each pair is one index range.
+    Each condition is one contiguous range of the queue's index.
     """
     if after is None:
         yield "", []

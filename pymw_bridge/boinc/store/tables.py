@@ -72,8 +72,10 @@ class Table(Generic[T]):
         return found
 
     def insertion(self, *more: str) -> str:
-        """Return an INSERT statement for the extra columns in `more`, followed by the columns that
-        `values` returns.
+        """Return an INSERT statement for one row of this table.
+
+        The statement's parameters are the extra columns named in `more`, followed by the output of
+        the `values` method.
         """
         names = [*more, *self._new]
         placeholders = ", ".join("?" * len(names))

@@ -85,10 +85,12 @@ class Workunits(Results):
         return self._tables.workunits.first("id = ?", [workunit_id], self._db.for_update())
 
     def wake(self, workunits: Iterable[int], *, now: float) -> None:
-        """Make these workunits due for the transitioner immediately.
+        """Make these workunits due immediately for the transitioner, which advances workunit
+        states.
 
         This method waits for the master's lock on each workunit, even if the workunit is already
-        due. Otherwise the master could act on data that it read earlier and miss the new report.
+        due. Otherwise the master could act on data that it read earlier and miss a client's new
+        report.
         """
         # The condition is not in the WHERE clause, because unchanged rows must be locked too.
         at_once = "CASE WHEN transition_time > ? THEN ? ELSE transition_time END"

@@ -22,11 +22,12 @@ _WORKUNITS_PER_STEP = 200
 
 
 class Assimilator:
-    """Completes the tasks whose workunits have ended, and cancels the workunits of dropped tasks.
+    """Completes the tasks whose workunits have ended, and cancels the workunits of tasks that are
+    no longer wanted.
 
-    A workunit is marked as assimilated only after its task's result is final, which includes being
-    written to the journal if there is one. Until then, a restarted master can reattach to the
-    workunit.
+    A workunit is marked as assimilated only after its task's result is final. If the master has a
+    journal, a result is final once it is written there. Until then, a restarted master can reattach
+    to the workunit.
 
     An outcome that no local task is waiting for may belong to another program or to a later master,
     so it is kept for `retention` seconds.
@@ -43,8 +44,9 @@ class Assimilator:
         self._unclaimed: dict[int, float] = {}
 
     def end_dropped(self, now: float) -> bool:
-        """Cancel the workunits of a limited number of dropped tasks. Return True if
-        there were any.
+        """Cancel a limited number of workunits whose tasks are no longer wanted.
+
+        Return True if there were any.
         """
         dropped = self._tasks.dropped(_WORKUNITS_PER_STEP)
         self._rewrite(dropped, now, lambda each: cancelled(each, now=now))

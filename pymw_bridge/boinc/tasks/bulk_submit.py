@@ -26,9 +26,10 @@ __all__ = ["BulkSubmitter", "TermsOf", "default_terms"]
 _log = logging.getLogger(__name__)
 
 TermsOf = Callable[[Sequence[Task]], Sequence[Terms | None]]
-"""A function that returns the `Terms` of each task, in order.
+"""The type of a function that returns each task's scheduling options (`Terms`), in the order of the
+tasks.
 
-None means that no host may compute the task.
+An item is None if no host may compute that task.
 """
 
 _TASKS_PER_STEP = 1000
@@ -124,9 +125,9 @@ class BulkSubmitter:
     def _bind(self, tasks: Sequence[Task], workunits: Sequence[Workunit], now: float) -> None:
         """Associate each task with its workunit.
 
-        The excluded owners are checked again, because an owner may have gained a conflict of
-        interest while the files were staged or while no master was running. In that case the
-        workunit is replaced in the next step.
+        The list of owners who must not compute the workunit is checked again. An owner may have
+        gained a conflict of interest while the files were staged or while no master was running. In
+        that case the workunit is replaced in the next step.
         """
         outdated: dict[Task, int] = {}
         terms = self._terms(tasks) if tasks else ()

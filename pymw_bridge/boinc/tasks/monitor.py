@@ -28,10 +28,10 @@ _MAX_MISSED = 2
 
 @dataclass(frozen=True, slots=True)
 class _Snapshot:
-    """A snapshot of a workunit, taken at the time `at`.
+    """The state of a workunit at the time `at`, used to detect stalled tasks.
 
-    `waiting` is an unsent result of the workunit. It is None if there is no such result or another
-    result is in progress.
+    `missed` counts the missed deadlines. `waiting` is an unsent result of the workunit, or None if
+    there is no unsent result or another result is in progress.
     """
 
     at: float
@@ -89,14 +89,15 @@ class Monitor:
             self._seen = {n: seen for n, seen in self._seen.items() if n in open_ids}
 
     def _renew(self, over: Mapping[int, Task]) -> None:
-        """Queue tasks again if another program with the same key has consumed their outcome or
-        replaced their workunit.
+        """Requeue the tasks whose workunit another program has replaced or already assimilated.
+
+        This happens when two programs submit tasks with the same key.
         """
         keyed = {task.key: number for number, task in over.items() if task.key}
         latest = self._store.workunits_by_key(keyed) if keyed else {}
         for key, number in keyed.items():
-            mine = latest[key] if key in latest and latest[key].id == number else None
-            if mine is None or mine.assimilate_state is AssimilateState.DONE:
+            current = latest[key] if key in latest and latest[key].id == number else None
+            if current is None or current.assimilate_state is AssimilateState.DONE:
                 self._tasks.renew(over[number])
 
     def _escalate_stalled(self, known: Mapping[int, Task], patience: float, now: float) -> None:
@@ -123,7 +124,7 @@ class Monitor:
         """Return the reason why the task has made no progress for `patience` seconds, or "" if it
         is not stalled.
 
-        The answer is based on the latest snapshot of the task's workunit. See also
+        The answer is based on the most recent `check` of the task's workunit. See also
         `interfaces.base`.
         """
         seen = self._seen.get(self._tasks.workunit_of(task))

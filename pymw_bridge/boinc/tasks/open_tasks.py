@@ -21,11 +21,12 @@ class _HasId(Protocol):
 
 
 class OpenTasks:
-    """Thread-safe registry of tasks, from submission until they are completed or dropped.
+    """Thread-safe registry of tasks, from submission until they are completed or dropped (no longer
+    wanted).
 
-    The `news` event is set whenever the interface's background thread has work to do. `rescue` is
-    called for tasks that hosts may not compute or have failed to compute. Without `rescue`, those
-    tasks fail.
+    The `work_available` event is set whenever the PyMW interface's background thread has work to
+    do. `rescue` is called for tasks that hosts may not compute or have failed to compute. Without
+    `rescue`, those tasks fail.
     """
 
     def __init__(self, rescue: Callable[[Task], None] | None = None) -> None:
@@ -43,8 +44,8 @@ class OpenTasks:
     def add(self, tasks: Sequence[Task]) -> None:
         """Register tasks that need workunits.
 
-        A task that was already cancelled is released immediately, because `drop` will never be
-        called for it.
+        A task that was already cancelled is handed back to the master immediately, because `drop`
+        will never be called for it.
         """
         late = []
         with self._lock:
@@ -73,10 +74,10 @@ class OpenTasks:
             return [task for task in taken if task in self._workunit_of]
 
     def bind(self, task: Task, workunit: _HasId) -> None:
-        """Associate the task with a workunit, even if another task with the same key has dropped
-        that workunit.
+        """Record that this workunit computes the task.
 
-        If this task has been dropped in the meantime, the workunit is marked as dropped too.
+        If another task with the same key had marked the workunit for cancellation, the mark is
+        removed. If this task is no longer wanted, the workunit is marked for cancellation instead.
         """
         with self._lock:
             if task in self._workunit_of:
@@ -101,7 +102,7 @@ class OpenTasks:
         self.news.set()
 
     def drop(self, task: Task) -> bool:
-        """Remove a task that is no longer wanted, and mark its workunit as dropped.
+        """Remove a task that is no longer wanted, and mark its workunit for cancellation.
 
         Return False if the task is unknown.
         """
@@ -115,15 +116,15 @@ class OpenTasks:
         return number is not None
 
     def dropped(self, limit: int) -> list[int]:
-        """Return up to `limit` IDs of dropped workunits.
+        """Return up to `limit` IDs of workunits that are marked for cancellation.
 
-        An ID is returned until it is passed to `ended`.
+        An ID keeps being returned until it is passed to `ended`.
         """
         with self._lock:
             return list(itertools.islice(self._dropped, limit))
 
     def ended(self, workunits: Iterable[int]) -> None:
-        """Record that these dropped workunits have been cancelled."""
+        """Record that these workunits, which `dropped` returned, have been cancelled."""
         with self._lock:
             for number in workunits:
                 self._dropped.pop(number, None)
@@ -140,8 +141,10 @@ class OpenTasks:
             return number is not None
 
     def fail(self, task: Task, error: BaseException) -> None:
-        """Fail a task that has no result from hosts, or pass it to `rescue` if the error is
-        WorkunitFailed.
+        """Fail a task for which the hosts produced no result.
+
+        If the error is WorkunitFailed and the registry has a `rescue` callback, pass the task to
+        that callback instead.
         """
         if isinstance(error, WorkunitFailed) and self._rescue is not None:
             self._rescue(task)

@@ -78,10 +78,10 @@ class TaskOutcome:
 
 
 def when_final(task: Task, callback: Callable[[], None]) -> None:
-    """Call `callback` once a completed task's outcome is final, which includes being written to the
-    journal.
+    """Call `callback` once a completed task's outcome is final.
 
-    The callback is never called if the task was left to a later master.
+    If the master has a journal, the outcome is final once it is written there. The callback is
+    never called if this master stops and leaves the task for a later master to finish.
     """
     if task.state is TaskState.STORING:
         task.add_done_callback(lambda _: callback())

@@ -49,11 +49,11 @@ def function_and_source(call: Call, entries: Collection[str]) -> tuple[str, str]
     if kind == "source" and call.shipment is not None and call.shipment.is_function:
         return call.shipment.payload.name, call.shipment.source()
     function = _function(call)
-    goods = Payload("", function.__name__, (*call.dep_funcs, function), call.modules)
-    bundle = goods.pack(Bundle(is_stdlib_module))
+    payload = Payload("", function.__name__, (*call.dep_funcs, function), call.modules)
+    bundle = payload.pack(Bundle(is_stdlib_module))
     # Seed the generators as if each task had imported the module itself.
     unseeded = [key for key, one in bundle.generators.items() if not just_seeded(one)]
-    return goods.name, bundle.text() + reseed_statement(dict.fromkeys(unseeded))
+    return payload.name, bundle.text() + reseed_statement(dict.fromkeys(unseeded))
 
 
 def _function(call: Call) -> types.FunctionType:
@@ -169,7 +169,7 @@ class Packer:
         return self._hashes[cache_key]
 
     def _function_and_source(self, call: Call) -> tuple[str, str]:
-        """Return the cached result of `function_and_source`.
+        """Return the (function name, source code) pair for a call, from a cache if possible.
 
         Inspecting a function can cost more than a thousand calls to it.
         """

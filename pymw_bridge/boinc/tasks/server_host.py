@@ -37,7 +37,8 @@ _MIN_PROGRESS_STEP = 0.01  # smaller progress increases are not saved
 
 
 class ServerHost:
-    """Computes `for_trusted` results on the server, at most `at_once` at a time.
+    """Computes the BOINC results that need a trusted host on the server, at most `max_running` at a
+    time.
 
     It also runs any number of tasks passed to `run`, at a lower priority. Results that an earlier
     server process left in progress are computed again.
@@ -45,7 +46,7 @@ class ServerHost:
     - `interface` creates the PyMW interface that does the computing. It is called on first use.
     - `locate` returns the path of an input file, and `output` returns the path for a result's
       output.
-    - `news` is called, from any thread, when `step` has work to do.
+    - `on_work` is called, from any thread, when `step` has work to do.
     """
 
     def __init__(
@@ -128,8 +129,9 @@ class ServerHost:
             self._store.atomically(lambda: self._store.save_results(back, was=was))
 
     def _take(self, capacity: int, now: float) -> list[Assignment]:
-        """Assign up to `capacity` unsent `for_trusted` results to the server, as the scheduler does
-        for other hosts.
+        """Assign up to `capacity` unsent results that need a trusted host to the server.
+
+        This mirrors what the scheduler does for other hosts.
         """
         waiting = self._store.unsent_for_trusted(limit=capacity)
         if not waiting:
@@ -197,8 +199,9 @@ class ServerHost:
         return self._master
 
     def _save_progress(self) -> None:
-        """Save the progress of the running results, which other hosts report in their scheduler
-        requests.
+        """Save the progress of the results that the server is computing.
+
+        Other hosts report their progress in scheduler requests instead.
         """
         advanced = []
         for result, task in self._running.values():

@@ -31,7 +31,7 @@ _MAX_PRIORITY = 1 << 30
 
 
 class Submitter(Packer):
-    """Builds workunits from tasks and stages their input files.
+    """Builds workunits from tasks, and makes their input files available for download.
 
     Workunits belong to the app `app_name` unless their `Terms` name another app. `Packer` documents
     `entries` and `function_image`.
@@ -52,7 +52,7 @@ class Submitter(Packer):
         self._stage = stage
 
     def workunit(self, task: Task, terms: Terms, now: float) -> Workunit:
-        """Build a new workunit for the task and stage its files.
+        """Build a new workunit for the task, and make its input files available for download.
 
         Raises OSError if a data file cannot be read.
         """
@@ -88,9 +88,9 @@ class Submitter(Packer):
         return not self._settings.believe_all and needs_replay(name, self._settings)
 
     def _files(self, task: Task, terms: Terms, seed_text: str) -> Iterator[InputFile]:
-        """Stage and yield the task's input files, largest first.
+        """Make the task's input files available for download and yield them, largest first.
 
-        Clients download them in this order, two at a time.
+        Clients download the files in this order, two at a time.
         """
         image = self.image(task, terms)
         if image:

@@ -22,14 +22,18 @@ _DIGITS = 32
 
 
 def public_name(kind: str, content: str) -> str:
-    """Return the physical name of a public file. `content` is the file's SHA-256 hex digest."""
+    """Return the name under which clients download a public file.
+
+    `content` is the file's SHA-256 hex digest.
+    """
     return f"{kind}_{content[:_DIGITS]}"
 
 
 def private_name(secret: bytes, content: str) -> str:
-    """Return the physical name of a private file.
+    """Return the name under which clients download a private file.
 
-    The name cannot be derived from the content without the secret.
+    The name depends on the secret, so somebody who knows a file's content cannot find out whether
+    the server has that file.
     """
     return f"p_{_mac(secret, content)[:_DIGITS]}"
 

@@ -115,7 +115,7 @@ class Uploads:
     def receive(self, result_name: str, token: str, read: Read, length: int | None) -> bytes:
         """Handle an upload request and return the reply body.
 
-        Invalid input, a full disk and a lost connection never raise.
+        Invalid input, a full disk or a lost connection produces an error reply, never an exception.
 
         `result_name` and `token` come from the URL. `read(n)` returns at most `n` bytes of the
         body, returns b"" at the end, and may raise OSError. `length` is the Content-Length, or None

@@ -103,7 +103,7 @@ class Daemon:
         self._workload = workload
 
     def step(self, now: float) -> Progress:
-        """Run each phase once.
+        """Run one bounded pass of the transitioner, the validator and the file deleter.
 
         If StoreUnavailable is raised, nothing is lost and the step can be retried.
         """
@@ -166,7 +166,7 @@ class Daemon:
         return len(due)
 
     def _write(self, transitions: Sequence[Transition]) -> None:
-        """Save transitions.
+        """Save the computed changes to workunits, their results and their hosts.
 
         Raises `_ChangedMeanwhile` to abort the transaction if a result has changed since it was
         read.
@@ -226,9 +226,9 @@ class Daemon:
     def _apply_findings(
         self, number: int, now: float, findings: Mapping[int, Finding | None]
     ) -> None:
-        """Apply the findings to a workunit and save the changes.
+        """Validate one workunit using the `findings` from its output files, and save the changes.
 
-        Locking the workunit blocks concurrent reports.
+        Locking the workunit blocks concurrent reports from clients.
         """
         workunit = self._store.lock_workunit(number)
         if workunit is None:

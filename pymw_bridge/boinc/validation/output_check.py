@@ -101,7 +101,7 @@ Job = tuple[Workunit, Result, Path]
 
 
 class Examiner:
-    """Runs a `Judge` on unchecked outputs and handles its crashes.
+    """Runs an output checker (a `Judge`) on unchecked outputs, and handles the checker's crashes.
 
     `outputs` returns the path of a result's output.
     """
@@ -137,9 +137,9 @@ class Examiner:
         return {number: one or self._count_failure(number) for number, one in found.items()}
 
     def _check_batch(self, jobs: Sequence[Job]) -> dict[int, Finding | None] | None:
-        """Check all jobs in one call to the judge.
+        """Check all outputs in one call to the output checker (`Judge`).
 
-        Return the findings by result ID, or None if the judge crashed.
+        Return the findings by result ID, or None if the checker crashed.
         """
         if not jobs:
             return {}
@@ -157,9 +157,9 @@ class Examiner:
         return self._check_batch([job]) or {job[1].id: None}
 
     def _count_failure(self, number: int) -> Finding | None:
-        """Count a crash of the judge on this result.
+        """Count a crash of the output checker (`Judge`) on the result with ID `number`.
 
-        Return a rejection after too many crashes, and otherwise None.
+        After too many crashes, return a `Finding` that rejects the result. Otherwise return None.
         """
         self._failures[number] += 1
         no_successes = self._checked_before.setdefault(number, self._checked) == self._checked

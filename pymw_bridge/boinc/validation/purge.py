@@ -60,9 +60,10 @@ class Purger:
         self._last_id = 0  # ID of the last workunit checked in this round
 
     def step(self, now: float) -> bool:
-        """Purge the next batch, and return True if this round has more batches.
+        """Delete the next batch of old workunits, and return True if the current pass has more
+        batches.
 
-        Retry after StoreUnavailable.
+        If StoreUnavailable is raised, the call can be retried.
         """
         if not self._delay or now < self._next:
             return False

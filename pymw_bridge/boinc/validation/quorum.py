@@ -104,12 +104,12 @@ def decide(
     context: QuorumContext,
     settings: ProjectSettings,
 ) -> Decision:
-    """Compare the results of a workunit that have a digest, and decide which are valid.
+    """Compare the output digests of a workunit's results, and decide which results are valid.
 
     If a canonical result exists, later results are compared with it. A mismatch requests a result
-    from the server, unless a trusted host backs the canonical result. The server's result can
-    replace the canonical result. The decision depends only on the arguments, and not on the order
-    of the results.
+    from the server, unless the server or a quorum that includes a trusted host backs the canonical
+    result. The server's result can replace the canonical result. The decision depends only on the
+    arguments, and not on the order of the results.
     """
     examined = [result for result in results if is_viable(result) and result.digest]
     # An owner may have gained a conflict of interest after the result was sent.
@@ -159,8 +159,10 @@ def _decision_for(
 def _is_contested(
     workunit: Workunit, winner: _Group, groups: list[_Group], settings: ProjectSettings
 ) -> bool:
-    """Return True if a result disagrees with a canonical result that is not backed by the server or
-    a trusted quorum.
+    """Return True if another result contradicts the canonical result and the server must decide.
+
+    The server is not needed if the server itself, or a quorum that includes a trusted host, backs
+    the canonical result.
     """
     quorum = max(2, settings.quorum, workunit.min_quorum)
     backed = settings.believe_all or (winner.trusted and len(winner.owners) >= quorum)
@@ -173,8 +175,9 @@ def _winner(
     context: QuorumContext,
     settings: ProjectSettings,
 ) -> _Group | None:
-    """Return the group whose digest is accepted, or None if no group or more than one group
-    qualifies.
+    """Return the group of agreeing results that is accepted as correct.
+
+    Return None if no group or more than one group qualifies.
     """
     by_server = [group for group in groups if group.by_server]
     if by_server:
@@ -207,10 +210,12 @@ def _needs_no_confirmation(
 def _is_enough_without_trust(
     workunit: Workunit, group: _Group, context: QuorumContext, quorum: int
 ) -> bool:
-    """Return True if a group of untrusted results is enough to decide the workunit.
+    """Return True if a group of agreeing results from untrusted hosts is enough to decide the
+    workunit.
 
-    The group needs a quorum of at least two owners, including an established owner, and must not
-    report any faults.
+    The group needs a quorum of at least two owners, and one of the owners must have a good track
+    record (see `QuorumContext.established`). The results must not blame a submitted program for a
+    fault, and the workunit must not require a trusted host.
     """
     faults = any(result.faults for result in group.results)
     established = any(owner in context.established for owner in group.owners)
@@ -221,7 +226,7 @@ def _is_enough_without_trust(
 def _missing_result_verdict(
     workunit: Workunit, groups: list[_Group], settings: ProjectSettings
 ) -> Verdict:
-    """Return the verdict that requests the kind of result needed to reach a quorum.
+    """Return the verdict that requests another result, either from any host or from a trusted host.
 
     A workunit that is restricted to trusted hosts always requests a trusted result, so that the
     server can confirm it if there are few such hosts.

@@ -8,8 +8,8 @@ The rules are BOINC's, with these additions:
 - A missed deadline doubles the time allowed for the next result.
 - A workunit that has reached its result limit fails only after its last results have ended.
 
-A workunit never gets stuck. It has always either ended, or needs validation, or has results that
-are unsent or in progress.
+A workunit never gets stuck. At any time it has ended, awaits validation, or has results that are
+unsent or in progress.
 """
 
 from __future__ import annotations

@@ -83,8 +83,8 @@ def credit(workunit: Workunit, result: Result) -> float:
 def update_for_valid_result(workunit: Workunit, result: Result, *, confirmed: bool) -> HostUpdate:
     """Return the update to a host's record for a valid result.
 
-    Only a result that another owner has `confirmed` extends the host's streak. Otherwise
-    unconfirmed results would make spot checks rarer and rarer.
+    Only a result that another owner has `confirmed` extends the host's streak of valid results. A
+    longer streak means fewer spot checks, so unchecked results must not lengthen it.
     """
     earned = 0.0 if result.owner == SERVER_OWNER else credit(workunit, result)
     return HostUpdate(result.host, valid=int(confirmed), credit=earned)

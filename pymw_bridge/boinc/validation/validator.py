@@ -46,10 +46,10 @@ def apply_findings(
     now: float,
     settings: ProjectSettings,
 ) -> Transition:
-    """Return the `Transition` that follows from the findings for a workunit's unchecked results.
+    """Validate a workunit's unchecked results, and return the changes to save as a `Transition`.
 
-    `findings` is keyed by result ID. A result is never validated, credited or penalised twice. The
-    arguments are not modified.
+    `findings` maps result IDs to the outcome of checking their output files. A result is never
+    validated, credited or penalised twice. The arguments are not modified.
     """
     before, workunit = results, replace(workunit)
     after = [replace(result) for result in results]
@@ -76,7 +76,7 @@ def apply_findings(
 
 
 def _record_finding(result: Result, finding: Finding, changes: _HostChanges) -> None:
-    """Copy a finding into its result.
+    """Store the outcome of an output file's check (`finding`) in the BOINC result.
 
     As in BOINC, an unreadable output counts as an error of the host.
     """

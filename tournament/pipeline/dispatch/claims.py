@@ -18,7 +18,9 @@ LEASE = timedelta(seconds=60)
 
 
 def claim_jobs(*, owner: str, limit: int) -> list[Job]:
-    """Lease up to `limit` waiting jobs of running tournaments to `owner`, oldest first."""
+    """Lease up to `limit` waiting jobs of running tournaments to the master process `owner`, oldest
+    first.
+    """
     running = list(
         Tournament.objects.filter(state=TournamentState.RUNNING).values_list("pk", flat=True)
     )
@@ -54,19 +56,22 @@ def has_waiting_jobs() -> bool:
 
 
 def owned_job_ids(*, owner: str) -> set[int]:
-    """Return the primary keys of the jobs that `owner` is running."""
+    """Return the primary keys of the jobs that the master process `owner` is running."""
     owned = Job.objects.filter(state=JobState.RUNNING, owner=owner)
     return set(owned.values_list("pk", flat=True))
 
 
 def renew_leases(*, owner: str, jobs: Iterable[int]) -> None:
-    """Renew `owner`'s leases on the jobs with these primary keys."""
+    """Renew the leases that the master process `owner` holds on the jobs with these
+    primary keys.
+    """
     owned = Job.objects.filter(pk__in=list(jobs), state=JobState.RUNNING, owner=owner)
     owned.update(lease_until=timezone.now() + LEASE)
 
 
 def save_progress(*, owner: str, progress: Mapping[int, float]) -> None:
-    """Store the progress of `owner`'s jobs for display on the site.
+    """Store the progress of the jobs that the master process `owner` is running, for display on the
+    site.
 
     `progress` maps each job's primary key to the fraction completed.
     """
@@ -76,13 +81,16 @@ def save_progress(*, owner: str, progress: Mapping[int, float]) -> None:
 
 
 def release_all(*, owner: str) -> int:
-    """Requeue all of `owner`'s running jobs without recording a failure. Return their number."""
+    """Requeue all jobs that the master process `owner` is running, and return their number.
+
+    No failure is recorded.
+    """
     owned = Job.objects.filter(owner=owner)
     return move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS)
 
 
 def release(*, job: int, owner: str, reason: str = "") -> None:
-    """Requeue one of `owner`'s running jobs without recording a failure.
+    """Requeue one job that the master process `owner` is running, without recording a failure.
 
     `reason` is a message that is shown on the job's page.
     """
@@ -91,11 +99,12 @@ def release(*, job: int, owner: str, reason: str = "") -> None:
 
 
 def recover(*, owner: str) -> int:
-    """Requeue jobs that have another owner or an expired lease, and return their number.
+    """Requeue running jobs whose lease has expired or belongs to a master process other than
+    `owner`.
 
-    Only the holder of the master lease may call this, because any other owner must then be a master
-    that has gone. If that master still delivers a result, the result is rejected because the owner
-    no longer matches.
+    Return the number of jobs. Only the active master (the holder of the master lease) may call
+    this, because any other owner must then be a master that has gone. If that master still delivers
+    a result, the result is rejected because the owner no longer matches.
     """
     lost = Job.objects.filter(~Q(owner=owner) | Q(lease_until__lte=timezone.now()))
     return move_all(lost, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS)

@@ -113,8 +113,8 @@ class Dispatcher:
     """The loop that plays the waiting jobs of running tournaments and stores their results.
 
     Call `step` for a single iteration or `run` to loop, always from the same thread. `owner` is the
-    token of the master lease. On a site with volunteers, `computed_by` maps a task key to the IDs
-    of the hosts that computed the task.
+    token that identifies this master process in leases. On a site with volunteers, `computed_by`
+    maps a task key to the IDs of the hosts that computed the task.
     """
 
     def __init__(
@@ -202,9 +202,10 @@ class Dispatcher:
         return len(self._jobs)
 
     def abandon(self) -> None:
-        """Requeue all jobs in flight.
+        """Requeue all jobs that this dispatcher is playing or validating.
 
-        The owner of the PyMW master decides what happens to their tasks.
+        Their PyMW tasks are left alone. The code that created the PyMW master decides what happens
+        to them.
         """
         self._starter.join()
         self._jobs.clear()
@@ -274,7 +275,7 @@ class Dispatcher:
         self._record_failure(job, f"The worker failed with {kind}: {message}")
 
     def _pause_tournament(self, job: InFlightJob, message: str) -> None:
-        """Pause the job's tournament because its backend is unavailable.
+        """Pause the job's tournament because its backend (the runtime for agents) is unavailable.
 
         All similar jobs would fail in the same way, so no failure is counted. Raise MasterStopped
         if no running tournament uses a different runtime.
@@ -321,8 +322,8 @@ class Dispatcher:
         else:
             del self._jobs[job.claim.job_id]
 
-    def _record_failure(self, job: InFlightJob, reason: str, *, for_good: bool = False) -> None:
-        record_failure(claim=job.claim, reason=reason, permanent=for_good)
+    def _record_failure(self, job: InFlightJob, reason: str, *, permanent: bool = False) -> None:
+        record_failure(claim=job.claim, reason=reason, permanent=permanent)
         self._jobs.pop(job.claim.job_id, None)
 
     def _fill_window(self) -> None:
@@ -374,7 +375,10 @@ class Dispatcher:
 
 
 def submit(pymw: PymwMaster, spec: dict[str, Any], key: str) -> PymwTask:
-    """Submit a job spec to PyMW. Raise `store.Missing` if a team's archive is not in the store."""
+    """Submit a job spec to PyMW.
+
+    Raise `store.Missing` if a team's code archive is not in the file store.
+    """
     task: PymwTask = pymw.submit_task(
         PLAY_JOB_TASK,
         input_data=(spec,),

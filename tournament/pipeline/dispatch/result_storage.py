@@ -66,7 +66,7 @@ class _StoredFiles:
 def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[int] = ()) -> bool:
     """Store a job's three matches and mark the job as done.
 
-    Return False if the claim is no longer valid. `result` must have passed
+    Return False if this master's `claim` on the job is no longer valid. `result` must have passed
     `pacman_engine.job.check_result` against the job's own spec. `hosts` contains the IDs of the
     volunteer hosts that agree on the result (see `Job.hosts`).
     """
@@ -102,9 +102,10 @@ def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[
 def record_failure(*, claim: Claim, reason: str, permanent: bool = False, host: str = "") -> bool:
     """Record a host or engine failure and requeue the job.
 
-    After `MAX_FAILURES` failures the job becomes undecided instead. Pass `for_good` to make it
-    undecided at once, when retrying cannot help. The failure is attributed to `host`, by default
-    the master's own machine. Return False if the claim is no longer valid.
+    After `MAX_FAILURES` failures the job is marked as undecided instead, and needs an instructor's
+    decision. Pass `permanent` to mark it at once, when retrying cannot help. The failure is
+    attributed to `host`, by default the master's own machine. Return False if this master's `claim`
+    on the job is no longer valid.
     """
     reason = reason[:MAX_REASON_LENGTH]
     with transaction.atomic():

@@ -53,10 +53,10 @@ class Validator:
         self._threads = ThreadPoolExecutor(processes, thread_name_prefix="validator")
 
     def start(self) -> None:
-        """Start one process immediately.
+        """Start one validation process immediately instead of on first use.
 
-        A process keeps the working directory that it started in, and inline tasks change the
-        master's working directory.
+        A process inherits the master's working directory, which changes later if PyMW runs tasks
+        inside the master process.
         """
         self._processes[-1].start()
 

@@ -28,9 +28,10 @@ def create_tournament(
 ) -> Tournament:
     """Create a draft tournament.
 
-    Without `teams`, every team that has a ready submission at the start takes part. `backend`
-    defaults to the backend of this site's upload checks. `secret` defaults to a random value, so
-    nobody can predict the seeds before the tournament ends.
+    Without `teams`, every team that has a ready submission at the start takes part. The remaining
+    keyword arguments are `Tournament` fields. `backend` defaults to the backend that this site
+    checks uploads with. `secret` defaults to a random value, so nobody can predict the seeds before
+    the tournament ends.
     """
     teams = list(teams)
     fields.setdefault("backend", settings.SANDBOX)

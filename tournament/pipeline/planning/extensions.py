@@ -39,7 +39,9 @@ from tournament.results.notices.services import Notification, notify_teams
 
 @dataclass(frozen=True)
 class Outcome:
-    """The result of granting or settling an extension."""
+    """The result of granting a deadline extension, or of entering the team's submission after the
+    extension.
+    """
 
     message: str
     is_refused: bool = False  # the team's submission could not enter the tournament
@@ -72,7 +74,10 @@ def extend(
 
 @transaction.atomic
 def revoke(*, extension: Extension, actor: Actor) -> None:
-    """Revoke an extension. Raise Refusal if it has already been settled."""
+    """Revoke a team's deadline extension.
+
+    Raise Refusal if it has already ended and been processed by `settle`.
+    """
     # The common deadline applies to the team again, so a reminder may be due.
     Tournament.objects.filter(pk=extension.tournament_id).update(reminded_of=None)
     if not Extension.objects.filter(pk=extension.pk, outcome="").delete()[0]:
@@ -81,7 +86,9 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
 
 
 def unsettled_extensions() -> QuerySet[Extension]:
-    """Return the extensions in started tournaments that have ended but are not yet settled."""
+    """Return the deadline extensions in started tournaments that have ended but that `settle` has
+    not processed yet.
+    """
     over = deadlines.earliest_open() - deadlines.GRACE
     waiting = Extension.objects.filter(outcome="", until__lt=over)
     return waiting.filter(
@@ -90,9 +97,10 @@ def unsettled_extensions() -> QuerySet[Extension]:
 
 
 def settle(extension: Extension) -> Outcome | None:
-    """Enter the team's active submission into the tournament after its extension has ended.
+    """Enter the team's active submission into the tournament after its deadline extension has
+    ended.
 
-    Return None if the extension cannot be settled yet.
+    Return None if that cannot be done yet.
     """
     stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
     seen = in_flight.stored_count(*stored, team=extension.team_id)
@@ -156,7 +164,11 @@ def _announce(extension: Extension, action: str, message: str, actor: Actor) -> 
 
 
 def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
-    """Return True if the submission needs numpy but no original entry of the tournament did."""
+    """Return True if a late submission needs numpy but none of the tournament's original
+    submissions did.
+
+    The tournament's runtime image may then lack numpy.
+    """
     users = Agent.objects.filter(**{f"check_row__report__{HAD_NUMPY}": True})
     if tournament.backend != Backend.WASM or not users.filter(pk=agent.pk).exists():
         return False

@@ -35,7 +35,8 @@ class PlannedPairing(NamedTuple):
 class PairingStep:
     """The pairings that can be created next.
 
-    `changed` lists the entries that received a bye or qualified for the final.
+    `changed` lists the tournament entries (participating teams) that received a bye or qualified
+    for the final.
     """
 
     pairings: list[PlannedPairing] = field(default_factory=list)
@@ -125,7 +126,10 @@ class Pairer:
         return PairingStep(changed=best, is_last=not best)
 
     def _next_swiss_step(self) -> PairingStep:
-        """Pair the next Swiss round, or first the make-up pairings of teams that missed a round."""
+        """Pair the next Swiss round.
+
+        If teams have missed an earlier round, return their make-up pairings first.
+        """
         teams = {entry.pk for entry in self.teams}
         jobs = [job for job in self.jobs if job[2] in teams]
         byes = [(number, one.pk, swiss.BYE, False) for one in self.teams for number, _ in one.byes]
@@ -175,7 +179,8 @@ class Pairer:
                 behind[:] = [one for one in behind if one not in (key, other)]
 
     def _points(self, before: int, active: dict[int, Entry]) -> dict[int, int]:
-        """Return a dict from entry ID to points before round `before`, best entry first.
+        """Return a dict from each entrant's ID to its points before the round numbered `before`,
+        best entrant first.
 
         Ties are broken by rating and then at random.
         """

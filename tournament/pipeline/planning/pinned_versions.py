@@ -14,9 +14,10 @@ from tournament.pipeline.submissions.checks import WITHOUT_NUMPY
 
 @dataclass(frozen=True)
 class Pins:
-    """The pinned versions, named like the `Tournament` fields that store them.
+    """The runtime image and versions that a tournament fixes at its start.
 
-    `image` and `wasmtime` are empty unless the tournament uses the `wasm` backend.
+    The attributes are named like the `Tournament` fields that store them. `image` and `wasmtime`
+    are empty unless the tournament uses the `wasm` backend.
     """
 
     image: str = ""

@@ -46,10 +46,15 @@ PLANNED_FIELDS = ("state", "all_ready", "rules", "limits", "backend", "layouts",
             "submissions_close_at", "start_asked_at", "secret", "system", "group_size",
             "finalists", "baselines")  # fmt: skip
 MAX_ATTEMPTS = 5
-"""Maximum number of times that a start is planned while new submissions keep being stored."""
+"""Maximum number of attempts to start a tournament.
+
+A concurrently stored submission forces a new attempt.
+"""
 SUPERSEDED = "This extension had no effect, because the tournament's deadline was later."
 AUTO_START_TIMEOUT = timedelta(hours=1)
-"""Maximum time that an automatic start waits for checks, or for a runtime image to be built."""
+"""Maximum time that an automatic start waits for upload checks, or for a runtime image
+to be built.
+"""
 
 
 def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True) -> Tournament:
@@ -66,7 +71,7 @@ def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True)
 
 
 class _OutdatedPlan(Exception):
-    """An on-time submission was stored after the plan was made."""
+    """An on-time submission was stored after the tournament's entrants had been determined."""
 
 
 def _start(
@@ -133,7 +138,9 @@ def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> N
 
 
 def ready_to_start() -> list[Tournament]:
-    """Return the starting tournaments that have finished waiting for checks, oldest first."""
+    """Return the starting tournaments that have finished waiting for upload checks,
+    oldest first.
+    """
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
     return [
         tournament
@@ -158,7 +165,7 @@ def _is_within_timeout(tournament: Tournament) -> bool:
 
 
 def start_ready_tournaments() -> None:
-    """Start every tournament that has finished waiting for checks.
+    """Start every tournament that has finished waiting for upload checks.
 
     Safe to call at any time, even from several processes at once. A tournament that cannot start
     reverts to a draft, and the reason is logged. A scheduled tournament with too few teams is
@@ -195,7 +202,9 @@ def _abandon_start(tournament: Tournament, why: str) -> None:
 
 
 def has_pending_start() -> bool:
-    """Return True if a tournament is waiting for checks and will start without manual action."""
+    """Return True if a tournament is waiting for upload checks and will start without manual
+    action.
+    """
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
     return any(
         tournament.starts_itself or not any(map(has_check_error, awaited_agents(tournament)))
@@ -246,13 +255,19 @@ def _commit_start(
 
 
 def _close_superseded_extensions(tournament: Tournament) -> None:
-    """Close extensions that end before the common deadline and would enter older submissions."""
+    """Close the deadline extensions that end before the tournament's general deadline.
+
+    Otherwise such an extension would replace the team's submission with an older one.
+    """
     earlier = tournament.extensions.filter(until__lt=deadlines.common_deadline(tournament))
     earlier.update(outcome=SUPERSEDED)
 
 
 def _lock_if_unchanged(tournament: Tournament) -> Tournament:
-    """Lock and return the tournament's row. Raise ConcurrentChange if it changed since planning."""
+    """Lock and return the tournament's row.
+
+    Raise ConcurrentChange if the tournament has changed since its start was planned.
+    """
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if any(getattr(row, name) != getattr(tournament, name) for name in PLANNED_FIELDS):
         raise ConcurrentChange
@@ -267,7 +282,9 @@ def _skipped_submission_message(entrant: Entrant) -> str:
 def _create_entries(
     tournament: Tournament, agents: list[Agent], groups: dict[int, int]
 ) -> list[Entry]:
-    """Create one entry per submission, and return the entries ordered by entry number."""
+    """Create one tournament `Entry` row per submission, and return the rows ordered by their
+    `number`.
+    """
     Entry.objects.bulk_create(
         Entry(
             tournament=tournament,

@@ -23,7 +23,9 @@ from tournament.pipeline.submissions.checks import HAD_NUMPY
 
 @dataclass(frozen=True)
 class Plan:
-    """The entrants, size and cost of a tournament if it started now, without waiting for checks."""
+    """The entrants, size and cost of a tournament if it started now, without waiting for upload
+    checks.
+    """
 
     places: list[Entrant]
     schedule: Schedule
@@ -53,7 +55,9 @@ class Plan:
 
     @property
     def native_only(self) -> int:
-        """The number of teams whose newest submission is skipped as it only runs natively."""
+        """The number of teams whose newest submission is skipped because it cannot run in the
+        WebAssembly sandbox.
+        """
         return sum(entrant.reason == NotPlayingReason.NATIVE for entrant in self.places)
 
     @property
@@ -66,13 +70,17 @@ class Plan:
 
     @property
     def problem(self) -> str:
-        """The reason why the tournament cannot start even if all pending checks pass, or ""."""
+        """The reason why the tournament cannot start even if all pending upload checks
+        pass, or "".
+        """
         newcomers = [entrant for entrant in self.awaited if entrant.agent is None]
         return self._problem_with(self.entering + newcomers)
 
     @property
     def problem_now(self) -> str:
-        """The reason why the tournament cannot start without waiting for pending checks, or ""."""
+        """The reason why the tournament cannot start without waiting for pending upload checks, or
+        "".
+        """
         return self._problem_with(self.entering)
 
     def _problem_with(self, places: list[Entrant]) -> str:
@@ -110,7 +118,7 @@ def _backend_problem(tournament: Tournament) -> str:
 def _numpy_problem(tournament: Tournament, places: list[Entrant]) -> str:
     """Return an error message if a submission needs numpy and numpy is unavailable, or else "".
 
-    In the error case, also request a build of the numpy image.
+    In the error case, also request a build of the runtime image that includes numpy.
     """
     if tournament.backend != Backend.WASM or not missing_numpy():
         return ""

@@ -35,11 +35,20 @@ from . import trials
 
 KIND = "checks"
 HAD_NUMPY = "had_numpy"
-"""Report key that is true if the submission imports numpy and numpy was available."""
+"""Key in the check's report.
+
+Its value is true if the submission imports numpy and numpy was available.
+"""
 WITHOUT_NUMPY = "without_numpy"
-"""Report key that is true if the submission does not use numpy, even where numpy is available."""
+"""Key in the check's report.
+
+Its value is true if the submission does not use numpy, even where numpy is available.
+"""
 WAITS_FOR_NUMPY = "waits_for_numpy"
-"""Report key for the current step of the numpy image build that the check is waiting for."""
+"""Key in the check's report.
+
+Its value is the current step of the numpy runtime image build that the check is waiting for.
+"""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
 
 log = logging.getLogger(__name__)
@@ -85,7 +94,11 @@ def run_check(check: Check) -> None:
 def _run_engine_check(
     archive: TeamArchive, agent: Agent, on_step: Callable[[Report], None]
 ) -> Report:
-    """Run the engine's check and return its report, using a remote lab machine if one is free."""
+    """Run the game engine's check of a submission and return the report.
+
+    The check runs on a remote worker machine (see `lab_workers`) if one is free, and otherwise
+    locally.
+    """
     image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
     layouts = upcoming_layouts(agent.team.course_id)
     if image is not None and not offers_native():
@@ -149,9 +162,10 @@ def _save_progress(check: Check, report: dict[str, Any]) -> None:
 
 
 def _storable_report(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
-    """Return the report for storage, without the replay and with database-safe text.
+    """Return the check's report for storage, without the replay and with database-safe text.
 
-    `notes` contains the report fields known before the check ran. Their warnings are listed first.
+    `notes` contains the report fields that were known before the check ran. Warnings from `notes`
+    are listed first.
     """
     cleaned = plain_document({key: report[key] for key in report if key != "replay"})
     return {**notes, **cleaned, "warnings": [*notes["warnings"], *cleaned.get("warnings", [])]}

@@ -1,12 +1,12 @@
 """Submissions that arrive on time but are stored only after the tournament has started.
 
-A start cannot wait for these: a proxy may still be buffering the upload, or another web process
-may be reading it. The transaction that stores the submission therefore checks whether it missed a
-start. If it did, the team gets an extension that ends at the deadline, and `extensions.settle`
-enters the submission after its check.
+A start cannot wait for such a submission, because a proxy may still be buffering the upload or
+another web process may be reading it. The transaction that stores the submission therefore checks
+whether it missed a start. If it did, the team gets an extension that ends at the deadline, and
+`extensions.settle` enters the submission after its check.
 
-Both sides lock the tournament. If the submission gets the lock first, the start notices through
-`stored_count` that its plan is out of date.
+The start and the submission both lock the tournament. If the submission gets the lock first, the
+start notices through `stored_count` that its plan is out of date.
 """
 
 from __future__ import annotations
@@ -33,7 +33,9 @@ REASON = "Submitted on time; the server was still receiving it at the start."
 
 
 def stored_count(course: int, until: datetime, *, team: int | None = None) -> int:
-    """Count the uploads and choices of active submission that arrived by `until`."""
+    """Count the uploads and changes of active submission that arrived by `until`, for a course or
+    for one team.
+    """
     owner = Q(team=team) if team else Q(team__course=course)
     uploads = Agent.objects.filter(owner, uploaded_at__lte=until)
     return uploads.count() + Choice.objects.filter(owner, chosen_at__lte=until).count()
@@ -56,7 +58,7 @@ def submitting(team: Team) -> Iterator[datetime]:
 
 
 def notify_instructors(tournament: Tournament, key: str, message: str) -> None:
-    """Send a notification that links to the tournament's extensions."""
+    """Send the instructors a notification that links to the tournament's deadline extensions."""
     path = f"tournaments/{tournament.slug}/extensions/"
     notification = Notification(f"{key}-staff", tournament.name, message, path, "Extensions")
     staff = Enrolment.objects.filter(course=tournament.course_id, role__in=TEACHING, has_left=False)
@@ -66,7 +68,12 @@ def notify_instructors(tournament: Tournament, key: str, message: str) -> None:
 
 
 def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
-    """Lock the tournaments that have not started, or that the team could submit to at `since`."""
+    """Lock and return the tournaments that a submission which the team sent at `since` could
+    affect.
+
+    These are the course's tournaments that had not started by then, and those in which the team
+    still had an extension.
+    """
     minute = deadlines.minute_of(since)
     extended = Extension.objects.filter(team=team, until__gte=minute).values("tournament")
     affected = (

@@ -51,12 +51,17 @@ def queue(*, agent: Agent) -> None:
 
 
 def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
-    """Return the waiting trials, or none while another trial or higher-priority work is active."""
+    """Return the `waiting` trials (test matches of new submissions) that may start now.
+
+    None may start while another trial or higher-priority work is active.
+    """
     return waiting.none() if higher_priority_work() or _running() else waiting
 
 
 def higher_priority_work() -> str:
-    """Return a label for any current work with priority over trials, or an empty string."""
+    """Return a label for any current work that has priority over trial matches, or an
+    empty string.
+    """
     if name := running_tournament_name():
         return f"the tournament {name}"
     others = (kind for kind in work.kinds() if kind.name != KIND)
@@ -70,13 +75,18 @@ def running_tournament_name() -> str:
 
 
 def is_superseded(agent: Agent) -> bool:
-    """Return True if the team has a newer ready submission, so this trial is not needed."""
+    """Return True if the team has a newer ready submission, so that `agent` needs no
+    trial matches.
+    """
     newer = Agent.objects.filter(team=agent.team_id, version__gt=agent.version)
     return newer.filter(state=AgentState.READY).exists()
 
 
 def run_trial(trial: Trial) -> None:
-    """Play the trial's next match, then requeue the trial or, after the last match, finish it."""
+    """Play a submission's next trial match.
+
+    Afterwards the trial is requeued, or marked as finished if that was its last match.
+    """
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trial_matches import unplayed_indices
 
@@ -129,11 +139,15 @@ def _store_match_files(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str,
 
 
 def _backend(trial: Trial) -> str:
-    """Return the backend on which the submission's check found that it can run."""
+    """Return the backend (such as `wasm`) for the trial matches, which is the first that passed the
+    submission's check.
+    """
     return str((trial.agent.check_row.report.get("plays_in") or [settings.SANDBOX])[0])
 
 
 def _running() -> list[Trial]:
-    """Return the trials that a live worker is currently playing."""
+    """Return the trials (test matches of new submissions) that a live background worker
+    is playing.
+    """
     running = Trial.objects.filter(state=work.WorkState.RUNNING).defer("report")
     return [trial for trial in running if not work.is_abandoned(trial)]

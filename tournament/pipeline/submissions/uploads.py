@@ -84,7 +84,7 @@ def check_quota(team: Team) -> None:
 
 
 def has_unfinished_check(team: Team) -> bool:
-    """Return True if the team has a check that is queued or running."""
+    """Return True if the check of one of the team's uploads is queued or running."""
     unfinished = (WorkState.QUEUED, WorkState.RUNNING)
     return Check.objects.filter(
         agent__team=team, agent__state=AgentState.CHECKING, state__in=unfinished

@@ -124,7 +124,9 @@ class SiteDatabase(Database):
         return f" {connection.ops.for_update_sql(skip_locked=skip)}"
 
     def place(self, number: int) -> None:
-        """Return None, because a workunit's files are ordered by their database IDs."""
+        """Return None instead of a position for an input file, because the site orders a workunit's
+        files by their IDs.
+        """
 
     def converter_for(self, kind: type, name: str) -> Convert:
         """Return a function that coerces any value into one that the column can store.

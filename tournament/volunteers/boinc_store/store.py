@@ -1,4 +1,6 @@
-"""The BOINC store, connected to the site's users, devices and app versions."""
+"""Storage of the BOINC project's data in the site's database, using the site's users, devices and
+app versions.
+"""
 
 from __future__ import annotations
 

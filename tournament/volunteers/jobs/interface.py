@@ -52,7 +52,11 @@ def volunteer_interface(name: str, *, workers: int, checker: Validator) -> Boinc
 
 
 def _terms(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Return each task's workunit terms, or None if only this server may or can play the task."""
+    """Return each task's scheduling options and resource limits (`Terms`), in the order of the
+    tasks.
+
+    An item is None if only this server may or can play that task.
+    """
     playable = project.playable_apps()
     return [terms if terms and terms.app_name in playable else None for terms in terms_of(tasks)]
 

@@ -91,10 +91,11 @@ def _match_content(match: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _without_hint(log: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the log with its fault hint blanked, because releases word hints differently.
+    """Return a team's match log without the hint that explains its error, because releases word
+    hints differently.
 
-    A host still cannot forge a hint, because a result that blames a team is accepted only from this
-    server or a trusted host.
+    Hosts therefore need not agree on the hint. A host still cannot forge a hint, because a result
+    that blames a team is accepted only from this server or a trusted host.
     """
     fault = log["fault"]
     return {**log, "fault": fault and {**fault, "hint": ""}}

@@ -42,7 +42,10 @@ class MatchJudge:
 
 
 def wait_for_finding(check: Future[Finding]) -> Finding:
-    """Wait for a validation and return its finding. A timeout or crash also becomes a finding."""
+    """Wait for the validation of a host's output, and return its verdict as a `Finding`.
+
+    A timeout or crash also produces a `Finding` instead of an exception.
+    """
     try:
         return check.result()
     except TimeoutError:
@@ -54,8 +57,8 @@ def wait_for_finding(check: Future[Finding]) -> Finding:
 def _specs(keys: Collection[str]) -> dict[str, Any]:
     """Return a dict from task key to job spec, omitting tasks whose job no longer exists.
 
-    The generation in a task key is ignored. A requeued job keeps its spec, so outputs computed
-    earlier are still valid.
+    The requeue counter after the "#" in a task key is ignored. A requeued job normally keeps its
+    spec, so outputs computed earlier are still valid.
     """
     job_of = {key: key.rpartition("#")[0] for key in keys}
     jobs = Job.objects.filter(key__in=set(job_of.values()))

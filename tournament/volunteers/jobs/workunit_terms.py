@@ -31,9 +31,9 @@ DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
 
 
 def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Return the workunit terms for each task, in the same order. Takes four queries.
+    """Return the scheduling options and resource limits (`Terms`) for each task, in the same order.
 
-    An item is None if only this server may compute the task.
+    An item is None if only this server may compute the task. Takes four queries.
     """
     jobs = _jobs([task.call.args[0]["job"] for task in tasks])
     members = _members(jobs.values())

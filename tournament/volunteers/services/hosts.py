@@ -90,9 +90,11 @@ def distrust(*, host: Host, reason: str, actor: Actor) -> int:
 def after_distrust(
     *, host: Host, reason: str, unconfirmed: Iterable[Workunit], actor: Actor = None
 ) -> int:
-    """Abandon a blocked host's work, requeue the jobs of `unconfirmed`, and log the event.
+    """Abandon a blocked host's work, requeue the jobs that relied on its results, and log the
+    event.
 
-    Return the number of requeued jobs.
+    `unconfirmed` lists the workunits that too few other hosts have confirmed. Return the number of
+    requeued jobs.
     """
     abandon_results(host=host.pk)
     jobs = _jobs_for_tasks({workunit.key for workunit in unconfirmed})

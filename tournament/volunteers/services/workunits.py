@@ -48,7 +48,7 @@ def reissue(*, workunit: Workunit, actor: User) -> int:
     """
     store = DjangoStore()
 
-    def give_up() -> int:
+    def abandon() -> int:
         row = _lock_unfinished(store, workunit)
         given_up = abandon_results(workunit=row.id)
         abandoned = f"{given_up} unfinished result{pluralize(given_up)}"
@@ -56,7 +56,7 @@ def reissue(*, workunit: Workunit, actor: User) -> int:
         record(action="reissue", sentence=message, actor=actor, workunit=workunit)
         return given_up
 
-    return store.atomically(give_up)
+    return store.atomically(abandon)
 
 
 def cancel_orphaned_workunits() -> int:
