@@ -95,10 +95,12 @@ def _count_teams(places: list[Entrant]) -> tuple[int, int]:
 
 def plan_of(tournament: Tournament) -> Plan:
     """Build the plan for starting the tournament now, using a fixed number of queries."""
-    places = entrants_of(tournament)
-    jobs = tournament.schedule.jobs(*_count_teams([entrant for entrant in places if entrant.agent]))
+    entrants = entrants_of(tournament)
+    jobs = tournament.schedule.jobs(
+        *_count_teams([entrant for entrant in entrants if entrant.agent])
+    )
     return Plan(
-        places=places,
+        places=entrants,
         schedule=tournament.schedule,
         estimate=estimate_duration(jobs=jobs, length=tournament.length),
         worst_case=WorstCase.of(
@@ -106,7 +108,7 @@ def plan_of(tournament: Tournament) -> Plan:
             length=tournament.length,
             limits={**TimeLimits().document(), **tournament.limits},
         ),
-        backend_problem=_backend_problem(tournament) or _numpy_problem(tournament, places),
+        backend_problem=_backend_problem(tournament) or _numpy_problem(tournament, entrants),
     )
 
 
