@@ -1,10 +1,11 @@
-"""The automatic check of an uploaded team: load it, play a few moves, then two short matches.
+"""The automatic check of an uploaded team, which loads the team and plays a few moves and two short
+matches.
 
-The check uses the time limits of a real match, measured by the backend, so it never rejects a team
-that could play. A first verdict is reported within five seconds of wall-clock time, whatever the
-agent does. If the team needs longer to start, that verdict is "undecided" and the check continues.
-The team then plays against itself and against the baseline team. Each match is cut off after 100
-moves or 20 seconds.
+The check uses the time limits of a real match, as measured by the backend that runs the agents. It
+therefore never rejects a team that could play. A first verdict is reported within five seconds of
+wall-clock time, whatever the agent does. If the team needs longer to start, that verdict is
+"undecided" and the check continues. The team then plays against itself and against the baseline
+team. Each match is cut off after 100 moves or 20 seconds.
 
 Running out of wall-clock time shortens the check but never rejects a team. A team is also not
 rejected for a fault at the end of a match that was cut off, or for a fault on only some of the
@@ -63,12 +64,14 @@ MATCH_SECONDS = 20.0
 CHECK_SECONDS = 120.0
 """Maximum wall-clock seconds for both short matches together, counted from the "ready" verdict."""
 UNDECIDED_SECONDS = 1800.0
-"""Maximum wall-clock seconds to finish the first moves on a busy machine.
+"""Maximum wall-clock seconds for the check to load a team and play its first moves.
 
-A slow team exceeds its own time limits before this.
+Only a busy machine reaches this limit, because a slow team exceeds its own time limits first.
 """
 HEARTBEAT_SECONDS = 30.0
-"""Maximum seconds between two calls of `on_step`, even if the report has not changed."""
+"""Maximum seconds between two calls of the `on_step` callback, even if the check report has not
+changed.
+"""
 MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
 LENGTH = 1200
@@ -203,7 +206,9 @@ class _Supervisor:
 
 
 class _Check:
-    """Runs the steps of a check and records their results in the report."""
+    """Runs the steps of an upload check (loading, first moves, two short matches) and records their
+    results in the report.
+    """
 
     def __init__(
         self,
@@ -254,8 +259,10 @@ class _Check:
     def _try_layouts(self) -> TimeUsage:
         """Run the check on one layout after another until the team passes.
 
-        If the team fails on every layout, the report shows the failure on the first layout. Returns
-        the team's time usage in the last step that was played on the reported layout.
+        Stop early if the fault cannot depend on the layout, or once the failed attempts exceed
+        `MAX_FAILING_SECONDS`. If the team never passes, the report shows the failure on the first
+        layout. Return the team's time usage in the last step that was played on the reported
+        layout.
         """
         failures: list[tuple[Report, TimeUsage]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
@@ -276,7 +283,7 @@ class _Check:
         return failures[0][1]
 
     def _all_steps(self, layout: Layout) -> TimeUsage:
-        """Run all steps on one layout, stopping at the first fault.
+        """Run all steps of the check on one layout, stopping at the first fault.
 
         Return the team's time usage in the last step.
         """
@@ -342,10 +349,11 @@ class _Check:
         return account
 
     def _full_match(self, contestants: Contestants, layout: Layout) -> MatchRecord | None:
-        """Play a full-length match, and return its record only if the team fails in `final`.
+        """Play a full-length match, and return its record only if the team fails in `final`, the
+        agent method that is called at the end of a match.
 
         This confirms a failure in `final` that was seen after a shortened match. Other faults that
-        appear late in a match are reported by the trial matches.
+        appear late in a match are reported by the full-length trial matches that follow the check.
         """
         record = self._play(contestants, layout, lambda moves: self.stopped.is_set())
         fault = record.logs[Side.RED]["fault"]
@@ -405,7 +413,11 @@ class _Steps:
         self._report.step(self.current, "running")
 
     def reached(self, call: str, account: TimeUsage) -> None:
-        """Pass the current step and start the next, once the team has completed `call`."""
+        """Mark the check's current step as passed, and start the next step.
+
+        `call` is the call that the team has just completed, "load" or "create". `account` is the
+        team's time usage so far.
+        """
         self.account = account
         self.passed()
         self.current = {"load": "create_team", "create": "moves"}[call]
@@ -415,7 +427,7 @@ class _Steps:
         self._report.step(self.current, "passed", self.seconds(), detail=detail)
 
     def seconds(self) -> float:
-        """Return the seconds that the team has spent in the current step."""
+        """Return the seconds that the team has spent in the current step of the check."""
         return sum(self.account.calls.get(call, 0.0) for call in self._CALLS[self.current])
 
 

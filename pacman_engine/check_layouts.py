@@ -12,7 +12,9 @@ from pacman_engine.layout import DEFAULT_LAYOUT, Layout, load_layout
 from pacman_engine.teams.interface import TeamFault
 
 OPEN_FIELD = "an open field"
-"""Name of the last layout tried, which has no inner walls and is used in no tournament."""
+"""Name of the last-resort layout for upload checks, which has no inner walls and is used in no
+tournament.
+"""
 _MAX_GIVEN_LAYOUTS = 5
 _FALLBACK_LAYOUTS = (DEFAULT_LAYOUT, "glowworm", "citadel")  # usual size, smallest, largest
 _LAYOUT_INDEPENDENT_KINDS = frozenset(

@@ -17,17 +17,18 @@ Report = dict[str, Any]
 
 
 class Reporter:
-    """Builds a check report, and passes a copy to `changed` after every visible change.
+    """Builds the report of an upload check, and passes a copy to the `changed` callback after every
+    change that users should see.
 
     The report does not change after `close`. Its main fields are:
 
     - `verdict`: None at first, "undecided" if the first moves take too long, then "ready" or
       "rejected".
     - `main`: the team's main file.
-    - `board`: the name of the layout on which the steps were played.
+    - `board`: the name of the layout on which the check was played.
     - `lacks`: the modules that the team needs and the sandbox does not have.
-    - `layout_fault`: the fault on the first layout, for a ready team that failed on every real
-      layout tried and passed only on the open field.
+    - `layout_fault`: the fault on the first layout. It is set if the team failed on every real
+      layout tried and passed only on a layout without inner walls.
     """
 
     def __init__(self, backend: str, changed: Callable[[Report], None], main: str = "") -> None:
@@ -48,7 +49,10 @@ class Reporter:
         }
 
     def restart(self, backend: str, board: str, warnings: list[str]) -> None:
-        """Reset all steps for an attempt with this backend and layout, keeping `warnings`."""
+        """Reset the report for a new attempt at the check with this backend and layout (`board`).
+
+        The report's warnings are replaced by `warnings`.
+        """
         self.write(
             **{**_initial_results(), "backend": backend, "board": board, "warnings": warnings}
         )
@@ -58,21 +62,27 @@ class Reporter:
         self.write(**{field: earlier[field] for field in ("warnings", *_initial_results())})
 
     def write(self, **fields: Any) -> None:
-        """Update fields of the report and notify the listener."""
+        """Update fields of the report, and pass a copy to the `changed` callback."""
         with self._lock:
             if self._open:
                 self._report.update(fields)
         self._notify()
 
     def undecided(self) -> None:
-        """Set the verdict to "undecided" if there is no verdict yet. Always notify the listener."""
+        """Set the verdict to "undecided" if there is no verdict yet.
+
+        The `changed` callback is called in either case.
+        """
         with self._lock:
             if self._open and self._report["verdict"] is None:
                 self._report["verdict"] = "undecided"
         self._notify()
 
     def step(self, name: str, state: str, seconds: float | None = None, **more: Any) -> None:
-        """Update one step and notify the listener. `more` may contain `detail` and `score`."""
+        """Update one step of the check in the report, and call the `changed` callback.
+
+        `more` may contain `detail` and `score`.
+        """
         with self._lock:
             if self._open:
                 step = self._step(name)
@@ -82,20 +92,24 @@ class Reporter:
         self._notify()
 
     def store_output(self, log: LogDoc) -> None:
-        """Store the team's stdout and stderr without notifying the listener."""
+        """Store the team's stdout and stderr in the report, without calling the
+        `changed` callback.
+        """
         with self._lock:
             if self._open:
                 self._report.update(stdout=log["stdout"], stderr=readable_stderr(log["stderr"]))
 
     def warn(self, message: str) -> None:
-        """Add a warning unless it is a duplicate. The listener sees it with the next change."""
+        """Add a warning to the report unless it is a duplicate, without calling the `changed`
+        callback.
+        """
         with self._lock:
             warnings = self._report["warnings"]
             if self._open and message not in warnings and len(warnings) < MAX_WARNINGS:
                 warnings.append(message)
 
     def skip_remaining_steps(self, detail: str = "") -> None:
-        """Mark all waiting and running steps as skipped."""
+        """Mark all steps of the check that are waiting or running as skipped."""
         with self._lock:
             for step in self._report["steps"] if self._open else ():
                 if step["state"] in ("waiting", "running"):

@@ -77,9 +77,9 @@ def time_limit_warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Ite
 
 
 def slow_moves_warning(moves: list[int], step: str, limits: TimeLimits) -> str:
-    """Return a message that lists the moves of a check step that got a time warning.
+    """Return a message that lists the slow moves from one step of an upload check.
 
-    `moves` must not be empty.
+    `moves` are the moves that got a time warning, and must not be empty.
     """
     first = ", ".join(str(move) for move in moves[:_MAX_LISTED_MOVES]) + (
         ", …" if moves[_MAX_LISTED_MOVES:] else ""

@@ -19,8 +19,10 @@ from pacman_engine.sprt import MIN_DIFFERENCE, SCORES, Verdict, estimate, verdic
 
 MAX_PAIRS = 400
 TYPICAL_MATCHES = 120
-"""Typical number of matches needed to detect the smallest meaningful difference, as measured by
-`benchmarks ratings`.
+"""Typical number of matches needed to detect the smallest meaningful difference between two team
+versions.
+
+The number was measured with `benchmarks ratings`.
 """
 OPPONENTS = ("baseline", "tactician")
 _MIN_REPEATS_TO_STOP = 12
@@ -50,13 +52,16 @@ class Plan:
 
     def __getitem__(self, number: int) -> Setup:
         turn, side = divmod(number, 2)
-        # Opponent and layout both change on each turn, yet every opponent gets every layout.
+        # Opponent and layout both change after every two entries, yet every opponent gets every
+        # layout.
         board = (turn + turn // lcm(self.opponents, self.boards)) % self.boards
         return Setup(turn % self.opponents, board, list(Side)[side], f"{self.seed}-{turn + 1}")
 
     @property
     def cycle(self) -> int:
-        """The number of entries that covers every combination of opponent, layout and side."""
+        """The number of schedule entries needed to cover every combination of opponent, layout and
+        side.
+        """
         return 2 * self.opponents * self.boards
 
 
@@ -79,13 +84,15 @@ class Result(NamedTuple):
 
 
 Pair = tuple[Result, Result]
-"""The results of the old version and the new version, in that order."""
+"""The results of a team's old and new versions under the same match conditions, in that order."""
 
 
 class Comparison:
-    """Accumulates pairs of match results and decides which version is stronger.
+    """Accumulates match results for a team's old and new versions, and decides which version is
+    stronger.
 
-    Add the pairs in the order of the plan. Adding them as they finish would favour short matches.
+    Add the pairs of results in the order of `plan`. Adding them as they finish would favour short
+    matches.
     """
 
     def __init__(
@@ -106,7 +113,7 @@ class Comparison:
             self.add(pair)
 
     def add(self, pair: Pair) -> None:
-        """Add the next pair of results.
+        """Add the old and new versions' results for the next match in the plan.
 
         A pair that repeats an earlier pair move for move is not counted.
         """
@@ -198,8 +205,10 @@ class Comparison:
             )
 
     def _plot(self) -> dict[str, Any]:
-        """Return SVG points for the confidence band and the mean score, in a 100 x 100 box with
-        100% at the top.
+        """Return SVG points that plot the mean score and its confidence band as more matches are
+        played.
+
+        The points are in a 100 x 100 box, with a score of 100% at the top.
         """
         axis = max(len(self.pairs), 1 if self.is_over else _MIN_AXIS_PAIRS)
 

@@ -41,8 +41,9 @@ class ConformError(ValueError):
 
 @dataclass
 class Report:
-    """The result for one recording: its mismatches, and in `moves` the number of moves played or
-    values compared.
+    """The result of comparing this engine with one recording of an original engine.
+
+    `moves` is the number of moves played or values compared.
     """
 
     path: Path
@@ -63,7 +64,10 @@ def _short(value: object) -> str:
 
 
 def conform(path: Path) -> Report:
-    """Compare the engine with one recording. Raises `ConformError` if the file is invalid."""
+    """Compare this engine with one recording of an original Pacman engine.
+
+    Raises `ConformError` if the file is invalid.
+    """
     report = Report(path)
     documents = list(_read(path))
     first = documents[0] if documents else {}
@@ -160,8 +164,9 @@ def _compare_move(report: Report, where: str, old: State, new: State, move: Docu
 def _compare_observations(
     report: Report, where: str, state: State, number: int, observations: Document
 ) -> None:
-    """Compare the agents' observations with the recording, seeding the noise with
-    `4 * number + agent` as the recording did.
+    """Compare the agents' observations with those in the recording.
+
+    The distance noise is seeded with `4 * number + agent`, as it was when the recording was made.
     """
     for key, recorded in observations.items():
         agent = int(key)

@@ -1,4 +1,4 @@
-"""Parser for the debug drawings that agents produce through `agent_api.drawing`.
+"""Parser for the debug drawings that agents produce through `agent_api.debug_draw`.
 
 The text comes from the agent's sandbox, so it is untrusted and may be malformed.
 """
@@ -33,7 +33,8 @@ class Drawing:
 
 
 def normalise_drawing(text: str) -> str:
-    """Return an equivalent drawing text in which each cell appears only once.
+    """Return a shorter, equivalent form of an agent's drawing commands, in which each cell appears
+    only once.
 
     Invalid commands are dropped.
     """

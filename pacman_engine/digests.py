@@ -1,4 +1,7 @@
-"""The two hashes of a match: the digest of its moves and result, and the evidence digest."""
+"""The two hashes of a match.
+
+One covers its moves and result, and the evidence digest also covers how the match was computed.
+"""
 
 from __future__ import annotations
 

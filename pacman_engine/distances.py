@@ -66,7 +66,7 @@ class MazeDistances(dict[Cell, Row]):
         return row
 
     def _by_neighbours(self, cell: Cell) -> int | None:
-        """Derive a cell's packed distances from those of its neighbours.
+        """Derive a cell's distances from those of its neighbours, packed into one large integer.
 
         Returns None unless every neighbour has been searched and can reach all cells.
         """
@@ -79,9 +79,9 @@ class MazeDistances(dict[Cell, Row]):
         return reduce(self._least, lanes) + self._free - 2 * self._one[cell]
 
     def _least(self, one: int, other: int) -> int:
-        """Return the lane-by-lane minimum of two packed integers.
+        """Return the element-wise minimum of two distance arrays, each packed into one integer.
 
-        The highest bit of every lane must be 0.
+        The highest bit of every element (lane) must be 0.
         """
         high = 8 * self._size - 1
         borrows = ((one | self._free << high) - other) & (self._free << high)
@@ -91,7 +91,8 @@ class MazeDistances(dict[Cell, Row]):
     def _search(self, start: int) -> tuple[int, int]:
         """Run a breadth-first search from `start`.
 
-        Return the packed distances and the mask of unreached cells.
+        Return the distances to all cells, packed into one integer, and a bit mask of the unreached
+        cells.
         """
         up, side = 8 * self._size, 8 * self._size * self._stride
         frontier, unseen, total = start, self._free ^ start, 0
@@ -106,13 +107,15 @@ class MazeDistances(dict[Cell, Row]):
         return self._search_wider(start)
 
     def _search_wider(self, start: int) -> tuple[int, int]:
-        """Repeat the search with two-byte lanes, because a distance did not fit in one byte."""
+        """Repeat the search with two bytes per cell, because a distance did not fit in one byte."""
         cell = next(cell for cell, one in self._one.items() if one == start)
         self._use_lanes_of(2)
         return self._search(self._one[cell])
 
     def _read(self, lanes: int) -> tuple[int, ...]:
-        """Unpack the distances of the floor cells, in the order of `self.floor`."""
+        """Unpack the integer `lanes` into one distance per floor cell, in the order of
+        `self.floor`.
+        """
         values: bytes | array[int] = lanes.to_bytes(self._lanes * self._size, "little")
         if self._size == 2:
             values = array("H", values)
@@ -121,7 +124,7 @@ class MazeDistances(dict[Cell, Row]):
         return self._pick(values)
 
     def complete(self) -> MazeDistances:
-        """Compute all missing rows and return `self`."""
+        """Compute all missing rows of the distance table and return `self`."""
         for cell in sorted(self.floor, key=lambda cell: sum(cell) % 2):
             self[cell]
         return self

@@ -49,7 +49,7 @@ def build_evidence(
     limits: TimeLimits,
     fuel: FuelDoc | None,
 ) -> Evidence:
-    """Return the evidence for a match.
+    """Return the `evidence` section of a replay, with the data needed to re-run the match.
 
     `pinned` is a result of `pinned_runtime.runtime_of`. `archives` and `options` each list red
     first, then blue.

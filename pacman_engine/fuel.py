@@ -29,11 +29,15 @@ FUEL_SCHEMA = {
     "red": _TEAM_USAGE_SCHEMA,
     "blue": _TEAM_USAGE_SCHEMA,
 }
-"""The schema of a fuel record."""
+"""The schema of a fuel record, which lists the WebAssembly instructions that the teams used in a
+match.
+"""
 
 
 def fuel_to_seconds(fuel: int) -> float:
-    """Convert an amount of fuel to reference seconds."""
+    """Convert fuel (a WebAssembly instruction count) to reference seconds, which approximate the
+    run time on a typical machine.
+    """
     return fuel / FUEL_PER_SECOND
 
 
@@ -71,7 +75,10 @@ def _team_usage(
 
 
 class FuelRecorder:
-    """Builds a match's fuel record from each team's `fuel` before and after every call."""
+    """Builds the record of the fuel (WebAssembly instructions) used in a match.
+
+    The referee passes in a team's fuel counter from before and after every call to that team.
+    """
 
     def __init__(self) -> None:
         self._startup = [0] * AGENTS
@@ -87,7 +94,11 @@ class FuelRecorder:
         self._moves.append(self._used(before, after))
 
     def register_team(self, fuel: int | None) -> None:
-        """Register a newly started team. If its `fuel` is None, the match gets no fuel record."""
+        """Register a newly started team, given its fuel counter.
+
+        If `fuel` is None, the team's instructions are not counted and the match gets no fuel
+        record.
+        """
         self._counted &= fuel is not None
 
     def _used(self, before: int | None, after: int | None) -> int:

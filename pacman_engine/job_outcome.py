@@ -44,7 +44,9 @@ def job_outcome(matches: Sequence[MatchDoc]) -> JobOutcome:
 
 
 def representative(matches: Sequence[MatchDoc], outcome: Mapping[str, Any]) -> int:
-    """Return the number of the match to show for a job, which has the same winner as the job.
+    """Return the number of the match that represents a job.
+
+    That match has the same winner as the job.
 
     Completed matches are preferred to forfeits, then larger score differences, then earlier
     matches.

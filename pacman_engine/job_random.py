@@ -1,7 +1,7 @@
 """The random choices of a job (layouts, sides, seeds), derived from the tournament's secret.
 
-Each choice is an HMAC of its purpose, keyed with the secret. Nobody can play a match in advance,
-and anybody can verify the choices once the secret is published.
+Each choice is derived from an HMAC of a label for that choice, keyed with the secret. Nobody can
+play a match in advance, and anybody can verify the choices once the secret is published.
 """
 
 from __future__ import annotations

@@ -122,7 +122,9 @@ class Layout:
         return bits
 
     def bit(self, x: int, y: int) -> int:
-        """Return the bitboard that contains only the cell (x, y)."""
+        """Return a bitboard (an integer with one bit per cell) that contains only the
+        cell (x, y).
+        """
         return 1 << (x * self.height + y)
 
     def cell(self, number: int) -> Cell:
@@ -130,7 +132,9 @@ class Layout:
         return divmod(number, self.height)
 
     def cells(self, bits: int) -> list[Cell]:
-        """Return the cells of a bitboard, sorted by x and then by y."""
+        """Return the cells in a bitboard (an integer with one bit per cell), sorted by x and then
+        by y.
+        """
         cells = numbered_cells(self.width, self.height)
         return [cells[number] for number in bit_numbers(bits)]
 
@@ -144,8 +148,9 @@ class Layout:
 
     @cached_property
     def legal(self) -> list[tuple[str, ...]]:
-        """The legal actions in each cell, indexed by bit number and ordered North, South, East,
-        West, Stop.
+        """The legal actions in each cell, in the order North, South, East, West, Stop.
+
+        The entry for cell (x, y) is at index `x * height + y`.
         """
         size, height = self.width * self.height, self.height
         bottom = sum(1 << x * height for x in range(self.width))
@@ -167,12 +172,10 @@ class Layout:
 
 @lru_cache(maxsize=64)
 def numbered_cells(width: int, height: int) -> list[Cell]:
-    """Return all cells of a layout of this size, indexed by bit number.
+    """Return all cells of a layout of this size, with cell (x, y) at index `x * height + y`.
 
-    Do not modify the cached list.
-
-    All callers share the same tuple objects, which lets dictionary look-ups match by identity and
-    run faster.
+    The list is cached and must not be modified. All callers share the same tuple objects, which
+    lets dictionary look-ups match by identity and run faster.
     """
     return [divmod(number, height) for number in range(width * height)]
 

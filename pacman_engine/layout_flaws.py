@@ -49,7 +49,7 @@ def _halves_without_food(layout: Layout) -> Iterator[str]:
 
 
 def _enclosed_starts(layout: Layout) -> Iterator[str]:
-    """Yield a message for each team with a start that has no path to the opponent's food."""
+    """Yield a message for each team that has a start cell with no path to the opponent's food."""
     for side, dots in enumerate(reversed(_food_by_half(layout))):
         starts = range(side, len(layout.starts), 2)
         shut = [i for i in starts if not dots & _reachable_cells(layout, layout.starts[i])]

@@ -97,8 +97,9 @@ def _carve(rng: _MazeRandom, columns: int, rows: int) -> Grid:
 
 
 def _build_front(rng: _MazeRandom, half: Grid) -> None:
-    """Build a wall along the centre line, leaving two or four gaps that line up with the gaps of
-    the rotated half.
+    """Build a wall along the maze's centre line, leaving two or four gaps.
+
+    The gaps line up with those of the right half, which is this half rotated by 180 degrees.
     """
     rows = len(half)
     upper = list(range(1, rows // 2))
@@ -140,7 +141,10 @@ def _is_wider_than_tall(rng: _MazeRandom, room: tuple[int, int, int, int]) -> bo
 
 
 def _wall_positions(half: Grid, room: tuple[int, int, int, int], vertical: bool) -> list[int]:
-    """Return the columns or rows where a new wall leaves two corridors and blocks no gap."""
+    """Return the columns or rows at which a new wall may divide `room`.
+
+    The wall must leave a corridor on each side and must not block a gap in an existing wall.
+    """
     top, left, bottom, right = room
     if vertical:
         return [
@@ -199,9 +203,10 @@ def _opens(half: Grid, wall: Spot, spot: Spot) -> bool:
 
 
 def _open_front(rng: _MazeRandom, half: Grid) -> None:
-    """Ensure that at least two passages connect the halves.
+    """Ensure that at least two passages connect the halves of the maze.
 
-    A row is a passage only if its rotated counterpart is open too.
+    The right half is the left half rotated, so a passage needs a gap both in its row and in the
+    vertically mirrored row.
     """
     rows = list(range(1, len(half) - 1))
     open_rows = [r for r in rows if half[r][-1] != WALL and half[-1 - r][-1] != WALL]

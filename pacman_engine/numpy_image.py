@@ -35,22 +35,25 @@ __all__ = [
 ]
 
 Standing = BuildStatus
-"""The released name of `BuildStatus`."""
+"""Alias of `BuildStatus`, kept for backward compatibility."""
 
 BUILD_NICENESS = 5
-"""Added to the niceness of the build process.
+"""Amount added to the niceness of the process that builds the numpy runtime image.
 
-The value is moderate because uploads wait for the build, even on a busy server.
+The value is moderate so that the build makes progress even on a busy server, because uploads wait
+for it.
 """
 
 
 def newest_image(
     progress: Progress | None = None, *, build: bool = True, numpy: bool = True
 ) -> Image:
-    """Return the image for new matches: the numpy image if it exists, otherwise the plain image.
+    """Return the runtime image for new matches: the numpy image if it exists, otherwise the plain
+    image.
 
-    If `numpy` is false, the plain image is preferred instead. If neither image exists, the plain
-    image is built. Raises `ImageError` if that is needed but `build` is false.
+    If `numpy` is false, because the agents do not need it, the plain image is preferred instead. If
+    neither image exists, the plain image is built. Raises `ImageError` if that is needed but
+    `build` is false.
     """
     plain = None if numpy else store().of_recipe(recipe().key)
     return plain or find() or current_image(progress, build=build)
@@ -85,7 +88,9 @@ def want() -> BuildStatus:
 
 
 def forget() -> None:
-    """Clear the build request and any recorded failure, so that the next request retries."""
+    """Clear the request to build the numpy image, and any recorded failure, so that the next
+    request retries.
+    """
     _shared_build().reset()
 
 

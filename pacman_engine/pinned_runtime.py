@@ -1,7 +1,8 @@
 """Finding the exact runtime that a job or replay requires.
 
 Only the `wasm` backend has a runtime. It consists of the interpreter image, identified by its
-SHA-256, and the version of wasmtime that runs the image. The result of a match depends on both.
+SHA-256, and the wasmtime version whose table of instruction costs is used. The result of a match
+depends on both.
 """
 
 from __future__ import annotations
@@ -68,11 +69,11 @@ def version_for(runtime: Mapping[str, str]) -> str:
 def image_for(
     backend: str, version: str, runtime: Mapping[str, str], given: Image | None = None
 ) -> Image | None:
-    """Return the image for a result of `runtime_of`, or None if the backend does not use an image.
+    """Return the runtime image that a match requires, or None if the backend does not use an image.
 
-    `version` is the engine version that the match requires. `given` is an image that the caller has
-    already found, and it must be the right image. Raises `RuntimeMissing` unless this machine can
-    provide exactly this runtime.
+    `runtime` is a result of `runtime_of`, and `version` is the required engine version. `given` is
+    an image that the caller has already found, and it must be the right image. Raises
+    `RuntimeMissing` unless this machine can provide exactly this runtime.
     """
     if backend != METERED_BACKEND:
         if any(runtime.values()):

@@ -36,8 +36,8 @@ from pymw_bridge.interpreter.guest_thread import in_calling_thread, in_guest_thr
 Opener = Callable[[TeamSetup], Team]
 """A function that starts a team.
 
-It may have a true `needs_guest_thread` attribute, if the team must run in the sandbox's guest
-thread.
+It may have a true `needs_guest_thread` attribute. The match then runs in a dedicated thread whose
+stack is large enough for the sandbox.
 """
 A = TypeVar("A")
 R = TypeVar("R")
@@ -128,7 +128,7 @@ def play_match(
 
 
 def _run_in_required_thread(match: _Match, play: Callable[[], None]) -> None:
-    """Call `play` in the sandbox's guest thread if a team needs one, otherwise directly."""
+    """Call `play`, in a dedicated thread with a large stack if a sandboxed team needs one."""
     needs_thread = any(
         getattr(c.open, "needs_guest_thread", False) for c in match.contestants.values()
     )
@@ -139,7 +139,9 @@ def _run_in_required_thread(match: _Match, play: Callable[[], None]) -> None:
 
 
 def _in_caller_thread(function: Callable[[A], R] | None) -> Callable[[A], R] | None:
-    """Wrap a callback so that it runs in the thread of `play_match`, not in the guest thread."""
+    """Wrap a callback so that it runs in the thread that called `play_match`, even if the match
+    runs in another thread.
+    """
     if function is None:
         return None
     callback = function

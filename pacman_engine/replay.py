@@ -340,8 +340,10 @@ def _check_end(end: End, state: State, moves: int, replay: Mapping[str, Any]) ->
 
 
 def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, Any]) -> None:
-    """Raise `ReplayError` unless the fault follows the last move, on its agent's turn and in a
-    phase that allows its kind.
+    """Raise `ReplayError` if a recorded fault could not have happened.
+
+    The fault must follow the last move and occur on its agent's turn. Its kind must be possible in
+    that phase of the match.
     """
     ended = state.over or moves == replay["length"]
     if fault.kind is FaultKind.FINAL:

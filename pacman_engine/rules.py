@@ -1,8 +1,8 @@
 """The game rules: legal actions and the effect of a move, for the two rule sets.
 
-All rules were derived from the behaviour of the original engines. `classic` reproduces the engines
-of family A, including their quirks, and `modern` those of family F. The families are described in
-`tests/data/golden/README.md`.
+All rules were derived from the behaviour of the original Pacman engines, which fall into two
+families. The `classic` rule set reproduces one family, including its quirks, and `modern`
+reproduces the other. `tests/data/golden/README.md` lists their members under the names A and F.
 """
 
 from __future__ import annotations
@@ -182,7 +182,9 @@ def _eat(state: State, agent: int) -> None:
 
 
 def _credit_food(state: State, agent: int) -> None:
-    """Give the eaten food to the first agent of the mover's team that is on the mover's cell."""
+    """Give the eaten food to the first agent of `agent`'s team that stands on the same cell as
+    `agent`.
+    """
     cell = state.agents[agent].cell
     for mate in (agent % 2, agent % 2 + 2):
         other = state.agents[mate]
@@ -281,7 +283,8 @@ def _bit_on_board(state: State, cell: Cell) -> int:
 def _tick_scared_timer(state: State, agent: int) -> None:
     """Decrement the agent's scared timer.
 
-    When it reaches 0, the position is reported as integers again.
+    When the timer reaches 0, the agent's position is reported as integers instead of floats, as in
+    the original engine.
     """
     me = state.agents[agent]
     is_float = me.is_float and me.scared != 1

@@ -25,7 +25,7 @@ from pacman_engine.teams.runners.rpc_server import action_text
 
 Loader = Callable[[], Any]
 TeamContext = Callable[[], AbstractContextManager[object]]
-"""Returns the context manager that is entered around every call into a team's code."""
+"""A function that returns the context manager to enter around every call into a team's code."""
 
 Options = Sequence[Mapping[str, Any]]
 
@@ -88,7 +88,7 @@ class SharedRngGame:
         hook: Callable[[HookedAgent, GameState], None],
         kind: FaultKind,
     ) -> None:
-        """Call `hook` on each agent in index order, stopping at the first fault."""
+        """Call the function `hook` on each agent in index order, stopping at the first fault."""
         for index, agent in enumerate(agents):
             if not self.faults:
                 self._call_agent(index, kind, partial(hook, agent, full_state(self.state)))

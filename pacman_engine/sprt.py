@@ -15,9 +15,14 @@ from math import log, log1p, sqrt
 SCORES = (0.0, 0.25, 0.5, 0.75, 1.0)
 EQUAL = 0.5
 MIN_DIFFERENCE = 0.1
-"""The smallest difference from `EQUAL` in the mean score that the test should detect."""
+"""The smallest difference in strength that the test should detect, as a deviation of the mean score
+from 1/2.
+"""
 FALSE_POSITIVE_RATE, FALSE_NEGATIVE_RATE = 0.02, 0.05
-"""The false positive and false negative rates, for each of the two directions."""
+"""The test's false positive and false negative rates.
+
+They apply separately to the verdicts "better" and "worse".
+"""
 _ACCEPT, _REJECT = (
     log((1 - FALSE_NEGATIVE_RATE) / FALSE_POSITIVE_RATE),
     log(FALSE_NEGATIVE_RATE / (1 - FALSE_POSITIVE_RATE)),
@@ -69,8 +74,8 @@ def _log_likelihood(counts: Sequence[int], mean: float) -> float:
 def estimate(counts: Sequence[int]) -> tuple[float, float]:
     """Return the mean score and the half-width of its 95% confidence interval.
 
-    The variance includes one extra pair at each extreme, so that a few identical results do not
-    give a zero-width interval.
+    The variance includes two imaginary pairs of matches, one with the lowest score and one with the
+    highest. A few identical results therefore do not give a zero-width interval.
     """
     pairs = sum(counts)
     if not pairs:

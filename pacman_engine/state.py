@@ -122,7 +122,8 @@ class State:
         return new
 
     def fresh_copy(self) -> State:
-        """Return the basis for a successor state: a copy without `over` or last-move details.
+        """Return a copy to which the next move can be applied, with `over` and the details of the
+        last move reset.
 
         The copying is inlined because every simulated move calls this method.
         """

@@ -57,9 +57,10 @@ StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
 
 
 def new_trial(layouts: Sequence[Layout] = ()) -> Document:
-    """Return a trial document in which all matches are planned but not yet played.
+    """Return the JSON document for a team's trial matches, with all matches planned but not yet
+    played.
 
-    If `layouts` is given, the team plays only on its first two layouts.
+    If `layouts` is given, only its first two layouts are used.
     """
     layout_fields = [_layout_fields(layout) for layout in layouts[: len(DEFAULT_LAYOUTS)]] or [
         {"board": b} for b in DEFAULT_LAYOUTS
@@ -190,7 +191,7 @@ class _Game:
         finally:
             self._abandoned.set()
         if not self._over.is_set():
-            if self._in_this_process:  # its folder and modules would disturb the next match
+            if self._in_this_process:  # the team's folder and modules would disturb the next match
                 thread.join()
             return None
         if self._error is not None:
@@ -220,10 +221,11 @@ class _Game:
         return sum(sum(team.account.calls.values()) for team in self._own.values())
 
     def replay(self, record: MatchRecord) -> Replay:
-        """Return the replay, with evidence for a re-run if the match was played in the sandbox.
+        """Return the match's replay, including the data needed for a re-run if it was played in the
+        sandbox.
 
-        A match that was stopped early gets no evidence, because its agents were given a different
-        length from the one recorded.
+        A match that was stopped early cannot be re-run, because its agents were given a different
+        match length from the one recorded.
         """
         if self._image is None or record.fuel is None or record.replay["length"] < LENGTH:
             return record.replay
@@ -255,7 +257,11 @@ class _Game:
         }
 
     def _fault(self, side: Side, fault: Document) -> Document:
-        """Return the fault plus `own_move_number`, the agent's move count (None outside a move)."""
+        """Return the fault with an added `own_move` key, the number of the agent's own move in
+        which it occurred.
+
+        The number starts at 1, and is None for a fault outside a move.
+        """
         return {**fault, "own_move": own_move_number(fault, self._own[side].account.calls)}
 
     def _warnings(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:

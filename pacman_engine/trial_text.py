@@ -86,9 +86,11 @@ def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str
 
 
 def own_move_number(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
-    """Return which of the agent's own moves (from 1) had the fault, or None outside a move.
+    """Return the number of the move in which a fault occurred, counting only that agent's moves
+    from 1.
 
-    `calls` contains the kinds of calls that the team had received by then.
+    Return None for a fault outside a move. `calls` contains the kinds of calls, such as "act", that
+    the team had received by then.
     """
     in_a_move = "act" in calls and fault["kind"] != FaultKind.FINAL
     return fault["move"] // AGENTS + 1 if in_a_move else None
@@ -106,7 +108,9 @@ def some_layouts_failed_warning(boards: Sequence[str], fault: Mapping[str, Any])
 
 
 def all_layouts_failed_warning(layouts: Sequence[str]) -> str:
-    """Return the warning for a team that failed on these layouts and passed on the open field."""
+    """Return the warning for a team that failed the check on `layouts` and passed only on a layout
+    without inner walls.
+    """
     return (
         f"Your team failed on every real layout that was tried: {_join_names(layouts)}. It passed "
         "only on an open field without inner walls, which no tournament uses. Unless your code "

@@ -1,9 +1,10 @@
-"""The supported engine versions: the current version, and older ones through their images.
+"""The supported engine versions: the current version, and older versions that run from their
+runtime images.
 
-Everything that agents see of a version is in its runtime images. This module holds the settings
-that apply outside the image. They must not change while anybody may still play in that version.
-Older versions run only in the sandbox, because with other backends the agents would see the current
-engine.
+A version's runtime images contain all of the engine that agents can see. This module holds each
+version's settings that apply outside the image. Those settings must not change while the version
+may still be in use. Older versions run only in the sandbox, because with other backends the agents
+would see the current engine.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 
 _LABEL_PREFIX = "pacman_engine"
 LABEL = f"{_LABEL_PREFIX} {ENGINE_VERSION}"
-"""The label embedded in runtime images built from this engine."""
+"""The label with the engine version, which is embedded in runtime images built from this engine."""
 _UNLABELLED_VERSION = "1"
 
 

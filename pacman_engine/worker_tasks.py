@@ -79,7 +79,9 @@ def check(
 
 
 def report_at(share: float) -> Report:
-    """Return a partial check report for a team that has passed this fraction of the steps."""
+    """Return a partial upload check report in which the fraction `share` of the steps is marked as
+    passed.
+    """
     passed = round(share * len(STEPS))
     states = ["passed"] * passed + ["running"] + ["waiting"] * len(STEPS)
     steps = [{"name": name, "state": state} for name, state in zip(STEPS, states, strict=False)]

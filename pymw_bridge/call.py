@@ -37,7 +37,8 @@ class Call:
     """A function call that is ready to be sent to a worker.
 
     - `label`: a readable name for the function.
-    - `content`: a `(kind, target)` pair that identifies the code to run.
+    - `content`: a `(kind, target)` pair that identifies the code to run, such as
+      `("ref", "module:name")`. The other kinds are "source", "pickle" and "script".
     - `body`: the pickled `(args, kwargs)`.
     - `files`: the data files, as `(absolute path, name in the task's directory)` pairs.
     - `modules`, `dep_funcs`: the values that were passed to `submit_task`.
@@ -57,25 +58,33 @@ class Call:
 
     @property
     def code(self) -> Code:
-        """The `(kind, target)` pair that identifies the code for a local worker process."""
+        """The code that a local worker process must run, such as `("ref", "module:name")` or
+        `("script", path)`.
+        """
         return self.content if self.shipment is None else ("source", self.shipment.bundle())
 
 
 @dataclass(frozen=True, slots=True)
 class _Target:
-    """A resolved executable. `first` holds arguments to prepend, such as a method's `self`."""
+    """A submitted function or script, resolved to the form in which it is sent to a worker.
+
+    `first` holds arguments to prepend, such as a method's `self`.
+    """
 
     label: str
     code: Code
     first: tuple[Any, ...] = ()
-    # Pickled with the arguments for code of kind "pickle". For kind "source", this is the function
-    # to call when the task runs in the master's process.
+    # If `code` is of kind "pickle", this callable is pickled with the arguments. If `code` is of
+    # kind "source", it is called when the task runs in the master's process.
     function: Any = None
     payload: Payload | None = None
 
 
 class CallFactory:
-    """Factory for a master's `Call` objects. Shipped source code is written under `directory`."""
+    """Factory for a master's `Call` objects.
+
+    Source code that is sent to workers is written under `directory`.
+    """
 
     def __init__(self, directory: Path) -> None:
         self._shipper = Shipper(directory)
@@ -91,7 +100,10 @@ class CallFactory:
         dep_funcs: Iterable[Any] = (),
         data_files: Iterable[DataFile] = (),
     ) -> Call:
-        """Build a `Call`. Raise TaskException if the executable, input or files cannot be sent."""
+        """Build a `Call` that is ready to be sent to a worker.
+
+        Raise TaskException if the executable, input or files cannot be sent.
+        """
         names, deps = _checked_module_names(modules) if modules else (), tuple(dep_funcs)
         called = executable
         if isinstance(executable, partial) and executable.func.__module__ == "__main__":

@@ -38,7 +38,10 @@ class PymwError(Exception):
 
 
 class InterfaceException(PymwError):
-    """An interface cannot be used. `param` is the message, and `details` is extra text or None."""
+    """Raised when an interface (the backend that runs a master's tasks) cannot be used.
+
+    `param` is the message, and `details` is extra text or None.
+    """
 
     def __init__(self, value: str, detail_str: str | None = None) -> None:
         self.param = value
@@ -47,7 +50,10 @@ class InterfaceException(PymwError):
 
 
 class JournalError(PymwError):
-    """A journal file cannot be used. The message explains how to fix the problem."""
+    """Raised when a journal, the file of saved task results, cannot be used.
+
+    The message explains how to fix the problem.
+    """
 
 
 class CodecError(PymwError, ValueError):
@@ -63,7 +69,9 @@ class TaskException(PymwError):
 
 
 class BadExecutable(TaskException, TypeError):
-    """The executable is a lambda, a closure or not callable, so it cannot be sent to a worker."""
+    """Raised when a submitted function cannot be sent to a worker, because it is a lambda, a
+    closure or not callable.
+    """
 
 
 class TaskError(TaskException):

@@ -25,7 +25,7 @@ __all__ = ["InProcessRunner"]
 _PACKAGE_DIRECTORY = str(Path(__file__).resolve().parent)
 # Tasks run one at a time, because the working directory is shared by the whole process.
 _run_lock = threading.Lock()
-# While a thread runs a task, `turn` is the lock that serialises any nested tasks.
+# While a thread runs a task, `_in_task.turn` is the lock that serialises any nested tasks.
 _in_task = threading.local()
 
 

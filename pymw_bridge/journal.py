@@ -40,10 +40,13 @@ class Journal(Protocol):
     """Storage for the results of finished tasks. Methods may be called from any thread."""
 
     def find(self, key: str) -> Entry | None:
-        """Return the entry with this key, or None if there is none."""
+        """Return the saved result of the task with this key, or None if there is none."""
 
     def record(self, entries: Sequence[Entry]) -> None:
-        """Store the entries durably before returning. A key's latest entry takes precedence."""
+        """Store task results durably before returning.
+
+        The latest result for a key takes precedence.
+        """
 
     def close(self) -> None:
         """Release the journal's resources."""
@@ -86,7 +89,7 @@ class FileJournal:
         return len(self._spans)
 
     def find(self, key: str) -> Entry | None:
-        """Return the entry with this key, or None if there is none."""
+        """Return the saved result of the task with this key, or None if there is none."""
         with self._lock:
             span = self._spans.get(key)
             if span is None:
@@ -98,7 +101,7 @@ class FileJournal:
             raise JournalError(f"{self.path}: the entry for {key} is damaged: {error}") from error
 
     def record(self, entries: Sequence[Entry]) -> None:
-        """Append entries with one write and one fsync."""
+        """Append task results to the file with one write and one fsync."""
         lines = [(entry.key, line) for entry in entries if (line := self._encode(entry))]
         if not lines:
             return

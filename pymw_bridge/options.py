@@ -157,7 +157,9 @@ def parse_options(parser: Any = None, args: list[str] | None = None) -> Any:
 
 
 def warn_ignored(setting: str, reason: str) -> None:
-    """Warn on stderr that a setting has no effect. Each reason is printed only once."""
+    """Warn on stderr that a setting has no effect, unless a warning with the same `reason` was
+    already printed.
+    """
     if reason not in _warned:
         _warned.add(reason)
         _warn(f"{setting} has no effect: {reason}")
@@ -228,7 +230,11 @@ def _add_optparse_option(
 
 
 def _check_project(parser: Any, options: Any) -> None:
-    """Warn if the interface ignores `-p`, and exit if `-p` names a folder that does not exist."""
+    """Check the `-p` option, which names the BOINC project.
+
+    Warn if the chosen interface ignores the option, and exit if it names a folder that does not
+    exist.
+    """
     project = options.project_home
     if project and options.interface not in _PROJECT_INTERFACES:
         _warn(f"-p has no effect: the {options.interface!r} interface does not use a project")

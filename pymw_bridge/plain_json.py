@@ -1,6 +1,6 @@
 """Check that a value consists only of JSON types.
 
-This module is also built into the runtime image, so it may import only the standard library.
+This module also runs inside the WebAssembly sandbox, so it may import only the standard library.
 """
 
 from __future__ import annotations

@@ -36,7 +36,9 @@ class TaskState(Enum):
 
     @property
     def in_flight(self) -> bool:
-        """True if the task has been passed to the interface and has not come back."""
+        """True if the master has passed the task to its interface for execution, and the outcome is
+        still pending.
+        """
         return self in (TaskState.SENT, TaskState.RUNNING)
 
 
@@ -234,7 +236,7 @@ class Task(Future[Any]):
         exc_type: str | None = None,
         traceback: str = "",
     ) -> TaskError:
-        """Build an exception for this task that includes its captured output."""
+        """Build an exception of the class `kind` that includes this task's captured output."""
         if exc_type == "NameError" and self.call.shipment is not None:
             message = self.call.shipment.explain_name_error(message)
         return kind(

@@ -15,12 +15,12 @@ if TYPE_CHECKING:
 
 
 def chosen_image(sandbox: str, text: str | None) -> Image | None:
-    """Return the image named by `--image`, or else the newest image.
+    """Return the runtime image named by `--image`, or else the newest image.
 
-    Return None if the backend needs no image.
+    Return None if the backend `sandbox` needs no image. The image is built and compiled if
+    necessary, with a message on stderr for each step.
 
-    The image is built and compiled if necessary, with a message on stderr for each step. Raises
-    `UsageError` if the image does not exist or the backend does not use one, and
+    Raises `UsageError` if the image does not exist or the backend does not use one, and
     `BackendUnavailable` if the backend cannot run on this machine.
     """
     if text is not None and sandbox != METERED_BACKEND:

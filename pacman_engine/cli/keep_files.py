@@ -44,8 +44,10 @@ class LocalTeam:
                 self.archive = _with_named_files(self.archive, self.folder)
 
     def wrap_opener(self, open_team: Open) -> Open:
-        """Wrap `open_team` so that the team's written files are saved, or reported as discarded,
-        before the team is closed.
+        """Wrap the function that starts a team, so that files written by the team are handled
+        before it is closed.
+
+        The files are either saved or reported as discarded.
         """
         return (
             open_team if self.folder is None else BeforeClose(open_team, self._handle_written_files)
@@ -86,8 +88,9 @@ def require_source_folder(*teams: LocalTeam) -> None:
 
 
 def _archive_root(folder: Path, archive: TeamArchive) -> Path:
-    """Return the directory in `folder` that corresponds to the archive's root, which may be nested
-    in wrapper folders.
+    """Return the directory inside `folder` that corresponds to the root of the team's archive.
+
+    The team's files may be nested in extra folders that the archive leaves out.
     """
     for path in sorted(folder.rglob(Path(archive.main).name), key=lambda path: len(path.parts)):
         top = path.absolute().parents[archive.main.count("/")]

@@ -63,7 +63,8 @@ def print_output(team: str, log: Mapping[str, Any]) -> None:
 def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | None = None) -> None:
     """Print a team's total time, its slowest move and its time warnings.
 
-    If `fuel`, the team's part of the fuel record, is given, all times are in reference seconds.
+    `fuel` has the team's instruction counts from the sandbox, if available. The times are then
+    derived from those counts rather than measured.
     """
     if fuel is None:
         taken = log["seconds"]

@@ -26,11 +26,11 @@ from pymw_bridge.interpreter.native import workdir
 def play(
     options: argparse.Namespace, teams: tuple[LocalTeam, LocalTeam], layout: Layout
 ) -> tuple[Replay, dict[str, Any]]:
-    """Play a match in this process.
+    """Play a match in this process, with both teams sharing the global random number generator.
 
-    Return the replay and a dict with `rng_after`, the generator's next number.
-
-    Raises `UsageError` if a team cannot be started, because there is then nothing to compare.
+    Return the replay and a dict whose `rng_after` is the generator's next number after the match.
+    Raises `UsageError` if a team cannot be started, because there is then no match to compare with
+    the original engine.
     """
     game = SharedRngGame(Rules.named(options.rules), layout, options.seed, options.length)
     passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))

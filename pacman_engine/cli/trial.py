@@ -1,4 +1,6 @@
-"""The trial matches of the `check` command, played one at a time and reported as they finish."""
+"""The full-length trial matches of the `check` command, played one at a time and reported as they
+finish.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +32,10 @@ def play_trial(
     *,
     verbose: bool,
 ) -> dict[str, Any]:
-    """Play all trial matches and return the trial document. Print the results if `verbose`."""
+    """Play a team's full-length trial matches, and return a JSON document with their results.
+
+    Print the results too if `verbose` is true.
+    """
     trial = new_trial(layouts)
     matches = trial["matches"]
     if verbose:

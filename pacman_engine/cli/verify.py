@@ -103,10 +103,11 @@ def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list
 
 
 def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
-    """Raise an error unless the replay's backend is available and agrees with `--sandbox`.
+    """Raise an error unless the backend named in the replay is available and agrees with
+    `--sandbox`.
 
-    An untrusted replay must not be able to run agents without a sandbox, so `none` needs the user's
-    explicit consent.
+    An untrusted replay must not be able to run agents without a sandbox, so the `none` backend
+    needs the user's explicit consent.
     """
     if options.sandbox not in (None, backend):
         raise UsageError(

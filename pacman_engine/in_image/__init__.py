@@ -11,8 +11,8 @@ from typing import Any
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 
 LAZY_IMPORTS = ("pacman_engine.runtime", "pacman_engine.teams.runners.wasm")
-"""Modules that are imported lazily when a job is played, and must therefore be added to the image
-explicitly.
+"""Modules that are imported lazily when a job is played, and must therefore be added to the
+WebAssembly image explicitly.
 """
 
 

@@ -1,4 +1,4 @@
-"""The requests that a web page can send to the engine running inside the browser's runtime image.
+"""Handlers for requests from a web page to the engine, which runs as WebAssembly in the browser.
 
 A request is a JSON object whose `do` key is "open", "play", "check", "compare" or "prove". Team
 archives are passed as files. Responses and progress updates are also JSON. If a file is not a valid
@@ -37,9 +37,9 @@ class RequestIO:
 
 
 def handle_request(request: Document, slot: RequestIO) -> Document:
-    """Handle a request from the page and return the response.
+    """Handle a request from the web page to the in-browser engine, and return the response.
 
-    Raises `HostFault` if this machine cannot run it.
+    Raises `HostFault` if this machine cannot run the request.
     """
     try:
         return _HANDLERS[request["do"]](request, slot)

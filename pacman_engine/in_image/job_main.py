@@ -1,8 +1,9 @@
-"""Entry point of the runtime image. It plays a job, handles a browser request or runs a team.
+"""Entry point of the WebAssembly runtime image, which plays a job, handles a browser request or
+runs a team.
 
-To play a job, the sandbox runtime starts a first guest with extra host functions (see `world.wit`).
-That guest acts as referee and runs the teams in further guests. All other requests are passed on to
-the code that runs a team.
+To play a job, the sandbox runtime starts a first guest (an instance of the image) with extra host
+functions, listed in `world.wit`. That guest acts as referee and runs the teams in further guests.
+All other requests are passed on to the code that runs a team.
 """
 
 from __future__ import annotations
@@ -25,7 +26,10 @@ from pymw_bridge.interpreter.errors import InterpreterError
 
 FUNCTION = "pacman_engine.job:play_job"
 BROWSER_REQUEST = "question"
-"""The request sent by a web page, and also the name of the file with the request's details."""
+"""The request string that marks a request from a web page.
+
+It is also the name of the file with the details.
+"""
 _LIMITS = Limits(size=32_000_000)
 _files: list[Any] = []
 
@@ -33,7 +37,7 @@ rehearse = wasm_guest.rehearse
 
 
 def prepare(machine: Any) -> None:
-    """Import everything that a job needs, and prepare this guest to run a team."""
+    """Import everything that a job needs, and prepare this sandbox instance to run a team."""
     for module in LAZY_IMPORTS:
         import_module(module)
     wasm_guest.prepare(machine)
@@ -41,14 +45,16 @@ def prepare(machine: Any) -> None:
 
 
 def answer(request: str) -> str:
-    """Handle a request to this guest: play the job, serve a web page, or act as a team."""
+    """Handle a request to this sandbox instance, which either plays a job, answers a web page or
+    runs a team.
+    """
     if request == BROWSER_REQUEST:
         return _run_with_status(_handle_browser_request)
     return _run_task() if request == TASK_NAME else wasm_guest.answer(request)
 
 
 class _Checkpoint:
-    """A `job_checkpoint.Checkpoint` that the sandbox runtime stores on behalf of this guest."""
+    """A job checkpoint that is stored outside the sandbox, by the program that runs this image."""
 
     def load(self) -> Any:
         text = wit_world.checkpoint_load()

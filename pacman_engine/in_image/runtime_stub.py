@@ -1,4 +1,7 @@
-"""Replaces `pacman_engine.runtime` inside an image, where the sandbox runtime manages images."""
+"""Stub that replaces `pacman_engine.runtime` inside the WebAssembly sandbox.
+
+Runtime images are managed by the program outside the sandbox.
+"""
 
 from __future__ import annotations
 
@@ -14,22 +17,26 @@ __all__ = ["WASMTIME_VERSION", "HostImage", "ImageError", "current_image", "find
 
 
 class HostImage(Image):
-    """A runtime image held by the sandbox runtime, of which this guest has only the SHA-256."""
+    """Reference to a runtime image that is stored outside the sandbox, identified only by its
+    SHA-256.
+    """
 
     @property
     def label(self) -> str:
-        """The label embedded in the image, or an empty string if it has none."""
+        """The label that names the image's engine version, or an empty string if it has none."""
         return str(wit_world.image_label(self.sha256))
 
 
 def current_image() -> Image:
-    """Always raise `ImageError`, because a job inside an image must name its image explicitly."""
+    """Always raise `ImageError`, because a job that runs inside the sandbox must name its runtime
+    image explicitly.
+    """
     raise ImageError("The runtime image must be specified by its SHA-256.")
 
 
 def find_image(sha256: str) -> Image:
-    """Return a reference to the image with this SHA-256.
+    """Return a reference to the runtime image with this SHA-256.
 
-    A missing image is detected only when a guest is started.
+    A missing image is detected only later, when a sandbox is started from it.
     """
     return HostImage(sha256, Path(sha256))

@@ -1,9 +1,10 @@
 """A team's debug log, the JSON document with the private match details shown in the viewer.
 
-It must be kept as private as the match log that it is built from. Its main keys are:
+The debug log must be kept as private as the match log that it is built from. Its main keys are:
 
-- `agents`: for both of the team's agents, the frames of its `turns`, the `seconds` that each turn
-  took (None if unknown), and in `told` its noisy distance readings for each enemy.
+- `agents`: an entry for each of the team's agents. `turns` lists the frames in which the agent
+  moved, and `seconds` the time for each turn (None if unknown). `told` has the agent's noisy
+  distance readings for each enemy.
 - `seen`: for each enemy, whether the team could see it in each frame, run-length encoded.
 - `calls`: the agent calls that printed or drew something.
 """
@@ -30,7 +31,10 @@ from pacman_engine.trial_text import traceback_entries
 DEBUG_LOG_FORMAT = "pacman-notes/1"
 DebugLog = dict[str, Any]
 MAX_TEXT_LENGTH = 8_000
-"""Maximum characters shown per stream and call. Longer output keeps its beginning and its end."""
+"""Maximum characters of stdout, and of stderr, shown for one agent call.
+
+Longer output keeps its beginning and its end.
+"""
 SLOW_FRACTION = 0.5
 """A move is marked as slow if it takes more than this fraction of the time that earns a warning."""
 MAX_SLOW_MOVES = 20
@@ -134,7 +138,8 @@ def _shorten(text: str) -> tuple[str, bool]:
 
 
 def _drawing(text: str, layout: Layout) -> dict[str, Any]:
-    """Convert a call's drawing to a dict with the optional keys `cleared`, `coloured`, `maybe`.
+    """Convert an agent's debug drawing to a dict with the optional keys `cleared`, `coloured` and
+    `maybe`.
 
     `coloured` maps colours to cell numbers. `maybe` has a flat list for each agent, in which each
     cell number is followed by the probability that the agent is there, in ten-thousandths.

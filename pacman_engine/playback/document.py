@@ -1,8 +1,12 @@
 """The playback document, the JSON from which the viewer draws a match frame by frame.
 
-`agents` has these run-length encoded values (see `rle`) for each of the four agents: its `cell` (x
-* height + y), the letter of the direction that it `faces`, whether it is a `pacman`, its `scared`
-timer and how much food it is `carrying`.
+`agents` has these run-length encoded values (see `rle`) for each of the four agents:
+
+- `cell`: the agent's position, as x * height + y.
+- `faces`: the letter of its direction.
+- `pacman`: whether it is a Pacman rather than a ghost.
+- `scared`: its scared timer.
+- `carrying`: how much food it carries.
 
 `dots` and `capsules` are lists of `[cell, first frame with the item, first frame without
 it]`. The agent to move at frame n is `order[n % 4]`.
@@ -27,9 +31,10 @@ _COPIED_FIELDS = ("red", "blue", "layout_name", "layout", "length", "digest")
 
 
 def build_playback(replay: Mapping[str, Any]) -> Playback:
-    """Build the playback document for a replay that has passed `parse_replay`.
+    """Convert a replay into the frame-by-frame JSON document that the viewer displays.
 
-    Raises `ReplayError` if the moves cannot be simulated.
+    The replay must have passed `parse_replay`. Raises `ReplayError` if the moves cannot be
+    simulated.
     """
     states = list(play_through(replay))
     decided = deciding_move(replay, states)
@@ -71,8 +76,9 @@ def _capsules(state: State) -> int:
 
 
 def _intervals(boards: Sequence[int]) -> Iterator[list[int]]:
-    """Yield `[cell, first frame, end frame]` for each period in which a cell is set, given one
-    bitboard per frame.
+    """Yield `[cell, first frame, end frame]` for each period in which a cell contains an item.
+
+    `boards` has one integer per frame, with a bit set for each cell that contains an item.
     """
     since: dict[int, int] = {}
     before = 0

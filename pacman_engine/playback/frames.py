@@ -44,7 +44,11 @@ def _agents(layout: Layout, tracks: Mapping[str, Any]) -> Iterator[AgentState]:
 
 
 def _boards(intervals: list[list[int]], count: int) -> Iterator[int]:
-    """Yield one bitboard per frame from `[cell, first frame, end frame]` intervals."""
+    """Yield one integer per frame, with a bit set for each cell that contains an item in that
+    frame.
+
+    `intervals` is a list of `[cell, first frame, end frame]`.
+    """
     toggles = [0] * (count + 1)
     for cell, since, until in intervals:
         toggles[since] ^= 1 << cell

@@ -90,8 +90,8 @@ def deciding_move(
 ) -> tuple[int, TeamText] | None:
     """Return the frame that decided the match and a description of it, or None if nobody won.
 
-    This is the fault if there is one, and otherwise the move in which the winner brought the most
-    food home. The latest such move wins a tie.
+    If a team forfeited, this is the frame of its fault. Otherwise it is the move in which the
+    winner brought the most food home. If several moves are equal, the latest is chosen.
     """
     faults = faults_of(replay)
     if replay["end"] == End.VOID or replay["score"] == 0:

@@ -89,7 +89,9 @@ def _banner(picture: FrameRenderer, playback: Playback) -> Patch:
 
 
 class _Animation:
-    """Builds the GIF of a match frame by frame, caching the data of moves that look alike."""
+    """Builds the GIF of a match frame by frame, reusing the compressed pixels of moves that look
+    alike.
+    """
 
     def __init__(self, first: Frame, playback: Playback) -> None:
         self._playback = playback
@@ -121,9 +123,9 @@ class _Animation:
         return [self._renderer.patch(c.cell, draw_cell(size, c.after)) for c in changed]
 
     def _add_packed(self, changed: list[Change]) -> None:
-        """Add a frame for a change of one or two adjacent cells.
+        """Add a frame in which only one cell, or two adjacent cells, have changed.
 
-        The compressed data is cached, as it does not depend on the location.
+        The compressed pixels are cached, because they do not depend on where the cells are.
         """
         first, last = changed[0], changed[-1]
         is_upright = first.cell[0] == last.cell[0]
@@ -135,7 +137,9 @@ class _Animation:
         self._writer.add_packed((x + left, y + top, width, height), data, self._delay)
 
     def _pack(self, changed: list[Change]) -> tuple[Box, bytes]:
-        """Return the changed box, relative to the first cell, and its compressed pixels."""
+        """Return the bounding box of the changed pixels, relative to the first changed cell, and
+        the compressed pixels in that box.
+        """
         size = self._renderer.cell
         olds = [self._renderer.patch(c.cell, draw_cell(size, c.before)) for c in changed]
         patch = crop_to_change(join(olds), join(self._cells(changed)))

@@ -25,9 +25,9 @@ class Line(NamedTuple):
     rest: str
 
     def fitted(self, size: int, max_width: int) -> str:
-        """Return the line with the team name shortened to fit `max_width` pixels.
+        """Return the line with the team name shortened so that the line fits `max_width` pixels.
 
-        The rest is never shortened.
+        The text after the name is never shortened.
         """
         return (
             truncate_to_width(self.name, size, max_width - text_width(self.rest, size)) + self.rest

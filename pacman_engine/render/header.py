@@ -67,9 +67,8 @@ class Header:
         self._left = (width - SCORE_AREA_WIDTH) // 2
 
     def names(self) -> list[Patch]:
-        """Render both team names with their symbols.
-
-        These patches stay the same throughout a match.
+        """Render both team names with their symbols, as patches of pixels that stay the same
+        throughout a match.
         """
         return [patch for side in Side for patch in self._name(side)]
 

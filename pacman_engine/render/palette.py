@@ -17,10 +17,9 @@ COLOURS = 64
 class Ink(IntEnum):
     """Named palette indices.
 
-    The suffixes `_1` and `_2` mark blends one and two thirds of the way from the background.
-
-    The colours of moving objects have the lowest indices, because frames with low indices compress
-    better.
+    The suffixes `_1` and `_2` mark blends of a colour with the background, with one third and two
+    thirds of the colour. The colours of moving objects have the lowest indices, because frames with
+    low indices compress better.
     """
 
     UNCHANGED = 0
@@ -125,7 +124,10 @@ def colour_table() -> bytes:
 
 @cache
 def nearest(colour: RGB) -> int:
-    """Return the index of the palette colour closest to `colour`, which is never `UNCHANGED`."""
+    """Return the index of the palette colour closest to `colour`.
+
+    The transparent index is never returned.
+    """
     seen = [ink for ink in Ink if ink is not Ink.UNCHANGED]
     return min(seen, key=lambda ink: (_difference(rgb(ink), colour), ink))
 
@@ -147,7 +149,8 @@ _STEPS: dict[Ink, tuple[Ink, Ink]] = {
 
 @cache
 def ramp(ink: Ink, ground: Ink = Ink.GROUND) -> bytes:
-    """Return a `bytes.translate` table from mask values (0-255) to shades of `ink` on `ground`.
+    """Return a `bytes.translate` table that maps mask values (0-255) to blends of the colour `ink`
+    with the background `ground`.
 
     `ink` must be `TEXT`, `SOFT`, `RED`, `BLUE` or `DOT`.
     """

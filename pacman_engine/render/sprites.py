@@ -190,8 +190,10 @@ def scared_ink(is_red: bool) -> Ink:
 
 
 def _rotate(ahead: Point, forward: float, sideward: float) -> Point:
-    """Return the point `forward` ahead and `sideward` to the right of an agent that faces the
-    direction `ahead`.
+    """Convert an offset relative to an agent's heading into a point in the cell.
+
+    `ahead` is the agent's direction. `forward` is the distance along that direction, and `sideward`
+    is the distance to the agent's right.
     """
     dx, dy = ahead
     return dx * forward - dy * sideward, dy * forward + dx * sideward

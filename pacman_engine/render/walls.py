@@ -49,7 +49,7 @@ def draw_wall(size: int, on_red: bool, walls: Neighbours) -> bytes:
 
 
 def _body(unit: int, walls: Neighbours, inset: float) -> Image.Image:
-    """Return the mask of a wall cell's shape, set back from the adjacent floor by `inset`."""
+    """Return the mask of a wall cell's shape, leaving a gap of `inset` next to floor cells."""
     mask = Image.new("L", (unit, unit), 0)
     for dx, dy in product((-1, 1), repeat=2):
         quarter = _quarter(unit, inset, ((dx, 0) in walls, (0, dy) in walls, (dx, dy) in walls))

@@ -53,10 +53,13 @@ class PyMW_Task(Task):
 class PyMW_Master:
     """The master of the legacy PyMW API, implemented as a wrapper around `Master`.
 
-    - `interface`: by default, each task runs in a new process, one task at a time.
+    - `interface`: the backend that runs the tasks. By default, each task runs in a new process, one
+      task at a time.
     - `loglevel`: the level for this package's logger. None leaves logging unchanged.
-    - `delete_files`: if False, shipped source code is kept in the `tasks` directory.
-    - `scheduler_func`: a matcher of the form `(task_list, worker_list) -> (task, worker)`.
+    - `delete_files`: if False, source code that is sent to workers is kept in the `tasks`
+      directory.
+    - `scheduler_func`: a function `(task_list, worker_list) -> (task, worker)` that chooses the
+      next task and its worker.
     """
 
     def __init__(

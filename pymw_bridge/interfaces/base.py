@@ -56,7 +56,10 @@ __all__ = ["Interface"]
 
 @runtime_checkable
 class Interface(Protocol):
-    """The one method that every interface needs. The module docstring lists the optional ones."""
+    """Protocol for the backends that run a master's tasks.
+
+    Only `execute_task` is required. The module docstring lists the optional methods.
+    """
 
     def execute_task(self, task: Task, worker: Any) -> None:
         """Run the task on `worker`, or send it there to be run later."""

@@ -93,7 +93,10 @@ class BoincInterface(RemoteInterface):
         )
 
     def kill_task(self, task: Task) -> bool:
-        """Cancel the task's workunit. Hosts that have started it stop at their next contact."""
+        """Cancel the task's BOINC workunit.
+
+        Hosts that have started it stop when they next contact the server.
+        """
         return super().kill_task(task) or self._server_host.kill(task)
 
     def stalled(self, task: Task, patience: float) -> str:
@@ -101,7 +104,9 @@ class BoincInterface(RemoteInterface):
         return self._watch.stalled(task, patience)
 
     def get_status(self) -> dict[str, Any]:
-        """Return the numbers of hosts and of results by state, and the server's own workload."""
+        """Return counts of the BOINC hosts and results by state, and the work that the server is
+        computing itself.
+        """
         return {
             **self._resources.store.counts(),
             **super().get_status(),

@@ -72,9 +72,9 @@ class CeleryInterface(RemoteInterface):
         super().attach(wake)
 
     def stalled(self, task: Task, patience: float) -> str:
-        """Return the reason if the task is waiting and no worker has been active for a while.
+        """Return the reason why a task is stuck, or "" if it is not stuck.
 
-        The threshold is `patience` seconds. Return "" if the task is not stuck.
+        A task is stuck if it is waiting and no worker has been active for `patience` seconds.
         """
         if not self._tasks.is_waiting(task) or time.monotonic() - self._idle_since() < patience:
             return ""
@@ -147,4 +147,4 @@ class CeleryInterface(RemoteInterface):
 
 
 class _NoWorkers(Exception):
-    """No matching worker is connected to the broker."""
+    """Raised when the broker has no worker connected that can run this program's tasks."""

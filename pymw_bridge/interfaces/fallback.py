@@ -107,7 +107,10 @@ class FallbackInterface:
                 master.shutdown(wait=True)
 
     def _move_if_failed(self, task: Task, proxy: ProxyTask, error: BaseException) -> bool:
-        """Move a task to the second interface after `WorkunitFailed`. Return True if it moved."""
+        """Move a task to the second interface if it failed on the first with `WorkunitFailed`.
+
+        Return True if it moved.
+        """
         if not isinstance(error, WorkunitFailed) or task.moved:
             return False
         self._move_to_second(task, proxy, error.message)

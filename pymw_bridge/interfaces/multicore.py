@@ -70,12 +70,18 @@ class MulticoreInterface:
     returns_at_once = True
 
     def check_task(self, task: Task) -> None:
-        """Bundle the main program's code and values that the task uses, as of submission."""
+        """Capture the source code and global values that the task needs from the main program.
+
+        Called at submission.
+        """
         if task.call.shipment is not None:
             task.call.shipment.bundle()
 
     def get_available_workers(self) -> list[Any]:
-        """Return the indices of the idle workers. Used only when tasks are matched one by one."""
+        """Return the indices of the idle workers.
+
+        The master calls this only when it assigns tasks one by one instead of in batches.
+        """
         with self._matched:
             return [w for w in range(self._pool.size) if w not in self._reserved]
 

@@ -107,7 +107,10 @@ class OfficialInterface(RemoteInterface):
         self._votes.change(quorum, max(quorum, copies))
 
     def stalled(self, task: Task, patience: float) -> str:
-        """Return the reason why the task is stuck, or "", based on the latest poll of its job."""
+        """Return the reason why the task is stuck, or "" if it is not stuck.
+
+        The answer is based on the latest poll of the task's job on the BOINC server.
+        """
         now = time.monotonic()
         backoff = self._oldest_failure()
         if backoff is not None and now - backoff.since >= patience:
@@ -120,7 +123,11 @@ class OfficialInterface(RemoteInterface):
         return f"no host has picked up a task from the project for {patience:g} seconds"
 
     def copies(self, task: Task) -> list[str]:
-        """Return the server's status text for each copy of the task's job, or [] without a job."""
+        """Return the BOINC server's status text for each copy of the task that it created for
+        hosts.
+
+        The list is empty if the task has not been submitted to the server yet.
+        """
         attempt = self._ledger.by_id(self._tasks.workunit_of(task))
         if attempt is None or attempt.batch is None:
             return []
@@ -131,7 +138,7 @@ class OfficialInterface(RemoteInterface):
         return {"project": self._client.url, **super().get_status()}
 
     def look(self) -> None:
-        """Make the background thread poll the project immediately. Thread-safe."""
+        """Make the background thread poll the BOINC project immediately. Thread-safe."""
         self._pace.hurry()
         super().look()
 
@@ -151,7 +158,11 @@ class OfficialInterface(RemoteInterface):
             self._pace.look(self._follower.poll)
 
     def _finish(self) -> None:
-        """Cancel the jobs of all dropped tasks and retire all delivered jobs before shutdown."""
+        """Clean up on the BOINC server before shutdown.
+
+        Cancel the jobs of tasks that are no longer wanted, and retire the batches whose outcomes
+        have all been delivered.
+        """
         while (
             not self._global_backoff.reason
             and self._collector.end_dropped() | self._collector.retire()

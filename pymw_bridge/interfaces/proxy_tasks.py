@@ -15,7 +15,9 @@ __all__ = ["ProxyMaster", "ProxyTask", "ProxyTasks"]
 
 
 class ProxyTask(Task):
-    """A task on the inner master that forwards its start and progress to the `outer` task."""
+    """A task that runs on a second master on behalf of the `outer` task, and forwards its start and
+    progress to that task.
+    """
 
     outer: Task | None = None
 
@@ -89,9 +91,10 @@ class ProxyTasks:
             return list(self._proxies.items())
 
     def _create_proxy(self, task: Task, master: ProxyMaster) -> ProxyTask | None:
-        """Submit and register a proxy for the task.
+        """Submit a proxy for the task to `master`, and register the proxy.
 
-        Return None if the task was cancelled so early that `kill` did not find the proxy.
+        Return None if the task was cancelled before the proxy was registered. `kill` could not find
+        the proxy then, so this method cancels it.
         """
         proxy = _submit(task, master)
         # This proxy belongs to an earlier task with the same key that is being cancelled.

@@ -21,7 +21,10 @@ _POLL_INTERVAL = 1.0  # Seconds between polls for changes that trigger no notifi
 
 
 class TasksInFlight(Protocol):
-    """The collection of tasks in flight. The `news` event is set whenever they need attention."""
+    """Protocol for a remote interface's collection of unfinished tasks.
+
+    The `work_available` event is set whenever the interface's background thread has work to do.
+    """
 
     news: threading.Event
 
@@ -33,7 +36,9 @@ class TasksInFlight(Protocol):
 
 
 class Backoff:
-    """Exponential backoff for a failing background step, along with the reason for the failure."""
+    """Exponential backoff for a background operation that keeps failing, along with the reason for
+    the failure.
+    """
 
     def __init__(self, min_delay: float, max_delay: float) -> None:
         self._min_delay = min_delay
@@ -108,7 +113,8 @@ class RemoteInterface:
     def check_task(self, task: Task) -> None:
         """Raise an exception if the task cannot be sent to a remote worker.
 
-        For the first function that is submitted, this may block until the runtime image is built.
+        For the first function that is submitted, this may block while the WebAssembly image that
+        runs functions is built.
         """
         self._packer.check(task)
 
@@ -122,7 +128,7 @@ class RemoteInterface:
         self._tasks.add([task])
 
     def kill_task(self, task: Task) -> bool:
-        """Drop the task. The remote worker is notified shortly afterwards, in the background."""
+        """Abandon the task. The remote worker is notified shortly afterwards, in the background."""
         return self._tasks.drop(task)
 
     def get_status(self) -> dict[str, Any]:
@@ -152,15 +158,19 @@ class RemoteInterface:
     # Hooks for subclasses.
 
     def _idle_delay(self) -> float:
-        """Return the seconds to wait between iterations when there is no work."""
+        """Return the seconds that the background thread waits between iterations when there is no
+        work.
+        """
         return _POLL_INTERVAL
 
     def _blocks_all_steps(self, error: Exception) -> bool:
-        """Return True if this error in one step means that all other steps would fail too."""
+        """Return True if this error from one of the background thread's operations means that all
+        others would fail too.
+        """
         return False
 
     def _describe_error(self, error: Exception) -> str:
-        """Log a step's error and return a readable description of it."""
+        """Log an error from the background thread and return a readable description of it."""
         _log.error("a background step failed; continuing with the other steps", exc_info=error)
         return f"{type(error).__name__}: {error}"
 
@@ -173,7 +183,9 @@ class RemoteInterface:
     # The background thread.
 
     def _oldest_failure(self) -> Backoff | None:
-        """Return the backoff that has been failing for longest, or None if nothing is failing."""
+        """Return the `Backoff` of the background operation that has been failing for longest, or
+        None if nothing is failing.
+        """
         failing = [
             backoff for backoff in (self._global_backoff, *self._steps.values()) if backoff.reason
         ]
@@ -196,7 +208,9 @@ class RemoteInterface:
             )
 
     def _run_once(self) -> float:
-        """Run each step once, and return the seconds to wait for a notification afterwards."""
+        """Run each of the background thread's operations once, and return the seconds to wait
+        before the next round.
+        """
         if self._global_backoff.remaining:
             return self._global_backoff.remaining
         busy = False

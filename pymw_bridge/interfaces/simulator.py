@@ -88,7 +88,10 @@ class SimulatorInterface:
             self._wake()
 
     def check_task(self, task: Task) -> None:
-        """Snapshot the main program's globals that the task uses, as they are at submission."""
+        """Record the current values of the globals that the task's function uses.
+
+        Called at submission.
+        """
         if task.call.shipment is not None:
             task.call.shipment.take_snapshot()
 

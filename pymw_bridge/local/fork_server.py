@@ -1,4 +1,7 @@
-"""Fast start of new worker processes by forking. The server's side is `child.fork_server`."""
+"""Client for the fork server, a helper process that starts new workers quickly by forking.
+
+The server itself is in `child.fork_server`.
+"""
 
 from __future__ import annotations
 

@@ -78,10 +78,11 @@ class Pool:
             return open_slots + self._spawnable() * self._capacity()
 
     def execute(self, tasks: Sequence[Task]) -> None:
-        """Send tasks to the least busy workers, and give back the tasks that do not fit.
+        """Send tasks to the least busy workers, and return any that do not fit to the master's
+        queue.
 
-        Tasks that have already been cancelled are given back too. `kill` has missed those tasks and
-        will not be called for them again.
+        Tasks that have already been cancelled are returned to the master too. They arrived after
+        their `kill` call, which will not be repeated.
         """
         failures: list[tuple[Task, OSError]] = []
         returned: list[Task] = []
@@ -334,7 +335,8 @@ class Pool:
             self._mark_started(child)
 
     def _adjust_depth(self, seconds: float) -> None:
-        """Adjust the number of tasks in flight per worker to the average task duration.
+        """Adjust how many tasks are sent to each worker in advance, based on the average task
+        duration.
 
         The average rises quickly after a long task and falls slowly after short ones.
         """
@@ -344,7 +346,9 @@ class Pool:
         self._depth = max(1, min(_MAX_IN_FLIGHT, int(ahead)))
 
     def _reclaim_stalled(self) -> list[Task]:
-        """Reclaim and return tasks that are queued behind a long task while a worker is idle."""
+        """Take back the tasks that are queued behind a long task while another worker is idle, and
+        return them.
+        """
         now = time.monotonic()
         idle = self._spawnable() or any(not c.in_flight and not c.retired for c in self._children)
         if not idle or self._closing:

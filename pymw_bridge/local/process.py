@@ -57,11 +57,14 @@ class Dispatch:
 
 
 class ChildProcess:
-    """A worker process. The constructor raises OSError if the process cannot be started.
+    """The master's handle for a worker process.
 
-    The master keeps a duplicate of the worker's end of the inbox socket. It can therefore reclaim
-    messages that the worker has not read, and can determine exactly which tasks a dead worker had
-    started. This class is not thread-safe and relies on the pool's lock.
+    The constructor raises OSError if the process cannot be started.
+
+    The worker receives tasks through a socket, its *inbox*. The master keeps a duplicate of the
+    worker's end of that socket. The master can therefore take back messages that the worker has not
+    read, and can determine exactly which tasks a dead worker had started. This class is not
+    thread-safe and relies on the pool's lock.
     """
 
     def __init__(self, settings: ChildSettings, launcher: Launcher) -> None:
@@ -104,7 +107,7 @@ class ChildProcess:
         return self.killed or bool(self.settings.tasks and self.sent >= self.settings.tasks)
 
     def send(self, dispatch: Dispatch) -> bool:
-        """Send a task to the worker. Return False if the worker's inbox is full."""
+        """Send a task to the worker. Return False if the worker's input socket is full."""
         if not self._send(dispatch.message):
             return False
         self.sent += 1
@@ -129,7 +132,9 @@ class ChildProcess:
             yield message
 
     def reclaim(self, keep: frozenset[Dispatch] = frozenset()) -> list[Dispatch]:
-        """Remove and return the unstarted tasks in the worker's inbox, except those in `keep`."""
+        """Remove the unstarted tasks from the worker's input socket and return them, except those
+        in `keep`.
+        """
         waiting: list[bytes] = []
         while True:
             try:
@@ -171,7 +176,9 @@ class ChildProcess:
             kill_tree(self.pid)
 
     def close_inbox(self) -> None:
-        """Close the worker's inbox, so that the worker exits after finishing its current tasks."""
+        """Close the worker's input socket, so that the worker exits after finishing its current
+        tasks.
+        """
         self._inbox.close()
 
     def age(self) -> float:

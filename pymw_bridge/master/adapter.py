@@ -15,10 +15,11 @@ _FAILED: Any = object()
 
 
 class InterfaceAdapter:
-    """The master's wrapper around an interface.
+    """The master's wrapper around an interface (the backend that runs tasks), with defaults for its
+    optional methods.
 
-    Exceptions from the interface's optional methods are logged instead of raised. The constructor
-    raises InterfaceException if the interface has no `execute_task` method.
+    Exceptions from the optional methods are logged instead of raised. The constructor raises
+    InterfaceException if the interface has no `execute_task` method.
     """
 
     def __init__(self, interface: Any) -> None:

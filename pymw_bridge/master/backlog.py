@@ -81,7 +81,9 @@ class Deadlines:
         return due
 
     def _sweep(self) -> None:
-        """Drop the entries of attempts that have ended, so that their results can be freed."""
+        """Drop the deadlines of attempts that have ended, so that their tasks' results can be
+        garbage-collected.
+        """
         self._heap = [item for item in self._heap if self._is_running(item)]
         heapq.heapify(self._heap)
         self._sweep_threshold = max(_MIN_SWEEP_SIZE, 2 * len(self._heap))
@@ -91,9 +93,11 @@ class Deadlines:
             heapq.heappop(self._heap)
 
     def _is_running(self, item: tuple[float, int, int, Task]) -> bool:
-        """Return True if the entry's attempt is still running and has not been restarted.
+        """Return True if the task attempt that a deadline belongs to is still running and has not
+        been restarted.
 
-        A pool can requeue a task and start it again under the same attempt number.
+        The attempt number is not enough, because a pool can requeue a task and start it again under
+        the same number.
         """
         deadline, _, attempt, task = item
         begun = task.state is TaskState.RUNNING and task.attempts == attempt

@@ -26,7 +26,9 @@ _log = logging.getLogger(__name__)
 
 
 class Completion:
-    """Handles the end of each attempt by retrying the task or resolving its future. Thread-safe.
+    """Handles the end of each attempt at a task, by retrying the task or resolving its future.
+
+    Thread-safe.
 
     `lock` is the master's lock, and is held during both callbacks. `on_retry` receives a task that
     must be queued again. `on_done` receives a task whose future has been resolved.
@@ -79,15 +81,18 @@ class Completion:
                 self._on_retry(task)
 
     def restore(self, task: Task, entry: Entry) -> None:
-        """Resolve the future of a task that is already FINISHED, using its journal entry."""
+        """Resolve the future of a task that is already FINISHED, using the result that an earlier
+        run saved in the journal.
+        """
         task.set_output(entry.stdout, entry.stderr)
         task.times.started = entry.started
         self._resolve(task, value=entry.value)
 
     def withdraw(self, task: Task, state: TaskState) -> TaskState | None:
-        """Move a task to CANCELLED or LEFT. Return its previous state, or None if it is too late.
+        """Change a task's state to CANCELLED, or to LEFT if a later master is to resume it.
 
-        Callers that wait for the task are not notified until `drop` is called.
+        Return the previous state, or None if it is too late for the change. Callers that wait for
+        the task are not notified until `drop` is called.
         """
         with self._lock:
             was = task.state

@@ -1,4 +1,6 @@
-"""Journal keys that identify a task by its code, input and data files."""
+"""Keys that identify a task by its code, input and data files, so that a later run can find the
+task's saved result.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +23,8 @@ _CHUNK_SIZE = 1 << 20
 
 
 class ContentKeys:
-    """Generates journal keys for calls that were submitted without a key.
+    """Generates the keys under which results are saved, for calls that were submitted without a
+    key.
 
     A key consists of a content hash and a counter. The nth submission of the same content gets the
     same key in every run of the program, but a different key from the other submissions. A program

@@ -17,7 +17,9 @@ _Item = tuple[Entry, Callable[[], None]]
 
 
 class JournalWriter:
-    """A background thread that writes journal entries and then runs a callback for each entry."""
+    """A background thread that saves task results to the journal, and then runs a callback for each
+    result.
+    """
 
     def __init__(self, journal: Journal) -> None:
         self._journal = journal

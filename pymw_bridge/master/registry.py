@@ -15,8 +15,8 @@ _UNSUCCESSFUL = frozenset({TaskState.FAILED, TaskState.CANCELLED})
 class TaskRegistry:
     """Registry of a master's tasks. The registry is falsy once all tasks have ended.
 
-    The latest `remember` ended tasks with keys are kept, so that `find` can still return them. Only
-    the `live` property is thread-safe.
+    Up to `remember` of the most recently ended tasks with keys are kept, so that `find` can still
+    return them. Only the `live` property is thread-safe.
     """
 
     def __init__(self, remember: int) -> None:

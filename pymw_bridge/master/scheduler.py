@@ -202,7 +202,11 @@ class Scheduler:
         task.attempts += 1
 
     def _match(self, workers: list[Any]) -> tuple[Task | None, Any]:
-        """Pop a task from the backlog and return `(task, worker)`. No match gives a None task."""
+        """Choose a queued task and one of `workers`, remove the task from the queue, and return
+        `(task, worker)`.
+
+        The task is None if nothing can be assigned.
+        """
         if self._matcher is None:
             return self._backlog.pop(), workers[0]
         tasks = self._backlog.in_order()

@@ -49,13 +49,16 @@ def _pymw_seed(seeds):
 
 
 def reseed_statement(seeds: Mapping[int, int | None]) -> str:
-    """Return the statement that reseeds a bundle's random number generators for one task."""
+    """Return a Python statement that reseeds the random number generators in the source code sent
+    with a task.
+    """
     new = {key: seed for key, seed in seeds.items() if seed != KEEP_STATE}
     return f"_pymw_seed({new})\n" if new else ""
 
 
 class Bundle:
-    """Builder that collects the source code of functions, classes and their dependencies.
+    """Builder that collects the source code of functions, classes and their dependencies, for
+    sending to a worker.
 
     `is_importable` returns True if the worker can import a module. `store_value` may store a value
     separately instead of writing it as source code. It then returns the expression that loads the
@@ -88,9 +91,12 @@ class Bundle:
         self._import(module.partition(".")[0], f"import {module}")
 
     def add(self, obj: Any, site: tuple[str, dict[str, Any]] | None = None) -> None:
-        """Add a function or class with its dependencies. Raise BadExecutable if it has no source.
+        """Add the source code of a function or class and its dependencies.
 
-        `site` is the `(name, module globals)` pair. It defaults to `source.definition_site(obj)`.
+        Raise BadExecutable if it has no source.
+
+        `site` is the object's name and the globals of its module. It defaults to
+        `source.definition_site(obj)`.
         """
         obj = inspect.unwrap(obj)  # The decorators are part of the source text.
         if id(obj) in self._visited:
@@ -264,7 +270,10 @@ class Bundle:
 
 
 class _NameClash(BadExecutable):
-    """One name refers to two different objects. Omitting a value cannot fix this conflict."""
+    """Raised when one name would refer to two different objects in the code sent to a worker.
+
+    Omitting a value cannot fix this conflict.
+    """
 
 
 def _candidate_modules(value: Any, names: Collection[str]) -> list[str]:

@@ -1,7 +1,9 @@
-"""The hash by which a journal identifies a function from the main program.
+"""The hash that identifies a function from the main program, so that a later run can find its saved
+results.
 
-The hash covers the source code of the function and its listed helpers. Anything else that the
-function uses from its program is covered by a separate hash of the whole file.
+The hash covers the source code of the function and of the helpers that were submitted with it.
+Anything else that the function uses from its program is covered by a separate hash of the whole
+file.
 """
 
 from __future__ import annotations

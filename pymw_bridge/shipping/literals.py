@@ -36,7 +36,9 @@ def _pymw_made(make, args, state=None, items=(), pairs=()):
         made[key] = value
     return made
 '''.strip()
-"""Source code of the helpers that generated expressions rely on without calling `refer`."""
+"""Source code of the helpers that a worker needs to evaluate the expressions from
+`ExpressionWriter`.
+"""
 
 _REPR_TYPES = (type(None), bool, int, str, bytes, type(...), type(NotImplemented))
 _NAMED_TYPES = (type, types.FunctionType, types.ModuleType)
@@ -48,11 +50,13 @@ class Unsendable(ValueError):
 
 
 class ExpressionWriter:
-    """Writes the values of one bundle as Python expressions.
+    """Converts values to Python expressions, for inclusion in the source code that is sent to a
+    worker.
 
     `refer` returns an expression for a function, class or module. `is_importable` returns True if
-    the worker can import an object. `generators` collects the random number generators that need a
-    separate stream for each task, by their key in `_pymw_shared`.
+    the worker can import an object. `generators` collects the random number generators that need
+    reseeding for each task. It uses the same keys as `_pymw_shared`, the worker's dict of shared
+    objects.
     """
 
     def __init__(self, refer: Callable[[Any], str], is_importable: Callable[[Any], bool]) -> None:

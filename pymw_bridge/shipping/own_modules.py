@@ -35,7 +35,9 @@ def _pymw_load(name, text, is_package):
     if parent:
         setattr(sys.modules[parent], own, module)
 '''.strip()
-"""Source code of the function that installs a shipped module in the worker's `sys.modules`."""
+"""Source code of the function that turns a module's source into an entry in the worker's
+`sys.modules`.
+"""
 
 _INSTALL_DIRECTORIES = [Path(sysconfig.get_path(name)) for name in ("stdlib", "purelib", "platlib")]
 

@@ -54,7 +54,7 @@ def is_rng(value: Any) -> bool:
 def is_seeded_rng_collection(value: Any) -> bool:
     """Return True for a list, tuple or dict of several freshly seeded random number generators.
 
-    Such a collection means that the program manages its tasks' streams itself.
+    Such a collection means that the program already gives each task its own generator.
     """
     parts = list(value.values()) if type(value) is dict else value
     several = type(parts) in (list, tuple) and len(parts) > 1
@@ -64,8 +64,9 @@ def is_seeded_rng_collection(value: Any) -> bool:
 def next_seed(generator: Any, *, given: bool = False) -> int:
     """Return the seed for the next task that receives this random number generator.
 
-    The first task gets `KEEP_STATE` if the generator was just seeded, or if it is passed as an
-    argument (`given`).
+    The first such task gets the special seed `KEEP_STATE`, which leaves the generator unchanged, in
+    two cases. Either the generator was just seeded, or it is passed as an argument (`given`) and
+    has not been sent before.
     """
     state = hashlib.sha256(pickle.dumps(_state(generator), 4)).digest()
     with _lock:
@@ -165,7 +166,8 @@ class _GeneratorFinder(LockPickler):
 
 
 def pickle_with_streams(content: Any, called: Any) -> bytes:
-    """Pickle a task's input, giving its random number generators their own streams.
+    """Pickle a task's input, reseeding the random number generators in it so that each task gets
+    different numbers.
 
     `called` is the object whose method the task calls, if any. A freshly seeded generator that is
     passed as an argument is left unchanged, because the program may intend several tasks to use the

@@ -1,7 +1,8 @@
 """The code and values from the main program that are sent with a call, captured at submission.
 
-Local worker processes get a bundle file, remote workers get source text, and in-process interfaces
-use a snapshot of the function's globals.
+The code and its dependencies are combined into one piece of source code, a *bundle*. Local worker
+processes get the bundle as a file, and remote workers get it as text. Tasks that run in the
+master's process use a snapshot of the function's globals instead.
 """
 
 from __future__ import annotations
@@ -52,7 +53,11 @@ class Payload:
     imports: tuple[str, ...] = ()
 
     def pack(self, bundle: Bundle) -> Bundle:
-        """Add the imports and objects to `bundle` and return it. May raise BadExecutable."""
+        """Add the imports, functions and classes to the source code builder `bundle`, and return
+        the builder.
+
+        Raise BadExecutable if an object cannot be sent as source code.
+        """
         for module in self.imports:
             bundle.add_import(module)
         for obj in self.objects:
@@ -83,10 +88,10 @@ class _DefinitionFinder(LockPickler):
 
 
 class Shipment:
-    """The code that is sent with one call, in the form that each kind of worker needs.
+    """The source code that is sent with one call, as a file, as text or as a snapshot of globals.
 
-    Each form is built on first use and does not change afterwards. Interfaces request their form at
-    submission.
+    Each kind of worker needs one of these forms, and its interface requests that form at
+    submission. A form is built on first use and does not change afterwards.
     """
 
     def __init__(self, shipper: Shipper, payload: Payload, function: Any) -> None:
@@ -104,7 +109,11 @@ class Shipment:
         return isinstance(self._function, types.FunctionType) and "." not in self.payload.name
 
     def bundle(self) -> str:
-        """Return the bundle's path and seeds, encoded for `child.bundle.Bundle.load`."""
+        """Return the path of the file with the call's source code, for a local worker process.
+
+        Any seeds for random number generators are appended, in the format that
+        `child.bundle.Bundle.load` expects.
+        """
         if self._bundle is None:
             self._bundle = self._shipper.pack(self.payload, for_children=True)
         if not self._bundle.generators:
@@ -136,12 +145,17 @@ class Shipment:
             self._snapshot = Snapshot(self._function, extra)
 
     def function(self) -> Any:
-        """Return the callable to run in the master's own process, with its snapshot of globals."""
+        """Return the callable to run in the master's own process.
+
+        It sees the globals that `take_snapshot` recorded.
+        """
         self.take_snapshot()
         return self._function if self._snapshot is None else self._snapshot.function()
 
     def explain_name_error(self, message: str) -> str:
-        """Extend a NameError message with the reason, if the name's value could not be sent."""
+        """If a NameError message names a global that could not be sent to the worker, append the
+        reason.
+        """
         name = re.match(r"name '(\w+)' is not defined", message)
         for packed in (self._bundle, self._source):
             if name and packed and name[1] in packed.missing:
@@ -153,7 +167,9 @@ class Shipment:
 
 @dataclass(frozen=True, slots=True)
 class _BuiltBundle:
-    """A finished bundle, with the data that is needed to detect when it is out of date."""
+    """Source code that is ready to be sent to workers, with the data needed to detect when it is
+    out of date.
+    """
 
     text: str
     path: str
@@ -164,7 +180,9 @@ class _BuiltBundle:
     generators: dict[int, Any]
 
     def is_current(self) -> bool:
-        """Return True if no global that the bundle uses has been rebound or modified."""
+        """Return True if no global that the bundled source code uses has been rebound
+        or modified.
+        """
         return all(names.get(name, _MISSING) is value for names, name, value in self.used) and (
             not self.mutable_values
             or _serialise_state(self.mutable_values) == self.serialised_state
@@ -172,7 +190,10 @@ class _BuiltBundle:
 
 
 class Shipper:
-    """Builds and caches the bundles of one master. Bundle files are written under `directory`."""
+    """Builds and caches bundles, the self-contained source code that a master sends to its workers.
+
+    Bundle files are written under `directory`.
+    """
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
@@ -180,7 +201,11 @@ class Shipper:
         self._packed: dict[tuple[Payload, bool], _BuiltBundle] = {}
 
     def pack(self, payload: Payload, *, for_children: bool) -> _BuiltBundle:
-        """Return the payload's bundle, rebuilding it only if a value that it uses has changed."""
+        """Return the self-contained source code for the functions and classes in `payload`.
+
+        The result is cached, and rebuilt only if a value that it uses has changed. If
+        `for_children` is true, it is also written to a file for local worker processes.
+        """
         key = (payload, for_children)
         with self._lock:
             packed = self._packed.get(key)
@@ -229,7 +254,11 @@ class Shipper:
         )
 
     def _write_file(self, payload: Payload, bundle: Bundle, large: list[bytes]) -> str:
-        """Write a bundle file, named after its content hash, unless it exists. Return its path."""
+        """Write the bundled source code to a file named after its content hash, and return the
+        path.
+
+        An existing file is reused.
+        """
         content = pickle.dumps(
             {
                 "imports": "\n".join(bundle.imports),

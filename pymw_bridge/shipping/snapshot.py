@@ -17,8 +17,9 @@ class Snapshot:
     """The values that a function's globals had at one point in time.
 
     The snapshot also covers the globals of functions that the function calls. Objects are not
-    copied, and globals that these functions assign to are left out, so changes that an in-process
-    task makes persist. `extra` supplies values for names that the module might not define.
+    copied, and globals that these functions assign to are left out. Changes made by a task in the
+    master's process therefore persist. `extra` supplies values for names that the module might not
+    define.
     """
 
     def __init__(self, function: types.FunctionType, extra: dict[str, Any]) -> None:
@@ -39,7 +40,10 @@ class Snapshot:
             self._names.pop(name, None)
 
     def function(self) -> types.FunctionType:
-        """Return the function, or a copy that sees the snapshot if any global has been rebound."""
+        """Return the function, bound to the recorded values of its globals.
+
+        The function is copied only if a global has been rebound since the snapshot.
+        """
         now = self._function.__globals__
         then = {name: value for name, value in self._names.items() if value is not _MISSING}
         if all(now.get(name, _MISSING) is value for name, value in then.items()):
@@ -59,7 +63,10 @@ class _FunctionCopier:
                 names[name] = self.of(value)
 
     def of(self, function: types.FunctionType) -> types.FunctionType:
-        """Return a copy of the function. The module's functions in its closure are copied too."""
+        """Return a copy of the function that uses the replacement globals.
+
+        Functions from the same module that are in its closure are copied too.
+        """
         if id(function) in self._copies:
             return self._copies[id(function)]
         cells = tuple(types.CellType() for _ in function.__closure__ or ())

@@ -28,9 +28,10 @@ _LEGACY_CLASSES = {
 
 
 def get_interface(name: Any, **options: Any) -> Any:
-    """Create an interface, like `pymw_bridge.get_interface`.
+    """Create an interface from its name or from parsed options, like `pymw_bridge.get_interface`.
 
-    If `name` is a parsed options object, the interface also has its legacy PyMW methods.
+    If parsed options select `boinc` or `grid_simulator`, the interface also has its legacy PyMW
+    methods.
     """
     kind = None if isinstance(name, str) else _LEGACY_CLASSES.get(name.interface)
     if kind is None:

@@ -48,7 +48,11 @@ class GridSimulatorInterface(SimulatorInterface):
             self.read_workers_from_fta_tab_files(trace_files)
 
     def add_worker(self, worker: VirtualHost) -> None:
-        """Add a simulated worker, and switch to legacy mode without the default hosts."""
+        """Add a simulated worker.
+
+        This discards the default hosts and switches to legacy mode, in which tasks only estimate
+        their cost.
+        """
         with self._lock:
             if not self._free_at:
                 self.hosts.clear()
@@ -84,7 +88,10 @@ class GridSimulatorInterface(SimulatorInterface):
         )
 
     def get_available_workers(self) -> list[Any]:
-        """Return the free workers. In legacy mode, these are the workers that become free first."""
+        """Return the free workers.
+
+        If the program added its own workers, these are the workers that become free first.
+        """
         if not self._free_at:
             return super().get_available_workers()
         with self._lock:
@@ -96,8 +103,8 @@ class GridSimulatorInterface(SimulatorInterface):
     def advance(self, waiting: bool) -> bool:
         """Advance virtual time, and return True if anything changed.
 
-        In legacy mode, time moves on until another worker is free, so that a matcher that rejected
-        all free workers can try again.
+        If the program added its own workers, time advances until another worker is free. A custom
+        scheduler function that rejected all free workers can then try again.
         """
         if not self._free_at:
             return super().advance(waiting)
@@ -116,9 +123,10 @@ class GridSimulatorInterface(SimulatorInterface):
         self._runner.run(task, partial(self._simulate, task, host)).deliver()
 
     def get_status(self) -> dict[str, Any]:
-        """Return the simulator's status with the legacy keys added.
+        """Return the simulator's status, including the keys that legacy PyMW programs expect.
 
-        In legacy mode, the reported virtual time is the time at which the last worker finishes.
+        If the program added its own workers, the reported virtual time is the time at which the
+        last worker finishes.
         """
         status = super().get_status()
         with self._lock:
