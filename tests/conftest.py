@@ -73,7 +73,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     if "numpy_image" in fixtures:
         item.add_marker(pytest.mark.numpy)
     backend = getattr(item, "callspec", None) and item.callspec.params.get("backend")
-    if backend == "native":  # the native backend needs a jail
+    if backend == "native":  # the native backend needs bubblewrap
         item.add_marker(pytest.mark.system)
 
 
@@ -139,7 +139,9 @@ def _plain_image(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def light_isolation(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Allow agents to run in plain processes, for tests of the `process` sandbox backend."""
+    """Allow agents to run in plain processes, for tests of the weakly isolated
+    `process` backend.
+    """
     settings.ALLOW_LIGHT_ISOLATION = True
     monkeypatch.setenv("ALLOW_LIGHT_ISOLATION", "1")
 

@@ -1,7 +1,8 @@
-"""Pytest plugin that makes every machine look like a fresh one.
+"""Pytest plugin that hides optional programs, so that every machine looks like a fresh install.
 
 A test without one of the `EXTERNAL` markers finds only Python and the programs of a minimal Linux.
-A forgotten marker therefore fails on a developer's machine too, where everything is installed.
+A test that lacks a required marker therefore also fails on a developer's machine, where everything
+is installed.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ def pytest_configure(config: pytest.Config) -> None:
     for name in BASIC_PROGRAMS:
         if found := shutil.which(name, path=f"{FULL_PATH}:/usr/sbin:/sbin"):
             (folder / name).symlink_to(found)
-    # The jail also looks for bwrap in /usr/bin, so a stub has to come first.
+    # The native backend also looks for bwrap in /usr/bin, so a failing stub must be found first.
     (folder / "bwrap").write_text(f"#!/bin/sh\necho '{HINT}' >&2\nexit 127\n")
     (folder / "bwrap").chmod(0o755)
     config.stash[_BASIC_PATH] = f"{folder}{os.pathsep}{Path(sys.prefix, 'bin')}"

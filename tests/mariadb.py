@@ -85,7 +85,7 @@ def _command(directory: Path) -> list[str]:
 
 
 def _await_ready(directory: Path, process: subprocess.Popen[bytes]) -> None:
-    import MySQLdb  # imported late, because the fast tests run without it
+    import MySQLdb  # imported late, because the fast tests do not need this driver
 
     for _ in range(int(START_TIMEOUT / _POLL_INTERVAL)):
         try:

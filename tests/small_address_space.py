@@ -1,7 +1,7 @@
-"""Runs sandboxed guests with a small virtual address space.
+"""Helpers that run WebAssembly sandbox instances (guests) with a small virtual address space.
 
 Volunteers' computers run guests this way when their BOINC client limits virtual memory. `python -m
-tests.small_address_space IMAGE` compiles an image for such guests, once for all tests.
+tests.small_address_space IMAGE` compiles a runtime image for such guests, once for all tests.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from pymw_bridge.interpreter.images import Image
 
 
 class SmallAddressSpaceConfig(wasmtime.Config):
-    """A wasmtime configuration that mirrors `hold_little` in `packaging/worker/host/image.c`."""
+    """A wasmtime configuration that mirrors `limit_reservations` in `packaging/worker/host/image.c`."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -30,7 +30,7 @@ class SmallAddressSpaceConfig(wasmtime.Config):
 
 
 def use_small_address_space() -> None:
-    """Make all guests that this process creates afterwards use a small address space."""
+    """Make all WebAssembly guests created afterwards in this process use less address space."""
     default_path = wasm._code_path
 
     def code_path(image: Image) -> Path:
@@ -58,7 +58,9 @@ def compile_for_small_address_space(image: Image) -> Path:
 
 
 def main(file: str) -> None:
-    """Compile the image in `file` unless it is cached, and print the path of the compiled code."""
+    """Compile the runtime image in `file` unless it is cached, and print the path of the compiled
+    code.
+    """
     image = find_image(file)
     use_small_address_space()
     wasm.prepare(image)

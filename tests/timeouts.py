@@ -9,4 +9,7 @@ LONG_TIMEOUT = 120.0
 GENEROUS_LIMITS = TimeLimits(
     startup=LONG_TIMEOUT, move=LONG_TIMEOUT, warning=LONG_TIMEOUT, final=LONG_TIMEOUT, total=3600.0
 )
-"""Time limits for matches that are timed in real seconds, which a stalled machine can use up."""
+"""Agent time limits for matches that are timed by the wall clock.
+
+They are high enough that a stalled machine does not cause a timeout.
+"""

@@ -184,9 +184,11 @@ def assert_demo_completed(out: str) -> None:
 
 
 def assert_the_same_results_on_a_busy_core(calm: Path, busy: Path) -> None:
-    """Assert that a smaller demo on a loaded core reproduces a subset of the results in `calm`.
+    """Run a smaller demo on a heavily loaded CPU core, and assert that its results match those of
+    the full demo.
 
-    Results must depend only on the teams and the runtime image.
+    `calm` and `busy` are the data folders of the full demo and the smaller demo. Results must
+    depend only on the teams and the runtime image.
     """
     site = {**os.environ, **ONLY_THE_DEMO, "VAR_DIR": str(busy), "DEBUG": "1", "DATABASE_URL": ""}
     small = [sys.executable, ROOT / "manage.py", "demo", "--skip-checks", "--no-serve"]

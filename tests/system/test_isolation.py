@@ -1,4 +1,6 @@
-"""Tests without a marker see the same programs on every machine."""
+"""Tests for the `tests.isolation` plugin, which hides optional programs from tests without a
+marker.
+"""
 
 from __future__ import annotations
 

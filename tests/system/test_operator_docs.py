@@ -26,13 +26,16 @@ BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)
 
 
 def block(snippet: str) -> str:
-    """Return the only code block in the guides that contains `snippet`."""
+    """Return the only code block in the installation and maintenance guides that contains
+    `snippet`.
+    """
     (found,) = [text for _, text in BLOCKS if snippet in text]
     return found
 
 
 class Server:
-    """The server that the guides describe, simulated in a folder with SQLite.
+    """A simulation of the production server that the installation guide describes, in a folder with
+    SQLite.
 
     It needs neither root nor system services.
     """
@@ -87,7 +90,9 @@ def test_the_guide_lists_every_package_that_setup_checks_for():
 
 
 def test_the_shell_wrapper_loads_the_same_settings_as_the_service(server: Server):
-    """Systemd and the shell quote differently, so the file may use only their common syntax."""
+    """Systemd and the shell quote differently, so the settings file may use only the syntax that
+    both accept.
+    """
     lines = [line for line in server.settings.splitlines() if not line.startswith("#")]
     assert all(re.fullmatch(r"[A-Z_]+=([\w:/.@-]*|'[^']*')", line) for line in lines)
     assert f"`{lines[0].partition('=')[0]}`" in SETTINGS

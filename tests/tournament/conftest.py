@@ -94,7 +94,9 @@ def robotics(ida: User) -> Course:
 def people(
     ada: User, bob: User, eve: User, make_user: Any, client_of: Any
 ) -> dict[Audience, Client]:
-    """Return a test client for each role in the permission matrix. The team member is bob."""
+    """Return a test client for each user role in the URL permission tests. The team
+    member is bob.
+    """
     tom, oda = make_user("tom"), make_user("oda")
     appoint(course=FIRST, user=tom, role="assistant")
     appoint(course=FIRST, user=oda, role="owner")

@@ -74,7 +74,7 @@ def make_tournament(name="Spring cup", *, state=TournamentState.DRAFT, **fields)
 
 
 def enter_teams(tournament, teams):
-    """Create the entries and waiting jobs that starting the tournament would create.
+    """Create the team entries and waiting jobs that starting the tournament would create.
 
     Return the jobs.
     """
@@ -190,7 +190,7 @@ def add_gifs(tournament):
 
 
 def store_totals(tournament):
-    """Update the tournament's stored totals, as the site does after every change to a
+    """Update the tournament's stored result totals, as the site does after every change to a
     tournament.
     """
     with transaction.atomic():

@@ -22,7 +22,7 @@ A, S, M, T, I, O = Audience  # noqa: E741
 class Endpoint:
     """A URL to request, with the roles that may access it. All other roles must be denied.
 
-    Roles are relative to bob's team.
+    The role "member" means a member of the test user bob's team.
     """
 
     path: str

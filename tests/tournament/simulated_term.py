@@ -1,6 +1,6 @@
-"""Helpers that simulate the master's work over a term with made-up results.
+"""Helpers that simulate a term of tournaments, with made-up results instead of a master process.
 
-By default, the older team wins.
+By default, the team that was created first wins.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Rules for imports, templates and assets. The layer rules are in pyproject.toml."""
+"""Tests that enforce the rules for imports, templates and assets.
+
+The layer rules are in pyproject.toml.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 QUEUES = {"celery", "kombu"}
-"""Libraries that, outside the Django site, only the bridge's Celery interface may import."""
+"""Libraries that, outside the Django site, only the Celery interface of `pymw_bridge`
+may import.
+"""
 
 
 def sources(package: str) -> list[Path]:
@@ -40,7 +45,10 @@ def modules(path: Path) -> Iterator[str]:
 
 
 VOLUNTEER_JOB_MAIN = ROOT / "pacman_engine/in_image/job_main.py"
-"""The one engine module that may import more of the bridge, to read volunteers' task documents."""
+"""The only engine module that may import parts of `pymw_bridge` other than its interpreter.
+
+It needs them to read the task documents sent to volunteers.
+"""
 
 
 def test_the_engine_imports_only_the_interpreter_from_the_bridge():

@@ -1,4 +1,4 @@
-"""The limits for agents agree between backends, the site and docs/rules.md."""
+"""Tests that the sandbox backends, the site and docs/rules.md agree on the limits for agents."""
 
 from __future__ import annotations
 

@@ -1,8 +1,9 @@
-"""Tests that no loop costs the server much more CPU time than the agent is charged in fuel.
+"""Tests that no loop costs the server much more CPU time than the agent is charged in fuel (counted
+WebAssembly instructions).
 
-Machines differ in speed, so the guest thread's CPU time is compared with the time for an empty
-loop. The `sandbox_costs` benchmark measures all loops in seconds. These tests cover only the loops
-that could be expensive.
+Machines differ in speed, so each loop's CPU time is compared with the time for an empty loop. The
+`sandbox_costs` benchmark measures all loops in seconds. These tests cover only the loops that could
+be expensive.
 """
 
 from __future__ import annotations
@@ -34,7 +35,10 @@ EXPENSIVE = (
 EXPENSIVE_WITH_NUMPY = ("filling an array", "summing every eighth number", "multiplying matrices")
 TRIES = 5
 MAX_RATIO = 8
-"""Maximum CPU cost relative to an empty loop that uses the same fuel. The worst is about 4.5."""
+"""Maximum CPU time of a loop, as a multiple of that of an empty loop that uses the same fuel.
+
+The most expensive known loop has a ratio of about 4.5.
+"""
 
 
 @pytest.mark.slow

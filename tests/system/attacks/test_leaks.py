@@ -1,4 +1,4 @@
-"""Tests that wasm guests and native jails leak no resources, however a match ends."""
+"""Tests that the WebAssembly and native sandboxes leak no resources, however a match ends."""
 
 from __future__ import annotations
 
@@ -42,14 +42,16 @@ def test_sixty_matches_with_various_endings_leak_no_resources():
 
 
 def guests():
-    """Wait for the guest threads to exit, and return all `Guest` objects in this process."""
+    """Wait for the sandbox threads to exit, and return all sandbox instances (`Guest`) still in
+    memory.
+    """
     assert guest_threads() == []
     gc.collect()
     return {thing for thing in gc.get_objects() if type(thing) is Guest}
 
 
 def test_guests_are_freed_when_their_last_reference_is_dropped():
-    """Only the code that opened a guest may hold a reference to it."""
+    """Only the code that opened a sandboxed guest may hold a reference to it."""
     existing = guests()
     for body in ENDINGS:
         play("wasm", hostile(body), length=8)

@@ -96,7 +96,10 @@ def test_files_and_globals_do_not_survive_into_the_next_match(backend):
 
 
 def test_a_team_that_behaved_in_one_match_is_still_stopped_in_the_next(backend):
-    """A team can guess the match only from its colour. A late attack is stopped like any other."""
+    """The team behaves when it plays red and attacks when it plays blue.
+
+    Its colour is the only way for a team to distinguish the matches.
+    """
     body = "if agent.red:\n    return 'Stop'\nos._exit(0)"
     team = hostile(body)
     assert play(backend, team).replay["faults"] == []
@@ -105,7 +108,10 @@ def test_a_team_that_behaved_in_one_match_is_still_stopped_in_the_next(backend):
 
 
 def test_an_agent_can_break_its_teammate(backend):
-    """Both agents run in one interpreter, as in the Berkeley contest. Sabotage hurts only them."""
+    """A team's two agents share one interpreter, as in the Berkeley contest.
+
+    Sabotage therefore hurts only that team.
+    """
     record = play(backend, hostile("type(agent).chooseAction = None"))
     (fault,) = record.replay["faults"]
     assert (fault["team"], fault["agent"]) == ("red", 2)
@@ -125,7 +131,7 @@ class Agent(CaptureAgent):
     record = play(backend, archive_of(source), limits=replace(GENEROUS_LIMITS, warning=0.9))
     (fault,) = record.replay["faults"]
     assert fault["kind"] == "warnings"
-    assert len(record.logs["red"]["warnings"]) == 5  # three for one agent, two for the other
+    assert len(record.logs["red"]["warnings"]) == 5  # three warnings plus the teammate's two
 
 
 @pytest.mark.slow

@@ -50,7 +50,9 @@ def test_a_guest_that_takes_far_too_long_gives_no_result(impatient):
 
 
 def test_an_abandoned_guest_thread_exits_without_running_callbacks(impatient):
-    """After the timeout, callbacks from the guest thread are dropped and do not block."""
+    """After the timeout, callbacks from the thread that runs the sandbox are dropped and do not
+    block.
+    """
     calls = []
 
     def slow_guest():

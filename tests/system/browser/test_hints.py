@@ -1,4 +1,7 @@
-"""The Play page hides a hint's code and links to the same section of the guide as the server."""
+"""Tests that the in-browser editor shows error hints as the server does.
+
+It must hide each hint's internal code and link to the same section of the guide.
+"""
 
 from __future__ import annotations
 

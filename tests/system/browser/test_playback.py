@@ -1,4 +1,6 @@
-"""Tests that the frames the viewer decodes from a playback document match the referee's states."""
+"""Tests that the replay viewer decodes the same game states from its JSON data as the referee
+produced.
+"""
 
 from __future__ import annotations
 

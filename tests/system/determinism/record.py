@@ -1,10 +1,10 @@
-"""Plays each determinism test team against the next one, and prints the digests of each match.
+"""Script that plays one match for each determinism test team and prints the digests of each match.
 
     python -m tests.system.determinism.record [--image FILE] [--user ID] [--clock SECONDS]
-        [--names JSON] [--few-addresses]
+                                              [--names JSON] [--few-addresses]
 
-The output is one line of JSON. It maps each team name to three digests: of the moves, of the
-evidence, and of everything that the teams printed.
+Each team plays the next team in the list. The output is one line of JSON. It maps each team name to
+three digests: of the moves, of the evidence, and of everything that the teams printed.
 """
 
 from __future__ import annotations
@@ -38,8 +38,8 @@ Digests = list[str]
 
 
 def match_digests(name: str, image: Image) -> Digests:
-    """Play the named team against the next one, and return the moves, evidence and
-    output digests.
+    """Play the named test team against the next team in the list, and return the digests of the
+    moves, evidence and output.
     """
     teams = AGENTS if name in AGENTS else NUMPY_AGENTS
     names = list(teams)

@@ -80,7 +80,9 @@ def open_folder():
 
 @pytest.fixture
 def code_for_everybody(open_folder):
-    """Return a world-readable copy of the code for a match, because the checkout may be private."""
+    """Return a world-readable copy of the packages needed to play a match, because the checkout may
+    be private.
+    """
     home = open_folder / "code"
     wasmtime = distribution("wasmtime")
     parts = {file.parts[0] for file in wasmtime.files} - {".."}

@@ -1,4 +1,6 @@
-"""Helpers that compare the data the current code produces with the data a release recorded."""
+"""Helpers that compare the current code's output with the output that an earlier
+release recorded.
+"""
 
 from __future__ import annotations
 

@@ -100,7 +100,9 @@ def load_dump(path: Path) -> None:
 
 
 def site(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
-    """Yield the differences in rows, pages, exports and credentials."""
+    """Yield a message for each row, page, export or credential that differs from what the release
+    recorded.
+    """
     yield from rows(expected)
     if "agents.Choice" not in expected["counts"]:
         yield from versions()
@@ -159,7 +161,7 @@ def credential(held: dict[str, Any]) -> Iterator[str]:
 
 
 def course() -> Iterator[str]:
-    """Yield the differences after migrating data that predates courses.
+    """Yield a message for each problem in migrated data from a release that had no courses.
 
     The data must become a single course in which users keep their roles.
     """
@@ -192,8 +194,8 @@ def versions() -> Iterator[str]:
 
 
 def files(folder: Path) -> Iterator[str]:
-    """Yield the differences in files outside the site: replays, the PyMW journal, the BOINC
-    project.
+    """Yield a message for each problem with the release's other files: replays, the PyMW journal
+    and the standalone BOINC project.
     """
     replays = sorted((folder / "exports").glob("replay-*.json"))
     run("-m", "pacman_engine", "verify", *replays)

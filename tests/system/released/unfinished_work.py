@@ -1,4 +1,6 @@
-"""Resumes the work that a released site left unfinished, with a real master and worker."""
+"""Helpers that resume the unfinished work in an earlier release's data, with a real master and
+worker.
+"""
 
 from __future__ import annotations
 
@@ -21,13 +23,16 @@ MANAGE = [sys.executable, "-u", "manage.py"]
 
 
 def resume_work(expected: dict[str, Any]) -> Iterator[str]:
-    """Run the queued checks and emails, and yield the differences."""
+    """Run the queued upload checks and emails, and yield a message for each difference from
+    `expected`.
+    """
     goals = [goal for goal in expected.get("after", []) if goal["model"] in WITHOUT_OLD_IMAGE]
     yield from _run_worker(goals, expected.get("mails", []))
 
 
 def resume_everything(expected: dict[str, Any]) -> Iterator[str]:
-    """Finish the tournaments and all queued work, and yield the differences.
+    """Finish the tournaments and all queued work, and yield a message for each difference from
+    `expected`.
 
     The tournaments need the release's runtime image.
     """

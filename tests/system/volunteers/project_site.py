@@ -43,7 +43,7 @@ class ProjectSite(Site):
             connection.commit()
 
     def _connect(self) -> Any:
-        import MySQLdb  # imported late, because the fast tests run without it
+        import MySQLdb  # imported late, because the fast tests do not need this driver
 
         (socket,) = parse_qs(self._database.query)["unix_socket"]
         name = self._database.path.strip("/")

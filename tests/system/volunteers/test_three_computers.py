@@ -40,7 +40,9 @@ VALID = (Outcome.SUCCESS, ValidateState.VALID)
 
 @dataclass
 class Scenario:
-    """A running site with its instructor, and the BOINC clients and their host IDs by name."""
+    """The state of the test: a running site, its instructor, and the BOINC clients and their host
+    IDs by name.
+    """
 
     site: ProjectSite
     ada: Visitor
@@ -199,8 +201,9 @@ def check_jobs(scene: Scenario) -> None:
 
 
 def check_liar(scene: Scenario) -> None:
-    """Assert that only the cheating host is distrusted, no result of it counts, and the log shows
-    why.
+    """Assert that only the cheating host is distrusted.
+
+    None of its results may count, and the activity log must show the reason.
     """
     site, liar = scene.site, scene.hosts["liar"]
     distrusted = site.rows("SELECT id FROM volunteers_host WHERE distrusted <> ''")

@@ -24,11 +24,13 @@ JOBS = 3
 
 
 def kill(site: Site, pid: int) -> None:
-    """Kill a process, and wait until its descendants have exited without help from `up`."""
+    """Kill a process, and wait until its descendants have exited without help from the supervisor
+    (`manage.py up`).
+    """
     family = descendants(pid)
     os.kill(site.pid, signal.SIGSTOP)
     try:
-        with suppress(ProcessLookupError):  # it may have just exited
+        with suppress(ProcessLookupError):  # the process may have just exited
             os.kill(pid, signal.SIGKILL)
         for one in (pid, *family):
             await_gone(one)
@@ -108,7 +110,7 @@ def assert_several_web_processes_beside_one_master(site: Site) -> None:
 
 def kill_while_uploads_are_checked(site: Site) -> None:
     worker = site.process("worker")
-    kill(site, children(site, "worker")[0])  # it may hold the shared queue's lock
+    kill(site, children(site, "worker")[0])  # this child may hold the queue's lock
     upload(site, TEAMS[0])
     site.wait_for(lambda: one_row(site, "agents_check", "running"), "a check runs")
     for pid in children(site, "worker"):

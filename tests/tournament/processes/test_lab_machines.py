@@ -1,4 +1,6 @@
-"""Tests in which lab machines that share only the broker with the site play a tournament."""
+"""Tests that play a tournament on lab machines, which reach the site only through its Celery
+broker.
+"""
 
 from __future__ import annotations
 

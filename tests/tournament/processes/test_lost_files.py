@@ -1,4 +1,6 @@
-"""Tests for recovering files after the store is restored from a backup older than the database."""
+"""Tests for recovering files after the file store is restored from a backup older than the
+database.
+"""
 
 from __future__ import annotations
 

@@ -138,7 +138,9 @@ def test_sign_in_throttling_is_per_client_address_and_cannot_be_spoofed(
 
 
 def test_http_redirects_to_the_public_https_url(proxy: Proxy, web: tuple[int, int]):
-    """The redirect also works if the proxy leaves it to the site and uses an internal host name."""
+    """The redirect also works if the site sends it instead of nginx, and is reached under an
+    internal host name.
+    """
     for port in (urlsplit(proxy.http).port, web[0]):
         connection = HTTPConnection("127.0.0.1", port)
         connection.request("GET", "/guide/?from=mail")
@@ -168,7 +170,10 @@ def test_boinc_clients_get_replies_and_their_passwords_are_not_logged(
 
 @pytest.fixture
 def as_the_site(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Any:
-    """Apply the site's settings, and return a function that lists `doctor`'s hints for a proxy."""
+    """Configure this process like the site behind nginx, and return a function that checks a proxy.
+
+    The function returns the hints that the `doctor` command would print.
+    """
     settings.SECRET_KEY = KEY
     settings.HTTPS = True
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")

@@ -87,8 +87,8 @@ def test_sudo_without_a_password_is_used(machine: Machine):
 
 @pytest.fixture
 def with_services(machine: Machine) -> Machine:
-    """Return a system, run as root, whose `apt-get install` records the service
-    policy's exit code.
+    """Return a fake system, run as root, whose `apt-get install` runs Debian's `policy-rc.d` script
+    and logs its exit code.
     """
     machine.add_command("id", "echo 0")
     ask = f'"$POLICY_FILE"; echo "the policy says $?" >> "{machine.calls}"'
@@ -189,7 +189,7 @@ def test_on_an_unsupported_platform_the_sandbox_packages_are_skipped(with_pip):
 
 @pytest.mark.parametrize(("mode", "download"), [("run", 0), ("dev", 1)])
 def test_any_other_pip_failure_stops_the_set_up(with_pip, mode: str, download: int):
-    """In `dev` mode, a platform without the sandbox packages is also an error."""
+    """In `dev` mode, set-up also fails if the sandbox packages are unavailable for the platform."""
     done = with_pip(mode, install=1, download=download)
     assert done.returncode == 2
     assert "without the sandbox" not in done.stdout

@@ -1,4 +1,4 @@
-"""Tests for the supervisor, with small child programs that print their PID and wait."""
+"""Tests for the process supervisor, with small child programs that print their PID and wait."""
 
 from __future__ import annotations
 

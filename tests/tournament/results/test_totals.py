@@ -1,4 +1,6 @@
-"""Tests that the stored totals of finished tournaments always match their jobs."""
+"""Tests that the stored result totals of finished tournaments always agree with the
+jobs' results.
+"""
 
 from __future__ import annotations
 

@@ -71,7 +71,9 @@ def _workunit(number: int, **fields: object) -> Workunit:
 
 
 def make_volunteer_device(user, *, admitted: bool = True, name: str = "laptop"):
-    """Create a device for `user`, and set whether the user is an admitted volunteer."""
+    """Register a computer (`Device`) for `user`, and set whether the user is an
+    approved volunteer.
+    """
     device = create_device(user=user, name=name)
     volunteer = volunteer_of(user=user)
     volunteer.admitted = admitted

@@ -141,7 +141,7 @@ def make_failed_result(workunit, host, outcome=Outcome.CLIENT_ERROR, *, ago=1800
 
 
 def make_app_version(platform="x86_64-pc-linux-gnu", number=100):
-    """Create an app version for `platform`."""
+    """Create a BOINC app version (a published build of the volunteer app) for `platform`."""
     return AppVersion.objects.create(
         app_name="pacman",
         friendly_name="Pacman",

@@ -17,9 +17,9 @@ from tournament.volunteers.services.people import volunteer_of
 
 @pytest.fixture
 def make_volunteers_device(db: None) -> Callable[..., Any]:
-    """Return a function that creates a device for the named user and returns (device row, key).
+    """Return a function that registers a volunteer's computer for the named user.
 
-    The function creates the user if necessary.
+    The function creates the user if necessary, and returns (`Device` row, account key).
     """
 
     def make(name: str, *, email: str = "", admitted: bool = True, created: float = 0.0) -> Any:

@@ -1,4 +1,7 @@
-"""Tests for a browser tab as a volunteer host: its account key, and when jobs wait for a tab."""
+"""Tests for browser tabs that compute jobs as volunteer hosts.
+
+They cover a tab's account key and the conditions under which jobs wait for a tab.
+"""
 
 from __future__ import annotations
 

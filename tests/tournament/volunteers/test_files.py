@@ -22,7 +22,9 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def at_work(bob):
-    """Return a client that has been assigned one result, and its scheduler reply."""
+    """Return a fake BOINC client that has been assigned one task, and the scheduler reply that
+    assigned it.
+    """
     publish_app()
     submit_workunits()
     client = BoincClient.of(bob)
@@ -31,14 +33,16 @@ def at_work(bob):
 
 @pytest.fixture
 def program(at_work):
-    """Return the program's file entry from the scheduler reply, and the program's content."""
+    """Return the volunteer app's file description from the scheduler reply, and the
+    file's content.
+    """
     _, reply = at_work
     return next(file for file in reply.files if file.signature), b"program 100"
 
 
 @pytest.fixture
 def task(at_work):
-    """Return the download URL of the private input file."""
+    """Return the download URL of the assigned task's private input file."""
     _, reply = at_work
     return next(file.urls[0] for file in reply.files if not file.signature)
 

@@ -28,8 +28,8 @@ DAY = 86_400.0
 
 @pytest.fixture
 def scene(ada, bob, eve):
-    """Return a busy project in which the `agreed` workunit is finished and its files
-    are deleted.
+    """Return the test data of `make_busy_project`, with one workunit (`agreed`) finished and its
+    files deleted.
     """
     made = make_busy_project()
     made.done.hosts = [made.laptop.pk, made.lab.pk]

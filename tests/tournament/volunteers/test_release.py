@@ -57,7 +57,10 @@ def key():
 
 
 def published():
-    """Return the published app version, after checking that all legacy apps share its files."""
+    """Return the published BOINC app version.
+
+    Also assert that the same files were published under every legacy app name.
+    """
     versions = {version.app_name: version for version in DjangoStore().app_versions([LINUX])}
     assert set(versions) == set(project.LEGACY_APPS)
     assert len({(version.number, version.files) for version in versions.values()}) == 1
@@ -154,7 +157,7 @@ def test_clients_are_offered_a_compressed_worker_and_image(key, bob):
         packed = b"".join(client.get(url).streaming_content)
         assert len(packed) == file.gzipped_nbytes < len(content) / 10
         assert gzip.decompress(packed) == content
-    # The compressed copies are not listed in the store.
+    # The compressed copies are not listed in the file store.
     assert {len(name) for name in store.names()} == {64}
 
 
@@ -184,7 +187,7 @@ def test_the_native_worker_has_priority_over_a_legacy_program(key, bob):
     write_native_worker(LINUX)
     release("publish", "native", "--key", "key")
     submit_workunits(app_name=project.APPS["2"])
-    old = submit_workunits(app_name=project.APPS["1"])  # its image contains no program
+    old = submit_workunits(app_name=project.APPS["1"])  # needs the legacy program
     reply = BoincClient.of(bob).ask()
     apps = {unit.name: unit.app_name for unit in reply.workunits}
     assert sorted(apps.values()) == [project.APP_NAME, project.native_app()]
@@ -285,7 +288,7 @@ def test_a_client_that_trusts_the_previous_key_receives_the_new_one(key, bob):
     assert verify_successor(former, reply.code_sign_key, reply.code_sign_key_signature)
 
 
-def test_an_introduction_signed_by_another_key_is_rejected(key):
+def test_a_key_change_signed_by_an_unrelated_key_is_rejected(key):
     release("keygen", "new")
     release("keygen", "strangers")
     release("introduce", "new.pub", "--key", "strangers", "--to", "introduction")

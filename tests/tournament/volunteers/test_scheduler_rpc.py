@@ -62,8 +62,9 @@ def test_a_computed_result_is_acknowledged_and_stored(bob, work):
 
 
 def test_a_report_of_64_large_results_is_accepted(bob, work):
-    """A real client reports once it has 64 results at the latest, each with its
-    program's stderr.
+    """A real BOINC client reports as soon as it has 64 finished results.
+
+    Each result includes the program's stderr.
     """
     client = BoincClient.of(bob)
     names = [f"gone_{number}" for number in range(64)]

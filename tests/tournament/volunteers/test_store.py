@@ -1,4 +1,7 @@
-"""Tests for the BOINC store in the site's database: the conformance suite and its query plans."""
+"""Tests for `DjangoStore`, which stores the BOINC project's state in the site's database.
+
+They run the conformance suite for BOINC stores and check the query plans.
+"""
 
 from __future__ import annotations
 

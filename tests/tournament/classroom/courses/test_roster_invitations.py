@@ -35,7 +35,7 @@ def staff(client_of, ada):
 def test_an_invitation_names_sender_course_and_team_and_works_once(
     client, anonymous, finish_work, mailoutbox, settings
 ):
-    settings.REGISTRATION = "invite"  # The link counts as an invitation.
+    settings.REGISTRATION = "invite"  # The roster link replaces the invite code.
     finish_work()
     link = roster_entry("zoe").link
     (mail,) = (one for one in mailoutbox if link in one.body)

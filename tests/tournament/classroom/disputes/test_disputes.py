@@ -29,9 +29,9 @@ REPLAY["evidence"] = {"fuel": None, "evidence_digest": "e"}
 
 @pytest.fixture
 def matches(clock, rivals):
-    """The three matches of a pairing.
+    """The three matches between bob's and eve's teams.
 
-    Night Owls won them as blue, red and blue, by 3, 1 and 2 points.
+    Bob's team, Night Owls, won them as blue, red and blue, by 3, 1 and 2 points.
     """
     Agent.objects.update(sha256=store.put(b"agent"))
     started_tournament(rivals)
@@ -41,7 +41,7 @@ def matches(clock, rivals):
 
 
 class FakeMaster:
-    """A fake PyMW master whose tasks the test completes by hand."""
+    """A fake PyMW master whose task is completed explicitly by the test."""
 
     def submit_task(self, _, input_data, **__):
         self.task = Future()

@@ -27,7 +27,7 @@ WORKSHEET = (
 
 @pytest.fixture
 def grading(rivals):
-    """A grading scheme worth 18 points, all of which bob earns."""
+    """A grading scheme that awards 18 marks for participation, which the student bob earns."""
     cup = started_tournament([*rivals, *make_baselines(1)])
     play_to_completion()
     return Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
@@ -142,7 +142,7 @@ def test_comments_that_cannot_be_read_are_not_overwritten(upload):
     assert upload(data.getvalue()).answer().download()[0] == ["Email address", "Cup (Real)"]
 
 
-def test_an_earlier_explanation_is_not_mistaken_for_a_comment(grading):
+def test_an_exported_explanation_is_not_mistaken_for_a_teachers_comment(grading):
     grading.for_place = grading.for_points = grading.for_baselines = Decimal("12.5")
     grading.baselines = [grading.tournament.entries.get(team__is_baseline=True).team_id]
     for grade in calculate_grades(grading):

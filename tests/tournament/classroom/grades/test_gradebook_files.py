@@ -40,7 +40,9 @@ CANVAS = "Student,ID,SIS User ID,SIS Login ID,Section,Cup (1)\n    Points Possib
 
 
 def fill_export(data, column=None):
-    """Fill in `GRADES`, and return the resulting file's bytes and the matched rows."""
+    """Fill the sample `GRADES` into a gradebook export, and return the new file's bytes and the
+    matched rows.
+    """
     sheet = Sheet.read(data)
     column = column or int(FillForm.of(sheet, "Agent cup").data["column"] or sheet.items[0])
     rows = fill(sheet, column, HUNDRED, GRADES, PEOPLE)

@@ -47,7 +47,7 @@ def publish(staff, grading, seen=None):
     return staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen}, follow=True).text
 
 
-def test_grades_have_explanations_and_go_to_the_members_at_the_time(grading, eve, vic, rivals):
+def test_grades_are_explained_and_go_to_the_members_who_took_part(grading, eve, vic, rivals):
     Membership.objects.filter(user=eve).update(user=vic)
     assert values(grading) == {"bob": 100, "eve": 78.33}
     assert calculate_grades(grading)[1].reason.splitlines() == [

@@ -38,7 +38,7 @@ PAGE = "/my-team/practice/"
 
 
 class FakeMaster:
-    """A fake PyMW master whose matches the test completes by hand."""
+    """A fake PyMW master whose matches are completed explicitly by the test."""
 
     def __init__(self):
         self.tasks, self.left, self.moves = [], 0, itertools.count()

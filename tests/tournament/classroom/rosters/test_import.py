@@ -113,7 +113,7 @@ def test_similar_names_stay_distinct_and_markup_is_escaped(staff):
     assert b",'=1+1,s5@" in b"".join(staff.get("/instructor/teams.csv"))
 
 
-def test_a_whole_class_takes_few_queries(staff, django_assert_max_num_queries):
+def test_importing_120_students_takes_few_queries(staff, django_assert_max_num_queries):
     lines = [f"s{n}@uni.example,{n // 2}" for n in range(120)]
     page = review(staff, "\n".join(["Email,Team", *lines]))
     with django_assert_max_num_queries(60):

@@ -170,7 +170,7 @@ def test_one_name_with_two_addresses_must_be_answered(text, one, two):
 
 
 @pytest.mark.parametrize("heading", ["Section", "Lab section", "Tutorial group", "Group"])
-def test_each_section_has_its_own_team_one(heading):
+def test_teams_with_the_same_number_in_different_sections_stay_apart(heading):
     text = f"{heading},Team,Email|Mon,1,a@|Mon,1,b@|Mon,1,c@|Fri,1,d@|Fri,1,e@|Fri,1,f@"
     assert read(text).teams == ["abc", "def"]
 
@@ -210,7 +210,7 @@ def test_placeholders_make_no_team():
         "Team Owls|a@|b@||Team Hares|c@|d@",
     ],
 )
-def test_a_team_named_once_keeps_its_members(text):
+def test_a_team_name_that_is_written_once_covers_the_following_rows(text):
     assert read(text).teams == ["ab", "cd"]
     assert "ab" not in read(text, {"fill-down": "no", "heading-rows": "no"}).teams
 

@@ -79,7 +79,7 @@ def test_a_renamed_team_keeps_its_submissions(staff, name):
     assert teams() == {"1-2": {"Al", "Bo"}}
 
 
-def test_team_one_of_a_second_list_is_not_merged_without_an_answer(staff):
+def test_a_team_number_reused_in_a_second_roster_needs_a_decision(staff):
     import_roster(staff, roster("Al,1", "Bo,1"))
     page = review(staff, roster("Cy,1", "Di,1"))
     assert confirm(staff, page).status_code == 422
@@ -104,7 +104,7 @@ def test_partners_get_a_free_team_name_and_keep_it(staff, make_team, bob):
     assert teams() == {"Team 1": {"bob"}, "Team 2": {"Al", "Bo"}, "Team 3": {"Cy", "Di"}}
 
 
-def test_a_reused_number_does_not_replace_a_person_without_an_answer(staff):
+def test_a_reused_student_number_does_not_silently_replace_a_person(staff):
     import_roster(staff, roster("Al,2601", header="First name,ID"))
     assert import_roster(staff, roster("Bo,2601", header="First name,ID")).status_code == 422
     assert roster_entry("al").number == "2601"

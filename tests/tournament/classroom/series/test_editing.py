@@ -1,5 +1,6 @@
-"""Tests that editing a series keeps each run's overrides and extensions and updates the
-calendar.
+"""Tests for editing a series of scheduled tournaments (runs).
+
+An edit keeps each run's own settings and deadline extensions, and updates the calendar feed.
 """
 
 from datetime import date

@@ -53,7 +53,7 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
         clock.move_to(series.moment(day) + HOUR / 12)
         if number == 10:  # Bob submits five minutes late.
             Check.objects.create(agent=add_agent(teams[0], sha256=source), state="done")
-        if number != 20:  # The server is down for run 20.
+        if number != 20:  # The server is down during the 20th scheduled tournament.
             play_to_completion(play_quickly)
         if number == 10:
             page = text_of(client_of(bob).get("/"))

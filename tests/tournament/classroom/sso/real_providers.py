@@ -25,7 +25,9 @@ def installed(path):
 
 
 class Provider(Service):
-    """A provider that signs in every visitor as the person last passed to `set_person`."""
+    """Base class for an identity provider that signs in every visitor as the person last passed to
+    `set_person`.
+    """
 
     def __init__(self, folder):
         self.folder, self.port = folder, free_port()

@@ -1,4 +1,6 @@
-"""Tests for token requests, metadata downloads and `doctor` checks, against a fake provider."""
+"""Tests for token requests, metadata downloads and the `doctor` command's checks, against a fake
+identity provider.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +50,7 @@ def test_basic_authentication_is_the_default(university, supported):
     assert university.attempts == [BASIC]
 
 
-def test_a_client_registered_for_post_keeps_working(university, monkeypatch):
+def test_authentication_falls_back_to_post_and_remembers_it(university, monkeypatch):
     monkeypatch.setattr(university, "auth_method", POST)
     assert redeem(university)
     assert redeem(university)
@@ -129,7 +131,7 @@ def test_doctor_reports_a_certificate_that_expires_soon(doctor, monkeypatch):
     assert doctor() == ["W056"]
 
 
-def test_doctor_reports_users_without_an_address(doctor, university):
+def test_doctor_reports_users_without_an_email_address(doctor, university):
     user = sign_in(Claims(university.url, "s1"))
     user.last_login = timezone.now()
     user.save()

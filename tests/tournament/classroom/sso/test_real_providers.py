@@ -26,7 +26,9 @@ ACCOUNT = "SELECT email, first_name, last_name FROM accounts_user WHERE username
 
 
 def documented_key(folder):
-    """Create the site's SAML key with the command in the manual, and return its settings."""
+    """Create the site's SAML key with the documented command, and return the settings that enable
+    the key.
+    """
     manual = (ROOT / "docs" / "single-sign-on.md").read_text("utf-8")
     command = re.search(r"^openssl req (?:.*\\\n)*.*", manual, re.MULTILINE)[0]
     command = command.replace("/srv/contest/", "")
@@ -52,7 +54,7 @@ def running(tmp_path_factory):
     )
     oidc.site_url = site.url
     with site, browser_session() as session:
-        # The university imports the metadata before its provider is reachable.
+        # The identity provider imports the site's metadata before the provider is started.
         saml.import_metadata(session.get(f"{site.url}/accounts/saml/university/metadata/").text)
         with oidc, saml:
             yield SimpleNamespace(site=site, oidc=oidc, saml=saml)
@@ -65,7 +67,7 @@ def browser_session():
 
 
 def new_person(running, kind, **changes):
-    """Make the provider sign in a new person, and return their claims."""
+    """Configure the identity provider to sign in a new person, and return that person's claims."""
     name = secrets.token_hex(6)
     if kind == "oidc":
         person = {"sub": name, "email": f"{name}@uni.example", "email_verified": True}

@@ -26,7 +26,9 @@ def chores(db: None, monkeypatch: pytest.MonkeyPatch) -> Chores:
 
 
 class Chores:
-    """Test helper that registers the runner for `Chore` rows and records their wake-up messages."""
+    """Test helper that registers the function that processes `Chore` rows, and records the wake-up
+    messages sent to workers.
+    """
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.woken: list[int] = []

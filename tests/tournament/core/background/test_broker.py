@@ -24,7 +24,7 @@ from tournament.core.background import broker
 @contextmanager
 def queue(root: Path, name: str = "checks") -> Iterator[SimpleQueue]:
     broker.install()
-    broker.Transport.global_state.clear()  # it caches the queue bindings of earlier tests
+    broker.Transport.global_state.clear()  # forget the queue bindings of earlier tests
     options = broker.make_folders(root)
     with Connection("filesystem://localhost", transport_options=options) as connection:
         simple = connection.SimpleQueue(name)
@@ -90,7 +90,9 @@ def test_sending_a_wake_up_does_not_block_on_an_unresponsive_broker(tmp_path):
 
 @pytest.mark.stack
 def test_wake_ups_resume_after_the_rabbitmq_connection_stalled(tmp_path):
-    """RabbitMQ confirms no message, so a sender that reused its connection would never recover."""
+    """RabbitMQ does not confirm these messages, so a sender that reused a stalled connection would
+    never recover.
+    """
     sweeps = (
         "import django, time; django.setup()\n"
         "from tournament.core.background import work\n"

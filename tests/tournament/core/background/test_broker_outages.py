@@ -1,4 +1,4 @@
-"""Tests that a real worker resumes work after an outage of a real broker."""
+"""Tests that a real Celery worker resumes work after an outage of a real message broker."""
 
 from __future__ import annotations
 

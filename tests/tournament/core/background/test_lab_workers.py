@@ -1,4 +1,7 @@
-"""Tests for running upload checks and GIF rendering on lab machines, with a local fallback."""
+"""Tests for running upload checks and GIF rendering on lab machines, with a local fallback.
+
+Lab machines are other computers that receive tasks through the site's Celery broker.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ from tournament.results.replays.services import _render
 
 @pytest.fixture
 def site_with_lab(settings: Any) -> Iterator[None]:
-    """Configure the site to send tasks to lab machines, without starting any machine."""
+    """Configure the site to send tasks to remote workers (lab machines), without starting any."""
     settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab_workers.LAB_INTERFACE, MEMORY
     lab_workers._master.cache_clear()
     yield
@@ -43,7 +46,9 @@ def site_with_lab(settings: Any) -> Iterator[None]:
 def machine(
     site_with_lab: None, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[list[str]]:
-    """Start a lab machine, and yield a list that collects the names of the functions it runs."""
+    """Start a worker that acts as a lab machine, and yield a list that collects the names of the
+    functions it runs.
+    """
     monkeypatch.setattr(lab_workers, "_ACCEPT_TIMEOUT", 60.0)
     given: list[str] = []
     with lab_machine(

@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 
 def dead_owner() -> str:
-    """Return the lease owner token of a local process that has exited."""
+    """Return a lease owner ID that identifies a local process that has already exited."""
     code = "from tournament.core.background import lease_owner; print(lease_owner.new_owner())"
     return subprocess.run(
         [sys.executable, "-c", code], capture_output=True, text=True, check=True
@@ -27,7 +27,7 @@ def dead_owner() -> str:
 
 
 def abandon(chore: Chore, **fields: object) -> None:
-    """Put the row in the state that a worker leaves behind when it is killed mid-task."""
+    """Put the `Chore` row in the state that a worker leaves behind when it is killed mid-task."""
     Chore.objects.filter(pk=chore.pk).update(
         state=WorkState.RUNNING,
         attempt=1,

@@ -42,7 +42,7 @@ def busy(clock: Any, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.django_db
 @pytest.mark.parametrize(("left", "in_time"), [(1, True), (-59, True), (-60, False)])
-def test_an_upload_counts_as_of_its_arrival(client_of, bob, bobs_team, busy, clock, left, in_time):
+def test_an_upload_is_timed_by_its_arrival(client_of, bob, bobs_team, busy, clock, left, in_time):
     closes = timezone.now().replace(second=0, microsecond=0)
     clock.move_to(closes - timedelta(seconds=left))
     cup = create_tournament(
@@ -55,7 +55,7 @@ def test_an_upload_counts_as_of_its_arrival(client_of, bob, bobs_team, busy, clo
 
 
 @pytest.mark.django_db
-def test_a_choice_and_an_invitation_reply_count_as_of_their_arrival(
+def test_activating_a_version_and_joining_a_team_are_timed_by_arrival(
     client_of, bob, vic, bobs_team, busy
 ):
     first = ready_agent(bobs_team, bob)

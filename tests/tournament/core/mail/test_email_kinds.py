@@ -28,7 +28,9 @@ def notify(user, key="result"):
 
 @pytest.fixture
 def request_email(client_of, bob, bobs_team, vic, finish_work, django_capture_on_commit_callbacks):
-    """Return a function that triggers one email to vic and makes the first attempt to send it."""
+    """Return a function that triggers one email to the user vic and makes the first attempt to send
+    it.
+    """
 
     def request(kind, who="vic"):
         with django_capture_on_commit_callbacks(execute=True):
@@ -45,7 +47,9 @@ def request_email(client_of, bob, bobs_team, vic, finish_work, django_capture_on
 
 @pytest.mark.database
 @pytest.mark.parametrize("kind", ["reset", "team", "notification"])
-def test_every_kind_is_retried_and_listed(server, request_email, staff, clock, finish_work, kind):
+def test_every_kind_of_email_is_retried_and_listed(
+    server, request_email, staff, clock, finish_work, kind
+):
     server.replies["RCPT", "*"] = GREYLISTED
     request_email(kind)
     assert GREYLISTED in text_of(staff.get("/instructor/emails/"))
@@ -84,7 +88,7 @@ def test_an_email_that_is_no_longer_needed_is_dropped(
 
 
 @pytest.mark.parametrize(("who", "sees_reply"), [("vic@uni.example", True), ("vic", False)])
-def test_a_team_sees_the_reply_only_for_an_address_that_it_typed(
+def test_a_team_sees_the_smtp_reply_only_for_an_address_that_it_typed(
     server, request_email, client_of, bob, who, sees_reply
 ):
     server.replies["RCPT", "*"] = reply = "550 vic@uni.example does not exist"
@@ -94,7 +98,7 @@ def test_a_team_sees_the_reply_only_for_an_address_that_it_typed(
 
 
 @pytest.mark.database
-def test_deleting_a_person_deletes_the_replies_about_them(server, request_email, staff, vic):
+def test_deleting_a_person_deletes_the_smtp_replies_about_them(server, request_email, staff, vic):
     server.replies["RCPT", "*"] = "550 vic@uni.example does not exist"
     for kind in ("reset", "team", "notification"):
         request_email(kind)

@@ -34,6 +34,6 @@ def test_no_team_is_first_much_more_often_than_second(teams):
 
 
 @given(st.integers(4, 40))
-def test_every_team_plays_in_the_first_two_legs(teams):
+def test_every_team_plays_early_in_the_schedule(teams):
     first = list(round_robin(teams, 1))[: teams + 1]
     assert {team for pairing in first for team in pairing} == set(range(teams))

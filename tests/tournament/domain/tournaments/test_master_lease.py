@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 
 def dead_owner():
-    """Return the lease owner token of a local process that has exited."""
+    """Return a lease owner ID that identifies a local process that has already exited."""
     code = "from tournament.core.background.lease_owner import new_owner; print(new_owner())"
     out = subprocess.run(
         [sys.executable, "-c", code], capture_output=True, text=True, check=True, cwd=os.getcwd()

@@ -43,7 +43,7 @@ def other_image(spec, *, progress=None):
 
 
 def other_backend(spec, *, progress=None):
-    """Return a genuine result that was computed in plain processes instead of the sandbox."""
+    """Return a genuine job result that was computed in plain processes instead of the sandbox."""
     own = {"backend": "process", "runtime": {"image": "", "wasmtime": ""}}
     return play_job({**spec, **own}, progress=progress)
 

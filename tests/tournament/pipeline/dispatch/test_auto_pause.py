@@ -19,7 +19,7 @@ from tournament.pipeline.dispatch import dispatcher
 
 pytestmark = pytest.mark.django_db(transaction=True)
 MISSING_RUNTIME = {"image": "ab" * 32, "wasmtime": WASMTIME_VERSION}
-"""A runtime whose image is not installed."""
+"""A description of a sandbox runtime whose WebAssembly image is not installed."""
 NO_BACKEND = "tests.tournament.pipeline.dispatch.faulty_workers:natives_without_bubblewrap"
 
 

@@ -63,7 +63,9 @@ def step_until(dispatcher, condition):
 
 
 class InstantMaster:
-    """A fake PyMW master whose tasks are all done immediately, as after a long pause."""
+    """A fake PyMW master whose tasks are all finished at once, so that results arrive
+    in a burst.
+    """
 
     progress = 1.0
     times = SimpleNamespace(execution=1.0)

@@ -1,6 +1,7 @@
 """Tests for submission deadlines.
 
-A deadline includes its whole minute, an extension replaces it, and on-time uploads always play.
+A deadline of 18:00 lasts until 18:00:59. A team's extension replaces the common deadline. An upload
+that arrives on time always takes part.
 """
 
 from datetime import timedelta
@@ -168,7 +169,7 @@ def test_a_late_upload_changes_nothing(cup, owls, clock, ada, bob):
     assert (notifications_of(ada), cup.extensions.count()) == ([], 0)
 
 
-def test_a_start_during_the_last_minute_does_not_shorten_it(cup, owls, clock, bob):
+def test_starting_during_the_deadline_minute_does_not_shorten_the_deadline(cup, owls, clock, bob):
     clock.move_to(CLOSES + SECOND)
     start.start_tournament(tournament=cup, actor=None)
     clock.shift(30 * SECOND)
@@ -180,7 +181,9 @@ def test_a_start_during_the_last_minute_does_not_shorten_it(cup, owls, clock, bo
 
 @pytest.mark.parametrize("extended", [False, True])
 @pytest.mark.parametrize(("seconds", "on_time"), [(59, True), (60, False)])
-def test_the_displayed_minute_counts(cup, owls, clock, course, extended, seconds, on_time):
+def test_a_deadline_lasts_until_the_end_of_its_minute(
+    cup, owls, clock, course, extended, seconds, on_time
+):
     deadline = CLOSES + DAY * extended
     if extended:
         extend(cup, owls, deadline)

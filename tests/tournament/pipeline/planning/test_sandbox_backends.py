@@ -1,4 +1,9 @@
-"""Tests for a tournament's backend: the choices offered, the pinned versions and eligibility."""
+"""Tests for choosing where a tournament's agents run (its backend), such as the WebAssembly
+sandbox.
+
+They cover the choices offered, the runtime versions pinned at the start, and which submissions may
+play.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Tests that a tournament start waits for the checks of on-time submissions and lists them."""
+"""Tests that a tournament waits to start until on-time submissions are checked, and that pages list
+those submissions.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +40,9 @@ REJECTED = {**READY, "verdict": "rejected"}
 
 @pytest.fixture
 def owls(bob, bobs_team):
-    """Return a team whose v1 is ready and whose v2 is waiting for its check."""
+    """Return a team whose first submission is ready and whose second is waiting for its upload
+    check.
+    """
     ready_agent(bobs_team, bob)
     upload_agent(bobs_team, bob)
     return bobs_team

@@ -214,7 +214,7 @@ def test_a_finished_check_is_not_run_again(agent: Agent, client_of: Any, bob: Us
         retry_check(agent=agent)
 
 
-def test_a_verdict_is_given_once(agent: Agent) -> None:
+def test_the_verdict_of_a_check_cannot_be_changed(agent: Agent) -> None:
     complete_check(agent, READY)
     with pytest.raises(ValueError, match="cannot go from ready to rejected"):
         apply_verdict(agent=agent, verdict="rejected")

@@ -1,4 +1,6 @@
-"""Tests for uploads and tournaments that need the numpy image while it is being built."""
+"""Tests for uploads and tournaments that need the runtime image with numpy while it is
+being built.
+"""
 
 from __future__ import annotations
 
@@ -30,9 +32,10 @@ STEP = "Compiling numpy: 57 of 210 files"
 
 @pytest.fixture
 def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
-    """Enable numpy, and return a function that sets the phase of the numpy image's build.
+    """Enable numpy, and return a function that sets the build phase of the runtime image with
+    numpy.
 
-    In the ready phase, the plain runtime image replaces the numpy image.
+    In the ready phase, the ordinary runtime image is used as a substitute.
     """
     settings.NUMPY = True
 

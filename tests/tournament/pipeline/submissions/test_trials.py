@@ -62,7 +62,9 @@ def _site_plays_whole_matches(settings: Any) -> None:
 
 @pytest.fixture
 def trial(bobs_team: Team, bob: User) -> Trial:
-    """Return the queued trial of a submission that has just passed its check."""
+    """Return the queued `Trial` (a set of full-length test matches) of a submission that has just
+    passed its check.
+    """
     agent = ready_agent(bobs_team, bob)
     queue(agent=agent)
     return agent.trial
@@ -70,7 +72,9 @@ def trial(bobs_team: Team, bob: User) -> Trial:
 
 @pytest.fixture
 def played(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """Replace the engine with a stub that wins every match, and return the titles it has played."""
+    """Replace the engine with a stub that wins every match, and return a list that collects the
+    titles of the matches played.
+    """
     found: list[str] = []
 
     def play(match: dict[str, Any], archive: Any, **options: Any) -> dict[str, Any]:

@@ -31,14 +31,15 @@ TEAMS = "/instructor/teams.csv"
 def table(answer):
     assert answer.status_code == 200
     content = answer.getvalue()
-    assert content.startswith(codecs.BOM_UTF8)  # without it, Excel garbles the names
+    assert content.startswith(codecs.BOM_UTF8)  # Excel garbles the names without a BOM
     return list(csv.DictReader(io.StringIO(content.decode("utf-8-sig"), newline="")))
 
 
 @pytest.fixture
 def owls(bob, vic, bobs_team):
-    """Return a team of bob (the lead) and vic (who has a full name). Its v1 is active,
-    not its v2.
+    """Return a team of bob (the lead) and vic (who has a full name).
+
+    The team has two submissions, and the older one is active.
     """
     Membership.objects.update(is_lead=True)
     Membership.objects.create(team=bobs_team, user=vic)
@@ -97,8 +98,8 @@ def test_the_migration_infers_the_participants_of_old_entries(
     ready_agent(eves_team, eve)
     cup = started_tournament([owls, eves_team])
     new = make_user("new")
-    membership.leave(user=bob)  # he has uploaded a submission
-    membership.leave(user=vic)  # she has not, but she accepted an invitation
+    membership.leave(user=bob)  # bob has uploaded a submission
+    membership.leave(user=vic)  # vic has only accepted an invitation
     invitation = {"state": "accepted", "expires_at": timezone.now()}
     at = cup.started_at - timedelta(minutes=1)
     Invitation.objects.create(team=owls, invitee=vic, answered_at=at, **invitation)

@@ -140,7 +140,7 @@ def test_the_queries_of_an_export_do_not_grow(table, anonymous, django_assert_ma
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("path", ["secrets.csv", "jobs.xml", "jobs"])
-def test_there_are_no_other_exports(path, anonymous):
+def test_an_unknown_export_is_not_found(path, anonymous):
     tournament = make_played_tournament(2)
     assert anonymous.get(f"{tournament.get_absolute_url()}{path}").status_code in (301, 404)
 

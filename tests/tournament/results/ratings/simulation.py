@@ -1,6 +1,7 @@
-"""Simulated terms and version comparisons with known true strengths.
+"""Simulations for testing the ratings, with teams whose true strengths are known.
 
-The tests run small simulations, and a benchmark runs full-size ones.
+They cover a term of tournaments and a comparison of two submissions. The tests run small
+simulations, and a benchmark runs full-size ones.
 """
 
 from __future__ import annotations
@@ -58,9 +59,10 @@ def simulate_term(rng, teams, nights, pairs=round_robin, baselines=BASELINES):
 
 
 def coverage(terms, teams, nights, pairs=round_robin, baselines=BASELINES):
-    """Return how often the leaderboard's intervals contain the true values at the end of a term.
+    """Return how often the leaderboard's intervals contain the true values at the end of a
+    simulated term.
 
-    The dict has a share for each of "strengths", "differences" and "places" (ranks).
+    The result maps "strengths", "differences" and "places" (ranks) to a fraction between 0 and 1.
     """
     rng, covered = random.Random(1), {"strengths": [], "differences": [], "places": []}
     for _ in range(terms):

@@ -54,7 +54,7 @@ def upload(team):
 
 @pytest.mark.slow
 @pytest.mark.database
-def test_a_fixed_version_starts_provisional_and_recovers_in_one_tournament(rivals, bob, client_of):
+def test_a_bug_fix_starts_provisional_and_recovers_in_one_tournament(rivals, bob, client_of):
     owls, field = rivals[0], [*rivals, *make_teams(3)]
     play_and_rate(field, crashes=[owls], rounds=3)
     broken = rating(owls)

@@ -8,7 +8,10 @@ from tournament.results.standings.points import JobResult, Tally, tally_of
 
 
 def tallies(keys: Iterable[int], jobs: Iterable[JobResult]) -> dict[int, Tally]:
-    """Return the tally of each team in `keys`. Jobs that involve any other team are ignored."""
+    """Return the summed results (`Tally`) of each team in `keys`.
+
+    Jobs that involve any other team are ignored.
+    """
     table = {key: Tally() for key in keys}
     for job in jobs:
         if job.first in table and job.second in table:

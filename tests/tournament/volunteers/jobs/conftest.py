@@ -1,4 +1,4 @@
-"""Fixtures that provide the site as a BOINC project, and a manually stepped master."""
+"""Fixtures that provide the site as a BOINC project, and a master whose loop the test advances."""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""The site as a BOINC project for scripted hosts, and a master that tests step manually."""
+"""Test helpers that connect fake volunteer hosts to the site's BOINC project and run the master
+step by step.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +29,10 @@ STEP_TIMEOUT = 90.0
 
 
 class SiteProject(InProcessServer):
-    """The project that a `ScriptedHost` connects to, backed by the site's store and settings."""
+    """The site's BOINC project, to which fake volunteer computers (`ScriptedHost`) connect.
+
+    It uses the site's database and settings.
+    """
 
     clock = staticmethod(time.time)
 
@@ -58,7 +63,7 @@ class SiteProject(InProcessServer):
 
 
 class DrivenMaster:
-    """A site master that makes progress only while a test calls `until()`."""
+    """The site's master, which dispatches jobs only while a test calls `until()`."""
 
     def __init__(self, name: str = "boinc") -> None:
         owner = master_lease.acquire(interface=name, workers=1)

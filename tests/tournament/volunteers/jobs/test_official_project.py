@@ -1,4 +1,6 @@
-"""Tests for tournaments that are computed by the hosts of an official BOINC project."""
+"""Tests for tournaments that are computed through an external project that runs the official BOINC
+server.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +25,8 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture
 def project(database_file, settings):
-    """Serve a fake official project that accepts files as large as the runtime image,
-    and yield it.
+    """Start and yield a fake external BOINC project that accepts files as large as the runtime
+    image.
     """
     project = Project(apps=(APPS[ENGINE_VERSION],), max_file_bytes=10**9, max_request_bytes=10**9)
     with served(project) as url:

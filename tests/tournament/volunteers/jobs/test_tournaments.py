@@ -76,7 +76,7 @@ def test_volunteers_produce_the_same_results_as_the_server(project, master):
 
 
 @pytest.mark.slow
-def test_two_newcomers_are_confirmed_by_the_server(project, master):
+def test_the_server_confirms_a_result_from_two_new_hosts(project, master):
     cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     newcomers = [project.host("vera"), project.host("viktor")]
     master.until(finished(cup), *newcomers)
@@ -109,7 +109,9 @@ def test_a_host_that_forges_a_result_is_distrusted_and_ignored(project, master):
 
 @pytest.mark.slow
 def test_a_job_computed_only_by_a_distrusted_host_is_rerun(project, master):
-    """The host's results needed no second result, so distrusting the host requeues its jobs."""
+    """The host's results were accepted without confirmation, so distrusting the host requeues its
+    jobs.
+    """
     cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="trusted")
     host = trusted(project.host("vera"))
     Host.objects.filter(pk=host.hostid).update(consecutive_valid=10**6)

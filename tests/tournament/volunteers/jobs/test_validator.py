@@ -61,7 +61,9 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, Any], di
 
 @pytest.fixture
 def examine(played: Any, tmp_path: Path) -> Callable[..., Any]:
-    """Return a function that applies `change` to a copy of the result and returns the finding."""
+    """Return a function that applies `change` to a copy of a genuine job result and returns the
+    validator's verdict.
+    """
     spec, honest = played
 
     def look(change: Callable[[dict[str, Any]], None] = lambda result: None) -> Any:
@@ -166,7 +168,7 @@ def test_a_local_read_error_is_not_blamed_on_the_host(played, tmp_path):
 
 
 @pytest.mark.django_db
-def test_a_result_for_an_earlier_generation_of_a_job_is_valid(checker, played, tmp_path):
+def test_a_result_from_before_a_job_was_requeued_is_valid(checker, played, tmp_path):
     started_tournament(make_builtin_teams("baseline", "greedy"))
     job = Job.objects.get()
     Job.objects.filter(pk=job.pk).update(spec=played[0], generation=1)

@@ -1,4 +1,6 @@
-"""Tests that a small simulated load on a real site matches what the site's database records."""
+"""Tests that run the load generator against a real site and compare its counts with the
+database.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +27,12 @@ def job():
 
 @pytest.fixture(scope="module")
 def loaded(tmp_path_factory, job):
-    """Run a closed-loop and an open-loop load, and yield the site and the measurements of both."""
+    """Send simulated volunteer traffic to a site, and yield (site, closed-loop figures, open-loop
+    figures).
+
+    The closed-loop run has a fixed number of concurrent clients. The open-loop run has a fixed
+    request rate.
+    """
     folder = tmp_path_factory.mktemp("load")
     copy_migrated_db(folder / "var")
     with MeasuredSite(folder) as site:
@@ -49,7 +56,7 @@ def results(site, condition, *values):
         return connection.execute(query, values).fetchone()[0]
 
 
-def test_every_visit_is_answered(loaded):
+def test_every_scheduler_request_is_answered(loaded):
     _, closed, opened = loaded
     assert closed["failures"] == opened["failures"] == 0, (closed["errors"], opened["errors"])
     assert closed["requests"]["scheduler"] * closed["seconds"] == pytest.approx(2 * HOSTS)

@@ -1,4 +1,6 @@
-"""Tests the pages of a submission that passed its check only on the layout without inner walls."""
+"""Tests for the pages of a submission whose upload check passed only on a layout without inner
+walls.
+"""
 
 from __future__ import annotations
 

@@ -73,7 +73,7 @@ def test_dots_stay_inside_the_plot_and_are_limited_in_number(moves):
         assert len(dots) <= time_use.MAX_DOTS
 
 
-def test_thinning_never_loses_the_slowest_move():
+def test_downsampling_keeps_the_slowest_move():
     seconds = [0.001] * 8000
     seconds[5000] = 2.9
     plot = time_plot(TimeUse.of_match(evidence(seconds), 0, "red"))

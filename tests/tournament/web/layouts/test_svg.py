@@ -5,7 +5,7 @@ from __future__ import annotations
 from tournament.web.layouts.svg import Drawing
 
 
-def test_walls_are_lines_squares_and_pillars():
+def test_walls_are_drawn_as_lines_blocks_and_single_squares():
     assert Drawing("%%%\n%  \n% %").walls == "M5 5H25M25 25m-2-2h4v4h-4zM5 5V25"
     assert Drawing("%%\n%%").walls == "M5 5H15M5 15H15M5 5V15M15 5V15M5 5H15v10H5z"
 

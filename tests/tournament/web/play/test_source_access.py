@@ -112,7 +112,9 @@ def test_verifying_an_old_match_uses_both_the_current_and_its_own_image(
     ("change", "reason"),
     [({"backend": "native"}, "outside the sandbox"), ({"image": "0" * 64}, "no longer has")],
 )
-def test_the_plan_explains_why_a_browser_cannot_rerun_a_match(replay, ada, change, reason):
+def test_the_verification_plan_explains_why_a_browser_cannot_rerun_a_match(
+    replay, ada, change, reason
+):
     evidence = {**replay["evidence"], "runtime": replay["evidence"]["runtime"] | change}
     assert (
         reason

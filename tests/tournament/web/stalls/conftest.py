@@ -17,8 +17,10 @@ from tournament.web.stalls.stall import Stall
 
 @pytest.fixture
 def stalls(course: Course, clock: Any) -> Callable[[], list[Stall]]:
-    """A function that returns the course's stalls, after checking that each one includes advice and
-    a hint.
+    """A function that returns the course's stalls (warnings about work that makes no progress).
+
+    The function also asserts that each stall has advice for instructors and a hint for the
+    operator.
     """
 
     def find() -> list[Stall]:

@@ -32,7 +32,10 @@ APP = APPS[ENGINE_VERSION]
 
 @pytest.fixture(autouse=True)
 def hosts(settings, clock, bob, eve):
-    """The hosts of two approved volunteers. Both hosts are online and untrusted."""
+    """The computers (BOINC hosts) of two approved volunteers.
+
+    Both are online, but neither is marked as trusted.
+    """
     settings.PYMW_INTERFACE = "boinc"
     make_app_version()
     AppVersion.objects.update(app_name=APP)
@@ -52,9 +55,7 @@ def workunit_of(cup, **fields):
 
 
 @pytest.mark.parametrize("fix", ["allow-volunteers", "play-on-server"])
-def test_the_plan_and_the_overview_warn_about_the_defaults_and_offer_a_fix(
-    stalls, client_of, ada, fix
-):
+def test_a_draft_without_eligible_hosts_gets_a_warning_and_a_fix(stalls, client_of, ada, fix):
     draft, staff = make_tournament(), client_of(ada)
     [stall] = stalls()
     assert stall.sentence in staff.get("/instructor/").text
@@ -65,7 +66,7 @@ def test_the_plan_and_the_overview_warn_about_the_defaults_and_offer_a_fix(
     assert stalls() == []
 
 
-def test_the_plan_predicts_who_may_play_at_the_start():
+def test_the_shortage_of_a_draft_is_predicted_for_its_start_time():
     closes = timezone.now() + timedelta(days=2)
     by_hand = make_tournament("By hand", submissions_close_at=closes)
     scheduled = {"submissions_close_at": closes, "starts_itself": True}
@@ -103,7 +104,9 @@ def test_the_shortage_of_a_running_tournament_depends_on_its_workunits(cup, host
     assert shortage_of(cup) is None
 
 
-def test_moving_a_running_tournament_requeues_only_its_unfinished_jobs(stalls, cup, client_of, ada):
+def test_moving_a_tournament_to_the_server_requeues_only_unfinished_jobs(
+    stalls, cup, client_of, ada
+):
     make_result(workunit_of(cup, reach=Reach.TRUSTED))
     finish_job(cup.jobs.last())
     [stall] = stalls()

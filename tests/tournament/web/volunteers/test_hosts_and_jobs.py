@@ -1,5 +1,5 @@
-"""Tests for volunteers' host pages, and for the job page's section about the hosts that
-compute it.
+"""Tests for the pages about volunteers' computers (hosts), and for the list of hosts on a job's
+page.
 """
 
 from __future__ import annotations
@@ -104,7 +104,9 @@ def test_a_result_computed_by_the_server_is_labelled(scene, anonymous, text_of):
 
 @pytest.fixture
 def long_ago(scene):
-    """The scene's finished job, after its BOINC workunits and results have been purged."""
+    """The finished job of the `scene` fixture, after its BOINC workunits and results have been
+    purged.
+    """
     scene.done.hosts = [scene.lab.pk, scene.laptop.pk]
     scene.done.save()
     purge_workunits()
@@ -196,7 +198,7 @@ def test_a_job_on_a_host_shows_only_the_hosts_progress(scene, anonymous, text_of
     assert 'aria-label="Progress on a computer owned by' in page
 
 
-def test_attempts_of_an_earlier_generation_are_not_shown(scene, anonymous, text_of):
+def test_attempts_from_before_a_job_was_requeued_are_not_shown(scene, anonymous, text_of):
     scene.done.generation += 1
     scene.done.save()
     assert HOSTS_HEADING not in text_of(anonymous, scene.done.get_absolute_url())

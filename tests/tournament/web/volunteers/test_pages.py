@@ -81,7 +81,7 @@ def queries(client, path):
 def test_the_query_count_does_not_grow_with_the_rows(
     who, name, scene, address, client_of, ada, bob
 ):
-    """Bob owns the growing number of hosts and keys. Ada, the instructor, sees everything."""
+    """The added hosts and keys belong to the student bob. The instructor ada can see all rows."""
     path = address(name, *([scene.laptop.pk] if name in HOST_PAGES else []))
     client = client_of({"ada": ada, "bob": bob}[who])
     client.get(path)

@@ -153,14 +153,14 @@ def test_a_volunteer_with_credit_sees_their_rank(scene, client_of, bob, vic, tex
 
 
 def test_the_front_page_counts_only_online_eligible_hosts(scene, anonymous, settings, text_of):
-    # Only laptop and lab count. The other hosts are offline, distrusted or not approved.
+    # Only the hosts `laptop` and `lab` count. The others are offline, distrusted or not approved.
     page = text_of(anonymous, "/")
     assert "online: 2 computers, 8 cores" in page
     settings.PYMW_INTERFACE = "multicore"
     assert "online: 2 computers" not in text_of(anonymous, "/")
 
 
-def test_an_own_host_is_listed_until_it_is_merged(client_of, bob, text_of):
+def test_a_users_host_is_listed_until_it_is_merged_into_another(client_of, bob, text_of):
     make_volunteer(bob)
     host = make_host(bob, "nightowl")
     assert "nightowl" in text_of(client_of(bob), "/volunteer/hosts/")
@@ -195,7 +195,7 @@ def test_results_of_a_distrusted_host_do_not_mark_a_platform_as_tested(
     assert "only under Wine" in text_of(client_of(vic), "/volunteer/")
 
 
-def test_a_key_created_by_email_attachment_is_not_offered_by_default(client_of, bob, text_of):
+def test_a_key_from_attaching_by_email_is_not_shown_by_default(client_of, bob, text_of):
     device = device_for_email(user=bob)
     page = text_of(client_of(bob), "/volunteer/")
     assert "Attach a computer" in page
