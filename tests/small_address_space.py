@@ -21,7 +21,10 @@ from pymw_bridge.interpreter.images import Image
 
 
 class SmallAddressSpaceConfig(wasmtime.Config):
-    """A wasmtime configuration that mirrors `limit_reservations` in `packaging/worker/host/image.c`."""
+    """A wasmtime configuration that reserves little virtual memory.
+
+    It mirrors `limit_reservations` in `packaging/worker/host/image.c`.
+    """
 
     def __init__(self) -> None:
         super().__init__()
@@ -30,7 +33,7 @@ class SmallAddressSpaceConfig(wasmtime.Config):
 
 
 def use_small_address_space() -> None:
-    """Make all WebAssembly guests created afterwards in this process use less address space."""
+    """Make all WebAssembly guests created afterwards in this process use a small address space."""
     default_path = wasm._code_path
 
     def code_path(image: Image) -> Path:
