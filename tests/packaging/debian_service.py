@@ -15,7 +15,7 @@ NOBODY = 65534
 
 
 def in_service(command: list[str], *, data: Path, folder: str) -> list[str]:
-    """Wrap `command` so that it runs with the service's restrictions.
+    """Wrap `command` so that it runs with the restrictions of Debian's boinc-client service.
 
     `data` is mounted as the BOINC data directory, and `folder` is the working directory inside it.
     """
@@ -38,7 +38,9 @@ def _unprivileged() -> list[str]:
 
 
 def chown_to_service_user(folder: Path) -> None:
-    """Make the service's user the owner of the whole folder, as with a real client's files."""
+    """Make the BOINC service's user the owner of the whole folder, as with a real
+    client's files.
+    """
     if os.geteuid() == 0:
         for path in [folder, *folder.rglob("*")]:
             os.chown(path, NOBODY, NOBODY, follow_symlinks=False)

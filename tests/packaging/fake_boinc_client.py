@@ -1,4 +1,4 @@
-"""A fake BOINC client that sets up a slot's files and shared memory as the real client does."""
+"""A fake BOINC client that sets up a task's working directory (its slot) and shared memory."""
 
 from __future__ import annotations
 
@@ -46,7 +46,8 @@ AUTHENTICATOR = "00000001c0ffee00c0ffee00c0ffee00c0ffee00"
 
 
 class Client:
-    """Fake BOINC client that creates a slot and a project directory under `base`.
+    """A fake BOINC client that creates a project directory and a task directory (slot) under
+    `base`.
 
     It exchanges messages with the program in the slot through shared memory.
 
@@ -89,7 +90,7 @@ class Client:
             self._memory = mmap(file.fileno(), CHANNEL * CHANNELS)
 
     def link(self, open_name: str, physical: str, data: bytes | None = None) -> Path:
-        """Create a BOINC soft link in the slot to a file in the project directory.
+        """Create a BOINC soft link from the task's directory to a file in the project directory.
 
         Write `data` to that file if given, and return the file's path.
         """
@@ -101,7 +102,7 @@ class Client:
         return path
 
     def send(self, text: str, channel: int = CONTROL) -> bool:
-        """Send a message to the program. Return False if the previous message is still unread."""
+        """Send a message to the BOINC app. Return False if the previous message is still unread."""
         start = channel * CHANNEL
         if self._memory[start]:
             return False
@@ -113,7 +114,7 @@ class Client:
         return self.send("<heartbeat/><wss>1.2e+07</wss>", HEARTBEAT)
 
     def status(self) -> dict[str, float]:
-        """Read and clear the program's status message. Return an empty dict if there is none."""
+        """Read and clear the BOINC app's status message. Return an empty dict if there is none."""
         start = STATUS * CHANNEL
         if not self._memory[start]:
             return {}

@@ -1,4 +1,7 @@
-"""Builds the native worker for tests. This takes seconds once the toolchain is cached."""
+"""Builds the native worker, the program that volunteers' BOINC clients run, for tests.
+
+The build takes seconds once the toolchain is cached.
+"""
 
 from __future__ import annotations
 

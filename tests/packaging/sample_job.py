@@ -1,4 +1,4 @@
-"""A short sample job for the worker, with the result that the engine computes directly."""
+"""A short Pacman job for testing the volunteer app, with the engine's own result for comparison."""
 
 from __future__ import annotations
 

@@ -35,7 +35,11 @@ def own(runtime_image: Image, tmp_path_factory: pytest.TempPathFactory) -> Any:
 
 
 class ServiceVolunteer(Volunteer):
-    """A host whose BOINC client runs as Debian's service and counts address space against swap."""
+    """A simulated volunteer's machine whose BOINC client runs with the restrictions of Debian's
+    service.
+
+    The client counts a task's address space against its swap limit.
+    """
 
     def __init__(self, base: Path, worker: Path, own: Any, image: Image) -> None:
         super().__init__(base, seen_as=DATA, version=(8, 2, 15))
@@ -101,7 +105,10 @@ def test_a_job_that_requests_no_sandbox_is_rejected(machine: ServiceVolunteer) -
 def test_the_simulated_service_blocks_writes_outside_the_data_directory(
     machine: ServiceVolunteer,
 ) -> None:
-    """Check the test setup. Without these restrictions, the first test would prove nothing."""
+    """Check the test setup.
+
+    Without these restrictions, running a job in the simulated service would prove nothing.
+    """
     data = machine.project.parents[1]
     chown_to_service_user(data)
 

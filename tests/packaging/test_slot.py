@@ -1,4 +1,4 @@
-"""Tests for the native worker in a BOINC slot, with the test acting as the client.
+"""Tests for the native worker in a BOINC slot (a task's working directory), with a fake client.
 
 Each failure on a volunteer's machine must produce a message in the client's log. The job must then
 continue, restart, or fail so that another host can take it.

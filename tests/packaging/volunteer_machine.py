@@ -1,4 +1,6 @@
-"""A simulated volunteer's machine: a BOINC slot with a job and the native worker."""
+"""A simulated volunteer's machine: a BOINC task directory (slot) with a job and the
+native worker.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +39,7 @@ def until(condition: Callable[[], Any], what: str, seconds: float = TIMEOUT) -> 
 
 
 class Volunteer(Client):
-    """A fake BOINC client with the native worker installed in its slot.
+    """A fake BOINC client with the native worker installed in its task directory (slot).
 
     `command` starts the worker, which is compiled with `flags`. `reports` collects the worker's
     status messages.
@@ -58,7 +60,10 @@ class Volunteer(Client):
 
     @contextlib.contextmanager
     def started(self, **options: Any) -> Iterator[subprocess.Popen[str]]:
-        """Start the worker in the slot with stderr redirected to the log, and kill it on exit."""
+        """Start the worker in its task directory, and kill the worker when the block exits.
+
+        The worker's stderr is redirected to the log file.
+        """
         with (
             self.log.open("w") as log,
             subprocess.Popen(
@@ -71,8 +76,9 @@ class Volunteer(Client):
                 worker.kill()
 
     def run(self, **options: Any) -> tuple[int, str]:
-        """Run the worker to completion, and return its exit status and its log without step
-        markers.
+        """Run the worker to completion, and return its exit status and its log.
+
+        The step numbers that the fake job prints are removed from the log.
         """
         with self.started(**options) as worker:
             status = self.wait_for_exit(worker)
@@ -91,7 +97,7 @@ class Volunteer(Client):
             self.reports.append(status)
 
     def processes(self) -> set[int]:
-        """Return the IDs of the processes whose working directory is the slot."""
+        """Return the IDs of the processes that are running in the BOINC task's directory."""
         found = set()
         for name in filter(str.isdigit, os.listdir("/proc")):
             with contextlib.suppress(OSError):
@@ -103,11 +109,13 @@ class Volunteer(Client):
         return read_output(self.output, 64_000_000)
 
     def wait_at(self, step: int) -> None:
-        """Block until the job has reached `step` and is waiting for permission to run it."""
+        """Block until the fake job has reached step number `step` and is waiting for
+        `allow_steps`.
+        """
         until(lambda: f"at {step}\n" in self.log.read_text(), f"step {step}")
 
     def allow_steps(self, *steps: int) -> None:
-        """Allow the job to run these steps as soon as it reaches them."""
+        """Allow the fake job to run the steps with these numbers as soon as it reaches them."""
         for step in steps:
             self.link(f"gate-{step}", f"gate_{step}", b"")
 

@@ -75,12 +75,12 @@ def test_all_floor_can_be_reached(layout):
     assert reachable(layout) == everywhere ^ layout.walls
 
 
-def test_one_and_three_start_left_two_and_four_right(layout):
+def test_agents_one_and_three_start_left_and_two_and_four_right(layout):
     assert [layout.is_red(x) for x, _ in layout.starts] == [True, False, True, False]
     assert len(set(layout.starts)) == 4
 
 
-def test_both_sides_have_the_same_number_of_dots_and_capsules(layout):
+def test_both_sides_have_the_same_amount_of_food_and_capsules(layout):
     red = (layout.food & layout.red_cells).bit_count()
     assert red * 2 == layout.total_food
     assert sum(layout.is_red(x) for x, _ in layout.capsules) * 2 == len(layout.capsules)

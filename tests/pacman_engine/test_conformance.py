@@ -15,7 +15,7 @@ GOLDEN = Path(__file__).parents[1] / "data" / "golden"
 RECORDINGS = sorted(GOLDEN.glob("*.gz"))
 
 
-def test_there_are_recordings_of_every_kind_and_both_families():
+def test_recordings_cover_every_kind_and_both_original_engines():
     assert {conform(path).kind for path in RECORDINGS} == {kind for kind, _, _ in room._KINDS}
     assert any("classic" in path.name for path in RECORDINGS)
     assert any("rmit" in path.name for path in RECORDINGS)

@@ -33,7 +33,7 @@ def createTeam(*arguments, **options):
 
 @pytest.fixture(scope="module")
 def old(tmp_path_factory):
-    """Return a copy of the current image that is labelled as engine version "old"."""
+    """Return a copy of the current runtime image that is labelled as engine version "old"."""
     folder = tmp_path_factory.mktemp("images")
     image = current_image()
     made = ImageStore(folder).keep(with_label(image.read(), "pacman_engine old"))
@@ -45,7 +45,9 @@ def old(tmp_path_factory):
 
 @pytest.fixture
 def here(tmp_path, monkeypatch, old):
-    """Make the "old" image the only available image, store a team's zip and return the team."""
+    """Make the "old" runtime image the only one available, store a team's zip and
+    return the team.
+    """
     monkeypatch.setenv("IMAGES_DIR", str(old.path.parent))
     monkeypatch.chdir(tmp_path)
     team = TeamArchive({"team.py": CLOCK}, "team.py")

@@ -110,7 +110,7 @@ def test_no_field_that_the_digest_covers_can_be_replaced(value):
 
 @settings(max_examples=80)
 @given(data=st.data())
-def test_no_small_change_of_a_number_or_text_passes(data):
+def test_a_small_change_to_a_number_or_string_fails_verification(data):
     replay = with_evidence()
     path = data.draw(st.sampled_from(COVERED))
     old = parent_of(replay["evidence"], path)[path[-1]]

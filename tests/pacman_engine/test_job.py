@@ -372,7 +372,7 @@ def test_the_result_used_for_forgery_tests_contains_a_fault(played):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("value", [None, 7, -1, "x", True, 1.5, [], {}])
-def test_no_field_can_be_replaced(played, value):
+def test_replacing_any_field_of_a_result_is_detected(played, value):
     spec, result = played
     for path in fields(result):
         forged = changed(result, path, value)
@@ -560,7 +560,7 @@ def matches_of(*results):
         ((3, 3, 0), 0, 6, 1),
     ],
 )
-def test_more_wins_then_the_total_score_decide(results, winner, score, shown):
+def test_the_winner_is_decided_by_wins_and_then_by_total_score(results, winner, score, shown):
     matches = matches_of(*results)
     outcome = job_outcome(matches)
     assert (outcome["winner"], outcome["score"]) == (winner, score)

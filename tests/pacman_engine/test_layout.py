@@ -71,7 +71,7 @@ def test_an_unplayable_layout_is_rejected_with_a_suggested_fix(text, expected):
         Layout.parse(text)
 
 
-def test_a_capital_letter_is_a_capsule_too():
+def test_a_capital_o_is_a_capsule_too():
     assert Layout.parse(CORRIDOR.replace("o", "O")) == corridor()
 
 

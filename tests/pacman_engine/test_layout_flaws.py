@@ -42,7 +42,7 @@ def test_start_positions_may_be_mirrored_or_rotated():
         ),
     ],
 )
-def test_a_board_on_which_a_side_cannot_win_is_useless(text, expected):
+def test_a_layout_on_which_a_side_cannot_win_is_unplayable(text, expected):
     assert any(flaw.startswith(expected) for flaw in find_flaws(Layout.parse(text)).unplayable)
 
 

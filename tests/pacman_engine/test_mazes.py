@@ -43,7 +43,7 @@ def test_seeds_and_sizes_give_different_boards():
 
 
 @pytest.mark.parametrize("seed", range(40))
-def test_the_usual_maze_has_sixty_dots_and_two_or_four_capsules(seed):
+def test_the_default_maze_has_sixty_pieces_of_food_and_two_or_four_capsules(seed):
     text = generate_maze(seed)
     assert text.count(".") == 60
     assert text.count("o") in (2, 4)
@@ -64,7 +64,7 @@ def test_every_maze_is_fair_and_connected(seed, width, height):
 
 @settings(max_examples=60)
 @given(**SIDES)
-def test_every_maze_is_a_layout_with_two_ways_across(seed, width, height):
+def test_every_maze_has_two_crossings_between_its_halves(seed, width, height):
     layout = Layout.parse(generate_maze(seed, width, height))
     crossings = [
         y

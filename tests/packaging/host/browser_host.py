@@ -46,7 +46,8 @@ _PAGE = b'<!doctype html><script type="module" src="/tests/packaging/host/tab.js
 class Tab:
     """Remote control for the test page in a browser tab.
 
-    Unknown attributes call the host functions of `wit_world`, as in `NativeHostProxy`.
+    Any other method call is forwarded to the function of that name that the page's sandbox runtime
+    provides to guests.
     """
 
     def __init__(self) -> None:
@@ -67,14 +68,14 @@ class Tab:
         return answer.get("value")
 
     def offer(self, *images: Image) -> list[str]:
-        """Make the images available for the page to download, and return their SHA-256
-        hex digests.
+        """Make the runtime images available for the page to download, and return their SHA-256 hex
+        digests.
         """
         self.images |= {image.sha256: image.path for image in images}
         return [image.sha256 for image in images]
 
     def run(self, images: Sequence[Image], request: str, files: Mapping[str, bytes]) -> Any:
-        """Run an image's program in the page, and return the outcome as a dict.
+        """Run a runtime image's program in the page, and return the outcome as a dict.
 
         `word` is the exit status and `rest` is the output. `shares` lists the reported progress
         fractions, and `texts` lists the saved checkpoints.
@@ -97,8 +98,9 @@ class Tab:
 
 
 class Host:
-    """Runs the task in a slot folder in a browser. Mirrors
-    `tests/pacman_engine/in_image/sandbox_runtime.py`.
+    """Runs the BOINC task in the folder `slot` in a browser tab.
+
+    It has the same interface as `Host` in `tests/pacman_engine/in_image/sandbox_runtime.py`.
     """
 
     def __init__(self, tab: Tab, slot: Path, image: Image) -> None:

@@ -1,6 +1,6 @@
-"""Fixtures for the sandbox runtimes that are compared with the Python runtime.
+"""Fixtures for the C and JavaScript sandbox runtimes, which are compared with the Python runtime.
 
-These are the native runtime, built with sanitizers, and the JavaScript runtime in each browser.
+The C runtime is built with sanitizers, and the JavaScript runtime runs in each browser.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ def native_talk(tmp_path_factory):
 
 @pytest.fixture(params=["native", *IN_BROWSERS])
 def wit_world(request, tab_in):
-    """Return each sandbox runtime's host functions, as a program inside an image sees them."""
+    """Return the functions that a sandbox runtime provides to its guests, once for each runtime."""
     if request.param == "native":
         return request.getfixturevalue("native_talk")
     return tab_in(request.param).talk(current_image())

@@ -1,4 +1,6 @@
-"""Lets a test control guests of the native runtime, as a program inside a guest would."""
+"""Lets a test open and call sandboxed guests in the C runtime, as the referee inside an
+image does.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +25,11 @@ class Refused(Exception):
 
 
 class NativeHostProxy:
-    """Replacement for `wit_world` that forwards each call to the host functions in `program.c`."""
+    """A proxy that forwards each method call to the C runtime's host function of that name.
+
+    It replaces `wit_world`, the module through which a guest calls the host functions in
+    `program.c`.
+    """
 
     def __init__(self, process: subprocess.Popen[bytes]) -> None:
         self._to, self._from = process.stdin, process.stdout
@@ -69,7 +75,10 @@ def start_native_host(image: Image, folder: Path) -> Iterator[NativeHostProxy]:
 
 
 def guest_class(wit_world: NativeHostProxy) -> Any:
-    """Return the `Guest` class that is used inside images, bound to the given host functions."""
+    """Return the `Guest` class that code inside a runtime image uses to open further guests.
+
+    The class calls the host functions of `wit_world`.
+    """
     path = REPLACEMENTS["pymw_bridge.interpreter.wasm"]
     spec = importlib.util.spec_from_file_location("remote_wasm", path)
     module = importlib.util.module_from_spec(spec)

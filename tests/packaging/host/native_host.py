@@ -75,7 +75,10 @@ def copy_machine_code(image: Image, folder: Path) -> Path:
 
 
 class Host:
-    """Runs a slot folder's task natively, like `sandbox_runtime.py` in the engine's tests."""
+    """Runs the BOINC task in the folder `slot` with the native (C) sandbox runtime.
+
+    It has the same interface as `Host` in `tests/pacman_engine/in_image/sandbox_runtime.py`.
+    """
 
     def __init__(self, slot: Path, image: Image) -> None:
         self._slot = slot

@@ -70,14 +70,14 @@ static void done(const char *value) {
     little(size, 4);
 }
 
-static text file(const char *name) { /* Without the "ok\n" prefix. Null data if missing. */
+static text file(const char *name) { /* Read a file through the host, without the "ok\n" prefix. Data is null if it is missing. */
     text content;
     host_file_read(name, length(name), &content);
     if (content.size < 3 || content.data[0] != 'o') return (text){0, 0};
     return (text){content.data + 3, content.size - 3};
 }
 
-/* Print the step number, then wait until the gate file for that step exists. */
+/* Print the step number, then wait until the test creates the file that allows this step. */
 static void wait_at(int step) {
     char at[] = "at 0\n", gate[] = "gate-0";
     at[3] = gate[5] = (char)('0' + step);

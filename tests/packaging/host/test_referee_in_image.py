@@ -54,7 +54,9 @@ Talker = Digger
 
 @pytest.fixture(scope="module")
 def slot(tmp_path_factory):
-    """Return a BOINC slot folder that contains a task. The job's spec is also in `spec.json`."""
+    """Return a BOINC working directory that contains a task. The job's spec is also in
+    `spec.json`.
+    """
     folder = tmp_path_factory.mktemp("slot")
     teams = [
         TeamArchive({"myTeam.py": code}, "myTeam.py") for code in (PRINTING_TEAM, HOSTILE_TEAM)

@@ -1,4 +1,4 @@
-"""Layouts, game states and golden records for the agent API tests."""
+"""Layouts, game states and recordings of the original engine for the agent API tests."""
 
 from __future__ import annotations
 
@@ -30,7 +30,9 @@ SMALL = """
 
 
 def records(name: str) -> list[dict[str, Any]]:
-    """Return the records of a gzipped JSON Lines file in the golden data folder."""
+    """Return the records of a gzipped JSON Lines file that was recorded from the
+    original engine.
+    """
     with gzip.open(GOLDEN / name, "rt", encoding="utf-8") as lines:
         return [json.loads(line) for line in lines]
 
@@ -45,7 +47,9 @@ def small_state(rules: Rules = MODERN, length: int = 300) -> GameState:
 
 
 def golden_state(rules: Rules = MODERN) -> GameState:
-    """Return the initial `GameState` of the maze on which the golden facts were recorded."""
+    """Return the initial `GameState` of the maze on which the original engine's results were
+    recorded.
+    """
     text = "\n".join(records("maze_distances.json.gz")[0]["layout"])
     return full_state(State.initial(Layout.parse(text), rules, 1200))
 

@@ -82,7 +82,7 @@ def test_half_a_cell_apart_is_a_collision() -> None:
     assert len(after.data._foodAdded or []) == 1
 
 
-def test_dots_are_only_eaten_from_the_cell_or_near_it() -> None:
+def test_food_is_eaten_only_from_its_cell_or_near_it() -> None:
     state = small_state()
     place_agent(state, 0, (9.5, 3), "East", isPacman=True)
     assert (10, 3) in state.data.food.asList()
@@ -181,7 +181,7 @@ def test_the_parts_of_a_move_can_be_called_one_by_one() -> None:
     assert state.getAgentState(1).scaredTimer == 39
 
 
-def test_only_a_pacman_can_drop_its_dots() -> None:
+def test_only_a_pacman_can_drop_its_food() -> None:
     ghost = AgentState(Configuration((1, 1), "Stop"), False)
     with pytest.raises(Exception, match=r"^something is seriously wrong"):
         AgentRules.dumpFoodFromDeath(small_state(), ghost, 0)

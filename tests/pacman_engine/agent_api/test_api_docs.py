@@ -1,4 +1,6 @@
-"""Tests that docs/api.md covers the whole agent API and that its examples and the recipes run."""
+"""Tests that docs/api.md covers the agent API, and that the examples in it and in
+recipes.md run.
+"""
 
 from __future__ import annotations
 

@@ -145,7 +145,7 @@ def test_probabilities_of_equal_values_add_up() -> None:
     assert getProbability("a", [0.2, 0.3, 0.5], ["a", "b", "a"]) == pytest.approx(0.7)
 
 
-def test_pairs_of_probability_and_element_can_be_drawn_from() -> None:
+def test_a_distribution_can_be_a_list_of_probability_and_element_pairs() -> None:
     assert chooseFromDistribution([(0.0, "never"), (1.0, "always")]) == "always"
 
 

@@ -75,7 +75,7 @@ def test_a_distancer_uses_manhattan_distance_until_it_is_initialised() -> None:
     assert distancer.getDistance((4.0, 6.0), (4, 4)) == 4
 
 
-def test_the_dictionary_of_pairs_has_every_ordered_pair() -> None:
+def test_compute_distances_returns_every_ordered_pair_of_cells() -> None:
     layout = small_state().data.layout
     pairs = computeDistances(layout)
     cells = layout.walls.asList(False)

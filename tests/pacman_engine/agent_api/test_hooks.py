@@ -63,7 +63,9 @@ def core() -> State:
         ("create_team", ["register_initial_state", "choose_action", "final"]),
     ],
 )
-def test_hooks_are_called_by_the_spelling_of_the_factory(factory: str, called: list[str]) -> None:
+def test_agent_methods_are_called_in_the_naming_style_of_the_factory(
+    factory: str, called: list[str]
+) -> None:
     first, _ = hooks.make_team(team(**{factory: make_recording_team}), 0, 2, True)
     first.start(full_state(core()))
     assert first.act(observed_state(observe(core(), 0, (0,) * 4))) == "Stop"

@@ -149,7 +149,9 @@ def test_team_indices_ascend() -> None:
 
 
 def count_random_calls(call: Any) -> int:
-    """Return the number of `random.random()` calls that equals the RNG state used by `call`."""
+    """Return how far `call` advances the global random number generator, in `random.random()`
+    calls.
+    """
     random.seed("draws")
     call()
     after = random.getstate()
@@ -255,7 +257,7 @@ def test_equality_uses_only_positions_timers_food_capsules_and_score() -> None:
         assert changed(**other) != small_state()
 
 
-def test_unseen_enemies_are_equal_wherever_they_last_went() -> None:
+def test_observations_are_equal_regardless_of_unseen_enemies_moves() -> None:
     one, other = small_state(), small_state()
     one = one.generateSuccessor(1, "West").generateSuccessor(3, "Stop").makeObservation(0)
     other = other.generateSuccessor(1, "South").generateSuccessor(3, "Stop").makeObservation(0)

@@ -1,4 +1,7 @@
-"""Tests for the shared-RNG game loop, which reproduces the original engine's games exactly."""
+"""Tests for the game loop in which both teams share one random number generator.
+
+This loop reproduces the original engine's games exactly.
+"""
 
 from __future__ import annotations
 

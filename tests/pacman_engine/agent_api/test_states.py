@@ -1,4 +1,6 @@
-"""Tests for `GameState`: agreement with the engine core, mutation, copying and text output."""
+"""Tests for the agents' `GameState`: agreement with the engine's state, mutation,
+copying and text.
+"""
 
 from __future__ import annotations
 

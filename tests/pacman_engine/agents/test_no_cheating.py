@@ -274,8 +274,9 @@ def test_monkeypatching_affects_only_the_team_itself(name: str, honest: str) -> 
 
 
 def test_distance_noise_is_uniform_and_independent() -> None:
-    """An agent can compute the noise on its own team's distances, which must not
-    predict the rest.
+    """An agent can work out the noise added to its own team's distances.
+
+    That noise must not help it predict the noise added to the opponents' distances.
     """
     errors = [match_noise("a match", move, move % 4) for move in range(6000)]
     for index in range(4):

@@ -44,7 +44,10 @@ def options(**changes: Any) -> argparse.Namespace:
 
 
 def play_shared_rng(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tuple[Any, float]:
-    """Play a game with `--rng shared`, and return its replay and the next random number."""
+    """Play a game in which both teams share one random number generator (`--rng shared`).
+
+    Return the replay and the generator's next number.
+    """
     teams: Any = tuple(SimpleNamespace(archive=team, folder=None) for team in (red, blue))
     replay, extra = shared_rng.play(options(**changes), teams, load_layout(BOARD))
     assert verify(replay) == []

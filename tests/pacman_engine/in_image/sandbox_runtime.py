@@ -30,13 +30,19 @@ class Ended(Exception):
 
 
 class TeamGuest(Guest):
-    """A team's guest that raises `Ended` on failure, so the job program gets the raw details."""
+    """A team's sandboxed guest that raises `Ended` on failure.
+
+    The program that referees the job thus receives the raw details of the failure.
+    """
 
     judge = staticmethod(Ended)
 
 
 class Program(Guest):
-    """The guest that runs the job program, with extra imports for guests, files and checkpoints."""
+    """The sandboxed guest that referees a job.
+
+    It has extra host functions for opening the teams' guests, reading files and saving checkpoints.
+    """
 
     def __init__(self, image: Image, functions: dict[str, Callable[..., Any]]) -> None:
         self._functions = functions
@@ -50,7 +56,7 @@ class Program(Guest):
 
 
 class Host:
-    """A sandbox runtime that runs the task in a slot folder inside a runtime image.
+    """A sandbox runtime that runs the BOINC task in the folder `slot` inside a runtime image.
 
     `shares` collects the reported progress fractions, and `checkpoint` holds the last saved
     checkpoint.
@@ -65,7 +71,7 @@ class Host:
         self.checkpoint = ""
 
     def run(self) -> tuple[str, bytes]:
-        """Run the task and return the program's status word and its output bytes."""
+        """Run the task, and return its exit status (such as "done") and its output bytes."""
         word, _, content = in_guest_thread(self._answer).partition("\n")
         return word, content.encode("latin-1")
 

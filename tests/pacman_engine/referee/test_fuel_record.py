@@ -39,8 +39,8 @@ def played(red=None, blue=None, *, metered=(True, True), spec=None, **options):
 
 
 def costs(called):
-    """Return the base fuel cost of each call in `called`, as charged by a metered
-    `Scripted` team.
+    """Return the base fuel cost that the fake team (`Scripted`) charges for each call
+    in `called`.
     """
     return [1000 + number for number, _ in enumerate(called, start=1)]
 

@@ -54,7 +54,7 @@ def test_the_turns_cycle_from_the_starter(starter):
     assert turns == [(starter + n) % 4 for n in range(6)]
 
 
-def test_a_winning_return_ends_the_match_early():
+def test_returning_enough_food_ends_the_match_early():
     # Agent 0 eats the two pieces of food in its row and returns. With 6 in total, 6 / 2 - 2 = 1 is
     # enough to win.
     way = ["East"] * 5 + ["West"] * 3
@@ -167,14 +167,14 @@ def test_agents_are_shown_only_what_they_may_see():
         assert all((a.x, a.y) == (-1, -1) for a in hidden)
 
 
-def test_a_cut_match_has_the_length_that_was_played():
+def test_a_match_that_is_cut_short_records_the_length_played():
     record, called, _ = play(cut=lambda moves: moves >= 7)
     assert ended(record) == ("length", 0, 7)
     assert record.replay["length"] == 7
     assert ("final", 3) in called
 
 
-def test_a_cut_leaves_at_least_one_move():
+def test_a_match_that_is_cut_short_has_at_least_one_move():
     record, _, _ = play(cut=lambda moves: True)
     assert ended(record) == ("length", 0, 1)
 

@@ -34,7 +34,7 @@ def test_a_draw_names_nobody():
     assert banner_text(ended("length")) == (None, "Draw", "Move limit of 12 reached")
 
 
-def test_a_forfeit_names_the_guilty_team_what_it_did_and_when():
+def test_a_forfeit_names_the_team_the_fault_and_the_move():
     crash = Fault(Side.RED, 2, 12, FaultKind.CRASH)
     assert banner_text(ended("fault", -1, [crash])) == (
         Side.BLUE,

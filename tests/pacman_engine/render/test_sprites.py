@@ -35,7 +35,7 @@ def corner(size, look):
 
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("direction", [*DIRECTIONS, "Stop"])
-def test_the_centre_of_a_figure_has_its_teams_colour(size, direction):
+def test_the_centre_of_an_agent_has_its_teams_colour(size, direction):
     for form, stride, load in product((Form.PACMAN, Form.GHOST), (0, 1), (0, 1, 2, 3)):
         look = {"form": form, "stride": stride, "load": load, "direction": direction}
         assert centre(size, lone(is_red=True, **look)) is Ink.RED
@@ -45,7 +45,7 @@ def test_the_centre_of_a_figure_has_its_teams_colour(size, direction):
 
 
 @pytest.mark.parametrize("size", SIZES)
-def test_floor_dot_and_capsule_are_told_apart_by_their_centre_and_size(size):
+def test_floor_food_and_capsule_differ_in_centre_colour_and_size(size):
     empty, dot, capsule = (draw_cell(size, Appearance(False, item, ())) for item in Item)
     assert set(empty) == {Ink.BLUE_FLOOR}
     assert dot[size * size // 2] == capsule[size * size // 2] == Ink.DOT
@@ -107,6 +107,6 @@ def _luminance(ink):
 
 @pytest.mark.parametrize("ink", [Ink.TEXT, Ink.SOFT, Ink.RED, Ink.BLUE, Ink.DOT])
 @pytest.mark.parametrize("ground", [Ink.GROUND, Ink.SURFACE, Ink.RED_FLOOR, Ink.BLUE_FLOOR])
-def test_text_teams_and_dots_have_enough_contrast(ink, ground):
+def test_text_teams_and_food_have_enough_contrast(ink, ground):
     light, dark = sorted((_luminance(ink), _luminance(ground)), reverse=True)
     assert (light + 0.05) / (dark + 0.05) >= 4.5

@@ -125,10 +125,10 @@ def move_fault(play, body, seconds=LONG_TIMEOUT, limits=None, **files):
 
 
 def assert_cpu_wait_is_not_charged(team):
-    """Assert that a team running `WORK` on a busy core is not charged for waiting for the CPU.
+    """Assert that a team's move time excludes the time spent waiting for a busy CPU core.
 
-    The check is retried, because the agent's clock runs until its reply is read, and the test
-    process may be descheduled at that moment.
+    The team must run the code in `WORK`. The check is retried, because the agent's clock runs until
+    its reply is read, and the test process may be descheduled at that moment.
     """
     for _ in range(_TRIES):
         began = monotonic()
@@ -185,7 +185,11 @@ def crowd():
 
 
 def assert_hint(stored: str, expected: str) -> None:
-    """Check a stored hint against "code", or against "code fact" if its text must name a fact."""
+    """Assert that the stored error hint matches `expected`.
+
+    `expected` is the hint's code, optionally followed by a space and text that the hint must
+    contain.
+    """
     code, _, fact = expected.partition(" ")
     hint = parse_hint(stored)
     assert hint.code is HintCode(code), stored

@@ -101,7 +101,7 @@ def success_report(name: str, content: bytes = OUTPUT, **fields: object) -> Repo
 
 
 def is_deferred(reply: SchedulerReply) -> bool:
-    """Return True if the reply only defers the client for one to two minutes.
+    """Return True if the scheduler reply only asks the client to retry in one to two minutes.
 
     An error or a "project is down" reply would make the client back off for longer each time.
     """
@@ -119,7 +119,9 @@ def upload_header(name: str, content: bytes, **fields: object) -> bytes:
 def store_workunits(
     store: Store, units: Sequence[Workunit], *, results: int = 1, for_trusted: bool = False
 ) -> list[Workunit]:
-    """Store the workunits, queue `results` unsent results for each, and return the workunits."""
+    """Store the workunits in `units`, queue `results` unsent results for each, and return the
+    stored workunits.
+    """
     stored = store.add_workunits(units)
     store.add_results(
         [

@@ -26,7 +26,10 @@ from pymw_bridge.boinc.transfer.uploads import Uploads
 
 
 class InProcessServer(ABC):
-    """Base class for the server that a `ScriptedHost` contacts. Subclasses implement `parts`."""
+    """Base class for the in-process BOINC server that a fake host (`ScriptedHost`) contacts.
+
+    Subclasses implement `parts`.
+    """
 
     store: Store
     clock: Callable[[], float]

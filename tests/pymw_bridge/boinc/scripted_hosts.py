@@ -54,7 +54,9 @@ _one_at_a_time = threading.Lock()  # the working directory and sys.stdout are pr
 
 
 def compute(document: WorkunitDocument, files: dict[str, Path], report) -> ResultDocument:
-    """Run a task document in the current thread, as the volunteer app would; return the result."""
+    """Run a workunit's task in the current thread, as a volunteer's host would, and return the
+    result.
+    """
     out, err = io.StringIO(), io.StringIO()
     with _one_at_a_time, tempfile.TemporaryDirectory() as directory:
         for opened, name in document.files.items():
@@ -124,9 +126,10 @@ class ScriptedProject(InProcessServer):
         self.store.add_app_version(AppVersion(0, "pymw", "PyMW", 100, LINUX, "7.20.0", (program,)))
 
     def resources(self, **changes) -> Resources:
-        """Return the resources for a `BoincInterface`.
+        """Return the `Resources`, such as the store, through which a `BoincInterface` uses this
+        project.
 
-        Each call opens a separate store, as a separate process would.
+        Each call opens a separate connection to the store, as a separate process would.
         """
         sha256 = hashlib.sha256(self.image.read_bytes()).hexdigest()
         return replace(

@@ -1,4 +1,4 @@
-"""An in-process lab machine: a real Celery worker in a thread, with an in-memory broker."""
+"""A real Celery worker that runs in a thread of the test process, with an in-memory broker."""
 
 from __future__ import annotations
 
@@ -34,7 +34,9 @@ def compute(document: bytes, image: str, *, progress: Callable[[float], None]) -
 
 
 def make_interface(folder: Path, broker: str = MEMORY, **options: object) -> CeleryInterface:
-    """Return a Celery interface that ships functions with a dummy image, which is never run."""
+    """Return a Celery interface that sends functions with a dummy runtime image, which is never
+    run.
+    """
     image = folder / "image"
     image.write_bytes(b"no image")
     found = Image(hashlib.sha256(b"no image").hexdigest(), image)

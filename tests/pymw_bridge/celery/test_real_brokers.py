@@ -46,7 +46,7 @@ def non_waiting_master(interface: object) -> Iterator[Master]:
 
 
 def worker(url: str) -> Program:
-    """Return a Celery worker process, with the command line that a lab's operator would use."""
+    """Return a Celery worker process, with the command line that an operator would use."""
     options = ["--processes", "2", *(word for entry in ENTRIES for word in ("--entry", entry))]
     command = [sys.executable, "-m", "pymw_bridge.celery", "worker", *options]
     return Program(command, {"CELERY_BROKER_URL": url})

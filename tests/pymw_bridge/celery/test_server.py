@@ -41,7 +41,10 @@ class FakeWorker:
         wait_until(lambda: self._transport.up_since and interface._transport.up_since)
 
     def ask(self, kind: str, **content: object) -> dict:
-        """Send a request about this worker's single attempt, and return the reply's content."""
+        """Send the master a request of the given kind, and return the content of its reply.
+
+        The fake worker runs one task attempt at a time, which is identified by the worker's name.
+        """
         number = str(next(self._numbers))
         self._transport.send(self._master, Message(kind, self.name, number, self.name, content))
         while (answer := self.next()).number != number:
@@ -139,7 +142,7 @@ def test_a_task_fails_after_losing_three_workers(master, hands, monkeypatch):
     task = master.submit_task(POW, (2, 5))
     for _ in range(3):
         assert next(hands).take() == [2, 5]
-        # Only after taking the task, because a lost worker's inbox is purged.
+        # Expire the lease only now, because a lost worker's inbox is purged.
         monkeypatch.setattr(server, "LEASE", 0.0)
         wait_until(lambda: master.status()["interface"]["hosts"] == {})
         monkeypatch.setattr(server, "LEASE", LIMIT)

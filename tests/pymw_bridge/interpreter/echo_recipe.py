@@ -1,4 +1,4 @@
-"""A minimal image recipe for tests, whose guest returns each request reversed."""
+"""A minimal build recipe for a test runtime image, whose guest returns each request reversed."""
 
 from __future__ import annotations
 
@@ -17,5 +17,5 @@ def answer(request):
 
 
 def echo(source: str = SOURCE) -> Recipe:
-    """Return a recipe with `source` as the guest's program."""
+    """Return the recipe for a runtime image whose guest runs the Python code in `source`."""
     return Recipe(entry="echo_program", sources={"echo_program.py": source.encode()})

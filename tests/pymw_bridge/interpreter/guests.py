@@ -46,7 +46,7 @@ class GuestRun:
 
 
 def setup(random_key: str = "key") -> TeamSetup:
-    """Return a minimal setup for a team that is loaded but never plays."""
+    """Return minimal match settings (`TeamSetup`) for a team that is loaded but never plays."""
     return TeamSetup(
         red=True,
         layout=Layout.parse(BOARD, "test"),

@@ -11,8 +11,9 @@ from pymw_bridge.interpreter.errors import WallClock
 
 
 class FakeMessageQueue:
-    """A fake message queue and clock. Each `get` overruns its timeout by the next value
-    in `waits`.
+    """A fake message queue with its own clock.
+
+    Each `get` overruns its timeout by the next number of seconds in `waits`.
     """
 
     def __init__(self, waits):

@@ -168,8 +168,9 @@ def code(tmp_path):
 
 
 def make_twice(path):
-    """Request the cached code twice, and return (whether it may be loaded, number of
-    compilations).
+    """Request the machine code at `path` from the cache twice.
+
+    Return a tuple of whether the code may be loaded and the number of compilations.
     """
     made = []
     loadable = [code_cache.load_or_make(path, lambda: made.append(1) or b"code") for _ in range(2)]

@@ -1,4 +1,4 @@
-"""Tests for image labels, which are stored at the end of the image file."""
+"""Tests for the short text label that is stored at the end of a runtime image file."""
 
 from __future__ import annotations
 

@@ -93,7 +93,7 @@ def fail_if_negative(numbers):
 
 
 def half_way(flag, *, progress):
-    """Report 0.5, then wait until somebody makes the file `flag`."""
+    """Report a progress of 0.5, then wait until the file `flag` exists."""
     progress(0.5)
     while not os.path.exists(flag):
         time.sleep(0.005)
@@ -107,7 +107,7 @@ def report_nonsense(*, progress):
 
 
 def hang(*, progress):
-    """Never ends by itself; prints and reports first."""
+    """Print a line, report a progress of 0.5, and then sleep forever."""
     print("I hang now")
     progress(0.5)
     while True:
@@ -131,7 +131,7 @@ def leave(status):
 
 
 def die_until(directory, attempts):
-    """Kill the worker in the first `attempts` attempts; then say how many there were."""
+    """Kill the worker on the first `attempts` calls, then return the number of earlier calls."""
     seen = len(os.listdir(directory))
     Path(directory, str(seen)).touch()
     if seen < attempts:
@@ -140,7 +140,7 @@ def die_until(directory, attempts):
 
 
 def fail_until(directory, attempts):
-    """Raise in the first `attempts` attempts; then say how many there were."""
+    """Raise on the first `attempts` calls, then return the number of earlier calls."""
     seen = len(os.listdir(directory))
     Path(directory, f"attempt {seen}").touch()
     if seen < attempts:
@@ -149,7 +149,7 @@ def fail_until(directory, attempts):
 
 
 def leave_a_mark(directory, name):
-    """Append to a file: how often a task really ran."""
+    """Append "x" to the file `name`, so that a test can count how often the task ran."""
     with open(Path(directory, str(name)), "a") as file:
         file.write("x")
     return name
@@ -208,7 +208,10 @@ time.sleep(600)
 
 
 def family(directory, *, progress):
-    """Start a child, a child in a session of its own and a double-forked one; hang."""
+    """Start three descendant processes, write all process IDs to a file, and hang.
+
+    The processes are a plain child, a child in a new session and a double-forked daemon.
+    """
     first = subprocess.Popen([sys.executable, "-c", CHILD], stdout=subprocess.PIPE)
     second = subprocess.Popen(
         [sys.executable, "-c", CHILD], stdout=subprocess.PIPE, start_new_session=True

@@ -22,7 +22,9 @@ from tests.timeouts import LONG_TIMEOUT
 
 
 class FakeRemoteInterface:
-    """A fake first interface that holds each task until the test finishes or stalls it."""
+    """A fake primary interface that holds each task until the test finishes it or marks it as
+    stalled.
+    """
 
     returns_at_once = True
     durable = True

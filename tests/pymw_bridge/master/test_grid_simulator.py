@@ -33,7 +33,7 @@ def simulate(simulator):
 
 
 def instructions(worker, number=600):
-    """CPU seconds for so many operations."""
+    """Return the CPU seconds that the simulated worker needs for `number` operations."""
     return number / worker.speed
 
 

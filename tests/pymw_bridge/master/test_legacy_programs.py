@@ -109,7 +109,7 @@ def run(tmp_path):
 
 @pytest.fixture
 def volunteers(tmp_path):
-    """Yield the folder of a BOINC project with scripted hosts, which never run its dummy image."""
+    """Yield the folder of a BOINC project with two fake hosts and a dummy runtime image."""
     project = ScriptedProject(tmp_path / "project")
     ImageStore(project.folder / "images").add(b"no image", recipe().key)
     with HostLoop([project.host("ann"), project.host("bob")], lambda: None):

@@ -342,7 +342,7 @@ def test_a_task_cannot_leave_a_terminal_state(make_master):
             task.move(state)
 
 
-def test_every_state_is_in_the_table_and_can_be_reached():
+def test_every_task_state_is_in_the_transition_table_and_reachable():
     assert set(TRANSITIONS) == set(TaskState)
     reached = set().union(*TRANSITIONS.values()) | {TaskState.QUEUED}
     assert reached == set(TaskState)

@@ -172,7 +172,7 @@ def test_all_exported_names_are_sorted_and_exist():
 
 
 @pytest.mark.parametrize("module", ["compat", "errors", "codec", "journal", "task", "virtual"])
-def test_all_names_of_a_module_exist(module):
+def test_every_name_that_a_module_exports_exists(module):
     loaded = importlib.import_module(f"pymw_bridge.{module}")
     for name in getattr(loaded, "__all__", []):
         assert hasattr(loaded, name)

@@ -88,9 +88,7 @@ def test_task_output_is_never_executed(interface_name, make_master, tmp_path):
 def test_data_files_with_the_same_name_are_not_mixed_up_between_tasks(
     interface_name, make_master, tmp_path
 ):
-    """A second bundle of data files must not be confused with an earlier bundle of the
-    same names.
-    """
+    """Each task must get its own data files, even if an earlier task used the same file names."""
     master = make_master(interface_name)
     for number in range(3):
         (tmp_path / str(number)).mkdir()

@@ -1,4 +1,6 @@
-"""Tests for shutting down a master: waiting for its tasks, cancelling them or leaving them."""
+"""Tests for shutting down a master: waiting for its tasks, cancelling them or leaving
+them running.
+"""
 
 from __future__ import annotations
 

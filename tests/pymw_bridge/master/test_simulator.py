@@ -139,7 +139,7 @@ segments = st.lists(
 
 @settings(max_examples=100, deadline=None)
 @given(segments, st.integers(0, 200), st.integers(0, 100))
-def test_a_timeline_does_the_work_that_its_segments_allow(found, begin, work):
+def test_a_timeline_finishes_work_according_to_its_availability(found, begin, work):
     end = Timeline(itertools.cycle(found)).finish(begin, work)
     done, moment = 0.0, 0.0
     for length, part in itertools.cycle(found):

@@ -1,4 +1,4 @@
-"""Tests that the globals which a typical program's functions use are shipped on every interface.
+"""Tests that every interface sends workers the globals that a typical program's functions use.
 
 Each sample runs as the main program with a predefined `master`. The value that it assigns to
 `result` must not depend on the interface.
@@ -477,7 +477,10 @@ with Master(get_interface("multicore")) as master:
 
 
 def test_a_program_needs_no_file(tmp_path):
-    """Programs from `python -c` and `python < file` work, but piped source cannot be read again."""
+    """Programs run with `python -c` or `python < file` can submit their functions.
+
+    A program read from a pipe gets an error, because its source cannot be read a second time.
+    """
     (tmp_path / "program").write_text(SMALL)
     environment = {**os.environ, "PYTHONPATH": str(Path(__file__).resolve().parents[3])}
 

@@ -398,7 +398,7 @@ def test_a_program_that_exits_without_shutdown_leaves_no_processes(tmp_path, eve
 
 
 def test_functions_of_the_main_program_run_on_workers(tmp_path):
-    """Functions, methods and classes are shipped from a script that cannot be imported."""
+    """Workers can run functions, methods and classes from a main script that cannot be imported."""
     script = tmp_path / "program.py"
     script.write_text(
         textwrap.dedent(f"""

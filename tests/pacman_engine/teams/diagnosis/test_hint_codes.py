@@ -1,4 +1,4 @@
-"""Tests that a stored hint's code survives truncation and cannot be forged by student code."""
+"""Tests that the code that identifies an error hint survives truncation and cannot be forged."""
 
 from __future__ import annotations
 

@@ -212,11 +212,11 @@ def test_a_misspelt_module_is_not_sent_to_native_tournaments():
 
 
 @pytest.mark.parametrize("kind", set(FaultKind) - {FaultKind.CRASH})
-def test_every_other_kind_has_a_hint_even_without_a_known_text(kind):
+def test_every_fault_kind_except_a_crash_has_a_default_hint(kind):
     assert parse_hint(hint_for(TeamFault(kind, "something new"))).code
 
 
-def test_a_crash_without_a_rule_has_no_hint():
+def test_an_unrecognised_crash_has_no_hint():
     assert hint_for(TeamFault(FaultKind.CRASH, "ValueError: odd", error="ValueError")) == ""
 
 

@@ -172,7 +172,7 @@ def test_a_team_that_timed_out_gets_no_further_requests(play):
         "while 1: open(str(time.time()), 'wb').write(bytes(500_000))",
     ],
 )
-def test_faults_after_the_end_are_all_of_kind_final(play, body):
+def test_any_fault_in_the_final_method_has_the_kind_final(play, body):
     final = f"    def final(self, state):\n        {body}\nattack = None\n"
     team = play.ready(archive_of(PREAMBLE + final), TIGHT)
     assert fault_of(lambda: team.final(0, initial(), 0.5)).kind is FaultKind.FINAL
@@ -185,7 +185,7 @@ def test_an_answer_sent_in_advance_is_a_bad_reply(play):
     assert fault_of(lambda: team.act(0, observation(), LONG_TIMEOUT)).kind is FaultKind.REPLY
 
 
-def test_an_agent_that_only_misbehaves_later_loses_only_then(play):
+def test_an_agent_is_not_faulted_until_the_move_on_which_it_exits(play):
     body = "agent.n = getattr(agent, 'n', 0) + 1\nif agent.n > 2: os._exit(1)\nreturn 'Stop'"
     team = play.ready(attacker(body))
     assert [team.act(0, observation(), LONG_TIMEOUT)[0] for _ in range(2)] == ["Stop", "Stop"]
@@ -199,7 +199,7 @@ def test_a_process_that_is_killed_from_outside_is_the_hosts_fault(play):
         team.act(0, observation(), LONG_TIMEOUT)
 
 
-def test_a_match_without_processor_time_has_no_result(play, monkeypatch):
+def test_a_match_starved_of_cpu_time_is_a_host_fault(play, monkeypatch):
     team = play.ready(attacker("while True: pass"))
     monkeypatch.setattr(team.cell._channel, "_wall_cap", lambda seconds: 0.1)
     monkeypatch.setattr(team.cell._stopwatch, "seconds", lambda: 0.0)
@@ -238,7 +238,7 @@ def test_output_of_a_killed_agent_is_kept(play):
     assert output.truncated
 
 
-def test_own_modules_can_be_imported_and_ours_cannot_be_shadowed(play):
+def test_a_team_can_import_its_modules_but_cannot_shadow_the_api(play):
     body = "import helper, game, util, random\nreturn helper.word + game.Directions.NORTH"
     files = {"helper__py": "word = 'a'", "game__py": "1/0", "util__py": "1/0", "random__py": "1/0"}
     assert play.move(body, **files) == "aNorth"
@@ -280,7 +280,7 @@ def test_a_traceback_shows_the_students_lines_with_paths_as_in_the_archive(play)
     assert "/tmp" not in str(fault.traceback)
 
 
-def test_of_the_framework_only_the_frame_that_raised_is_shown(play):
+def test_a_traceback_shows_only_the_framework_frame_that_raised(play):
     fault = move_fault(play, "state.getAgentState(9)")
     assert [f["own"] for f in fault.traceback] == [True, True, False]
 
@@ -357,7 +357,7 @@ def test_a_missing_layer_disables_native_but_not_process(
     assert len(team.cell.layers) == len(LAYERS) - 1
 
 
-def test_process_needs_nothing_of_linux(play, monkeypatch):
+def test_the_process_backend_needs_no_linux_features(play, monkeypatch):
     monkeypatch.setenv("ALLOW_LIGHT_ISOLATION", "1")
     monkeypatch.setattr(sys, "platform", "freebsd14")
     monkeypatch.delattr(os, "pidfd_open")
@@ -367,7 +367,7 @@ def test_process_needs_nothing_of_linux(play, monkeypatch):
     assert team.cell.layers == ("limits", "user")
 
 
-def test_where_the_jail_cannot_be_built_nothing_runs(monkeypatch):
+def test_nothing_runs_if_the_jail_cannot_be_created(monkeypatch):
     monkeypatch.setattr(bubblewrap, "find", lambda: None)
     with pytest.raises(BackendUnavailable, match="bubblewrap"):
         JailedTeam(attacker("return 'Stop'"), setup())

@@ -54,7 +54,7 @@ def played(source, backend="none", limits=GENEROUS_LIMITS, length=8):
 
 
 @pytest.mark.parametrize("backend", ["wasm", "native", "process", "none"])
-def test_each_call_has_what_was_printed_and_drawn_in_it(backend):
+def test_each_call_records_its_own_output_and_drawings(backend):
     log = played(CHATTY, backend).logs["red"]
     first = log["calls"][4]["drawn"]
     assert [

@@ -19,14 +19,14 @@ from tests.timeouts import LONG_TIMEOUT
 
 
 @pytest.mark.system
-def test_waiting_for_a_processor_is_not_the_agents_time(play, crowd):
+def test_waiting_for_a_cpu_is_not_charged_to_the_agent(play, crowd):
     team = play.ready(attacker(WORK))
     crowd(team.cell.process.number)
     assert_cpu_wait_is_not_charged(team)
 
 
 @pytest.mark.system
-def test_in_impatient_mode_waiting_counts_too(play, crowd):
+def test_waiting_for_a_cpu_is_charged_if_patient_is_false(play, crowd):
     team = play.ready(attacker(WORK), patient=False)
     crowd(team.cell.process.number)
     with pytest.raises(TeamFault) as caught:
@@ -35,7 +35,7 @@ def test_in_impatient_mode_waiting_counts_too(play, crowd):
 
 
 @pytest.mark.system
-def test_sleeping_is_the_agents_time(play):
+def test_sleeping_is_charged_to_the_agent(play):
     team = play.ready(attacker("time.sleep(0.3); return 'Stop'"))
     assert team.act(0, observation(), LONG_TIMEOUT)[1] > 0.29
 

@@ -220,7 +220,7 @@ def test_the_store_accepts_only_canonical_zips(tmp_path):
         ("a\\..\\..\\x.py", "parent"),
     ],
 )
-def test_a_member_that_leads_out_of_the_archive_is_refused(name, code):
+def test_a_member_with_a_path_outside_the_archive_is_rejected(name, code):
     assert refusal(zipped(("myTeam.py", TEAM), (name, b"x"))) == code
 
 
@@ -335,7 +335,7 @@ def test_folders_that_differ_only_in_case_clash():
     assert kept(("myTeam.py", TEAM), *members) == {"myTeam.py", "Lib/a"}
 
 
-def test_a_bomb_is_refused_by_its_ratio():
+def test_a_zip_bomb_is_rejected_by_its_compression_ratio():
     assert refusal(zipped(("myTeam.py", TEAM), ("zeros", bytes(5_000_000)))) == "ratio"
 
 
@@ -476,7 +476,7 @@ def test_the_main_file_is_found(members, main):
     assert read_upload(zipped(*members.items()), "a.zip").main == main
 
 
-def test_a_team_in_brackets_or_behind_a_byte_order_mark_is_found():
+def test_create_team_is_found_in_a_bracketed_import_or_after_a_bom():
     assert read_upload(b"\xef\xbb\xbf" + TEAM, "myTeam.py").main == "myTeam.py"
     members = ("agent.py", b"from real import (\n    x,\n    createTeam,\n)\n"), ("real.py", b"")
     assert read_upload(zipped(*members), "t.zip").main == "agent.py"
@@ -624,14 +624,14 @@ def test_an_unknown_team_is_refused_with_the_choices():
 
 @settings(max_examples=60)
 @given(st.binary(max_size=400), st.sampled_from(["a.zip", "a.py", "a", "a.tar"]))
-def test_any_bytes_are_a_team_or_a_refusal(data, filename):
+def test_any_bytes_are_either_read_as_a_team_or_rejected(data, filename):
     with contextlib.suppress(ArchiveError):
         assert isinstance(read_upload(data, filename), TeamArchive)
 
 
 @settings(max_examples=60)
 @given(st.integers(0, 10_000), st.integers(0, 255))
-def test_a_zip_with_one_wrong_byte_is_a_team_or_a_refusal(place, value):
+def test_a_zip_with_one_wrong_byte_is_either_read_or_rejected(place, value):
     data = bytearray(zipped(("myTeam.py", TEAM), ("a/b.txt", b"hello")))
     data[place % len(data)] = value
     with contextlib.suppress(ArchiveError):

@@ -52,7 +52,10 @@ def make_master(project):
 
 @pytest.fixture
 def crowd():
-    """Provide `crowd(master, *hosts)`, which runs the hosts until the test or `with` block ends."""
+    """Provide `crowd(master, *hosts)`, which runs fake BOINC hosts in a background thread.
+
+    The hosts stop when the test or the `with` block ends.
+    """
     with contextlib.ExitStack() as stack:
 
         def gather(master, *hosts, **options):

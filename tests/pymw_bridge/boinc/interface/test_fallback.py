@@ -43,7 +43,10 @@ def start():
 
 
 class _FixedStallTimeout:
-    """Wrapper for a `BoincInterface` that uses `STALL_TIMEOUT`, in seconds of the fake clock."""
+    """Wrapper for a `BoincInterface` that always uses `STALL_TIMEOUT` to detect stalled tasks.
+
+    The timeout is measured on the fake clock.
+    """
 
     def __init__(self, boinc):
         self._boinc = boinc

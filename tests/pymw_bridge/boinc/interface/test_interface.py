@@ -114,7 +114,7 @@ def test_a_retry_is_a_new_workunit(project, make_master, crowd, tmp_path):
     assert workunit_of(project, "k").id == 3
 
 
-def test_progress_of_a_host_is_shown(make_project, make_master, crowd):
+def test_progress_reported_by_a_host_reaches_the_task(make_project, make_master, crowd):
     clock = Clock()
     project = make_project(clock=clock)
     master = make_master(project, clock=clock)

@@ -14,7 +14,12 @@ from pymw_bridge.codec import ResultDocument
 
 @pytest.fixture
 def end_of(tmp_path):
-    """Provide `end_of(document, mask=..., results=...)`, which returns a `TaskOutcome`."""
+    """Provide `end_of(document, mask=..., results=...)`, which returns a finished task's
+    `TaskOutcome`.
+
+    `document` is the content of the workunit's output file, and `mask` is the workunit's error
+    mask.
+    """
 
     def find(document=None, *, mask=ErrorMask.NONE, results=None):
         workunit = Workunit(1, "w", "", "pymw", 0.0, 0.0, canonical=2, error_mask=mask)

@@ -22,7 +22,10 @@ def is_ended(project, key):
 
 
 def work_without_a_master(project, host):
-    """Let the host finish workunit "k" under a master that has not submitted that task."""
+    """Let `host` finish the workunit with the key "k", which an earlier master submitted.
+
+    A temporary master runs the project meanwhile, but does not submit that task.
+    """
     other = Master(BoincInterface(project=project.resources()))
     wait_until(lambda: host.step() or is_ended(project, "k"))
     wait_until(lambda: is_ended(project, "k"))
@@ -110,7 +113,7 @@ def test_a_task_without_a_key_is_cancelled_when_its_master_exits(project, make_m
 
 
 def test_journalled_tasks_are_not_computed_again_after_a_restart(project, crowd, tmp_path):
-    """A result counts as delivered only once it is in the journal."""
+    """A result counts as delivered only once the master has recorded it in its journal file."""
     host = project.host("ann")
     for _ in range(2):
         interface = BoincInterface(project=project.resources())

@@ -177,8 +177,8 @@ def assign_to_server(project, result):
 
 @pytest.fixture
 def alone(make_project, tmp_path):
-    """Factory for `(project, resources)` with three queued results that only the server
-    may take.
+    """Factory for `(project, resources)`, where three queued BOINC results are reserved for the
+    server.
     """
 
     def make():
@@ -198,9 +198,10 @@ def alone(make_project, tmp_path):
 
 
 def compute_all(project, resources, fatal):
-    """Step a `ServerHost` until all three results are over, and return the number of store calls.
+    """Let the server compute the project's three results, and return the number of store calls
+    made.
 
-    Store call number `fatal` raises `StoreUnavailable`.
+    The store call with the number `fatal` raises `StoreUnavailable`.
     """
     store, news = FailingStore(project.store, fatal, StoreUnavailable("away")), threading.Event()
     host = ServerHost(

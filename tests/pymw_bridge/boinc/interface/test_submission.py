@@ -1,4 +1,4 @@
-"""Tests for building a BOINC workunit from a task: its files, file names, terms and quorum."""
+"""Tests for building a BOINC workunit from a task: its files, file names, limits and quorum."""
 
 from __future__ import annotations
 
@@ -196,7 +196,7 @@ def test_only_workunits_for_untrusted_hosts_are_replicated(
 @pytest.mark.parametrize(
     ("share", "believe_all", "replayed"), [(1.0, False, True), (1.0, True, False)]
 )
-def test_replay_share_decides_whether_the_server_also_computes_a_task(
+def test_the_replay_share_setting_decides_whether_the_server_reruns_a_task(
     staged, image, make_task, share, believe_all, replayed
 ):
     settings = ProjectSettings(

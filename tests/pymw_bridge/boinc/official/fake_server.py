@@ -54,7 +54,7 @@ class Job:
     name: str
     batch: int
     priority: int
-    files: dict[str, str]  # open name -> physical name
+    files: dict[str, str]  # the name that the app opens -> the file name on the server
     own: list[str]  # physical names of files deleted when the job ends
     changed: int
     status: str = "UNSENT"
@@ -83,7 +83,8 @@ class Project:
     """The state of the fake BOINC project, and its handlers for the remote job submission API.
 
     Three lists of operation names inject failures. `lose` discards the operation's next reply,
-    `drop` discards its next request, and `crash` makes the server fail without performing it.
+    `drop` discards its next request, and `crash` makes the server fail without performing the
+    operation.
     """
 
     clock: Callable[[], float] = time.time
@@ -464,7 +465,10 @@ class Project:
     def end(
         self, job: Job, output: bytes | None = None, error: str = "", statuses: tuple[int, ...] = ()
     ) -> None:
-        """Record an output or an error for the job. The job ends on an error or at its quorum."""
+        """Record an output or an error for the job.
+
+        The job ends after an error, or once it has enough outputs for its quorum.
+        """
         with self.lock:
             if job.status == "ERROR":  # cancelled in the meantime
                 return

@@ -79,7 +79,7 @@ def test_missing_files_are_named():
     assert client("query_files_present").missing_files(["a", "b"]) == []
 
 
-def test_a_recorded_output_is_a_result():
+def test_a_recorded_output_parses_as_a_job_result():
     document = read_output(client("get_output_match").output("match_r3"), 1 << 20)
     assert document.ok
     assert document.value["format"].startswith("pacman-result/")
@@ -150,7 +150,10 @@ def test_an_error_in_place_of_an_output_raises(name):
 
 
 def test_the_fake_server_replies_like_the_recorded_one():
-    """The replies match except for numbers. Host activity is simulated as in the recording."""
+    """The fake and recorded replies must match except for numbers.
+
+    The test simulates the same host activity as in the recording.
+    """
     project = Project()
     project.batches.update({number: Batch(number, "", "", "", 0) for number in range(1, 49)})
     for step in RECORDED["life_of_a_batch"]:

@@ -104,7 +104,7 @@ def test_results_arrive_although_new_tasks_are_refused(project, make_master):
     assert refused.result(timeout=LONG_TIMEOUT) == 1
 
 
-def test_a_file_that_is_too_large_waits_for_the_operator(project, make_master, crowd):
+def test_a_task_with_an_oversized_file_waits_until_the_limit_is_raised(project, make_master, crowd):
     project.max_file_bytes = 4
     master = make_master()
     task = submit(master, 1)[0]
@@ -290,14 +290,16 @@ def one_failed_job(project, master, count):
 
 
 def wait_for_checks(project, job):
-    """Wait until the master has checked the job's copies several times, or has cancelled it."""
+    """Wait until the master has queried the job's status eight more times, or has cancelled the
+    job.
+    """
     enough = project.asked.count("query_job") + 8
     wait_until(lambda: project.asked.count("query_job") >= enough or job.error)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("others", ["queued", "running"])
-def test_a_failed_job_keeps_its_place_while_hosts_have_other_work(project, make_master, others):
+def test_a_failed_job_is_not_resubmitted_while_hosts_have_other_work(project, make_master, others):
     tasks, failed = one_failed_job(project, make_master(poll=0.002), 2)
     running = project.next_job() if others == "running" else None
     wait_for_checks(project, failed)

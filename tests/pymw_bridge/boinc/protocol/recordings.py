@@ -1,4 +1,4 @@
-"""Traffic recorded between an official BOINC server and a 7.20.5 client."""
+"""Loads the traffic recorded between an official BOINC server and a BOINC 7.20.5 client."""
 
 from __future__ import annotations
 

@@ -149,8 +149,9 @@ def test_the_number_of_calls_grows_linearly_with_the_input(name: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SHAPES)
 def test_a_long_repeated_pattern_is_parsed_in_linear_time(name: str) -> None:
-    """Catch rescans inside one call too. For 1 MB, quadratic time is hours; linear is
-    milliseconds.
+    """Detect quadratic rescanning inside a single call, which counting calls would miss.
+
+    For 1 MB of input, a quadratic parser takes hours and a linear parser takes milliseconds.
     """
     start = time.process_time()
     read_shape(SHAPES[name], 1_000_000)

@@ -93,7 +93,7 @@ def test_a_new_client_has_no_host_id_and_no_signing_key() -> None:
     assert second.code_sign_key.endswith("10001\n.")
 
 
-def test_a_report_has_what_the_client_measured() -> None:
+def test_a_report_contains_the_clients_measurements() -> None:
     (result,) = read_request(recorded("7_report_with_progress_request.xml")).results
     assert result.success
     assert (result.state, result.exit_status) == (ClientState.FILES_UPLOADED, 0)
@@ -171,7 +171,7 @@ def test_jobs_in_progress_and_sticky_files_are_read() -> None:
     assert request.sticky_files == (StickyFile("f", nbytes=12, status=1),)
 
 
-def test_a_trickle_keeps_what_the_program_wrote() -> None:
+def test_a_trickle_message_keeps_its_text_unchanged() -> None:
     text = '{"done": "<b>&lt;"}'
     request = read(
         "<msg_from_host><result_name>r_0</result_name>\n<time>17</time>\n"

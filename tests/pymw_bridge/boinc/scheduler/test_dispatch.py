@@ -59,9 +59,7 @@ def test_a_host_gets_only_enough_work_to_stay_busy(
     assert sum(map(len, taken)) == most
 
 
-def test_a_host_that_is_known_to_be_slow_gets_less_in_advance(
-    world: SqliteProject, ada: Client
-) -> None:
+def test_a_slow_host_gets_less_work_in_advance(world: SqliteProject, ada: Client) -> None:
     ada.call()
     world.store.record_outcomes(ada.hostid, valid=1, elapsed=1000.0)
     world.submit(60, seconds_estimate=1.0)
@@ -89,7 +87,9 @@ def test_short_past_jobs_do_not_inflate_a_hosts_estimated_speed(
     assert len(ada.fetch()) == 4
 
 
-def test_cores_that_boinc_may_not_use_get_nothing(world: SqliteProject, ada: Client) -> None:
+def test_no_work_is_sent_for_cores_that_boinc_may_not_use(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit(20, seconds_estimate=1000.0)
     ada.host = replace(PC, max_ncpus_pct=50.0)
     assert len(ada.fetch()) == 2
@@ -129,7 +129,7 @@ def credit_valid_results(world: SqliteProject, client: Client, valid: int = 1000
     world.store.record_outcomes(client.hostid, valid=valid)
 
 
-def test_the_daily_quota_ends_with_the_day(world: SqliteProject, ada: Client) -> None:
+def test_the_daily_quota_resets_the_next_day(world: SqliteProject, ada: Client) -> None:
     world.configure(daily_quota=1)
     world.submit(30, seconds_estimate=1.0)
     assert len(ada.fetch()) == 4  # one per core
@@ -170,7 +170,7 @@ def test_a_good_host_that_failed_keeps_all_its_cores_busy(
         ({"delay_bound": 50.0}, "deadline"),
     ],
 )
-def test_a_host_gets_no_work_beyond_its_resources_and_a_reason(
+def test_a_host_without_enough_resources_gets_a_message_instead_of_work(
     world: SqliteProject, ada: Client, bound: dict[str, object], word: str
 ) -> None:
     world.submit(**bound)
@@ -199,7 +199,7 @@ def test_no_owner_computes_a_workunit_twice_not_even_on_two_hosts(
     assert len(bob.fetch()) == 3
 
 
-def test_an_owner_who_failed_does_not_get_the_workunit_again(
+def test_an_owner_who_failed_a_workunit_cannot_retry_it_at_once(
     world: SqliteProject, ada: Client
 ) -> None:
     world.submit(1, results=2)
@@ -210,7 +210,7 @@ def test_an_owner_who_failed_does_not_get_the_workunit_again(
     assert "other computers" in reply.messages[0].text
 
 
-def test_an_owner_who_lost_a_workunit_may_have_it_again_after_a_while(
+def test_an_owner_who_failed_a_workunit_can_retry_it_after_a_delay(
     world: SqliteProject, ada: Client
 ) -> None:
     world.submit(1, results=4)
@@ -361,7 +361,7 @@ def test_the_highest_priority_goes_first(world: SqliteProject, ada: Client) -> N
     assert ada.fetch(seconds=1) == [f"{urgent.name}_0"]
 
 
-def test_the_longest_waiting_are_sent_first(world: SqliteProject, ada: Client) -> None:
+def test_the_oldest_queued_results_are_sent_first(world: SqliteProject, ada: Client) -> None:
     world.submit(64)
     world.now += 1
     later = {f"{unit.name}_0" for unit in world.submit(64)}

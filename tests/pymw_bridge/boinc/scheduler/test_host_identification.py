@@ -46,7 +46,7 @@ def test_a_repeated_request_is_not_mistaken_for_a_copied_client(ada: Client) -> 
     assert [ada.send(request).hostid for _ in range(3)] == [0, 0, 0]
 
 
-def test_a_copied_client_state_becomes_a_host_of_its_own(ada: Client) -> None:
+def test_a_copied_client_state_becomes_a_separate_host(ada: Client) -> None:
     ada.call()
     number = ada.hostid
     ada.send(ada.request(rpc_seqno=7))

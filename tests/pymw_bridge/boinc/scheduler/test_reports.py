@@ -188,7 +188,9 @@ def test_an_error_after_the_deadline_changes_nothing(
     assert world.result(job) == before
 
 
-def test_reports_of_hosts_that_get_no_work_count_as_well(world: SqliteProject, ada: Client) -> None:
+def test_a_report_from_a_distrusted_host_is_still_recorded(
+    world: SqliteProject, ada: Client
+) -> None:
     world.submit()
     (name,) = ada.fetch()
     world.store.distrust_host(ada.hostid, reason="it lied")
@@ -304,7 +306,7 @@ def test_a_copied_client_is_told_to_abort_the_copied_jobs(
     assert world.result(job).server_state is ServerState.IN_PROGRESS
 
 
-def test_only_names_that_the_client_has_are_aborted(
+def test_only_results_that_the_client_lists_are_aborted(
     world: SqliteProject, ada: Client, job: str
 ) -> None:
     _change(world, job, error_mask=ErrorMask.CANCELLED)
@@ -315,7 +317,7 @@ def test_only_names_that_the_client_has_are_aborted(
 # Resending results that the client never received.
 
 
-def test_a_lost_result_is_sent_again_as_it_is(world: SqliteProject, ada: Client) -> None:
+def test_a_lost_result_is_resent_unchanged(world: SqliteProject, ada: Client) -> None:
     world.submit(2)
     ada.call()
     lost = ada.send(ada.request(cpu_req_secs=1))
@@ -335,7 +337,7 @@ def test_a_lost_result_is_sent_again_without_being_asked_for(
     assert ada.call().results == (lost,)
 
 
-def test_a_client_that_wants_no_work_is_sent_nothing_again(
+def test_nothing_is_resent_to_a_client_that_declines_work(
     world: SqliteProject, ada: Client
 ) -> None:
     world.submit()
@@ -344,7 +346,7 @@ def test_a_client_that_wants_no_work_is_sent_nothing_again(
     assert ada.call(dont_send_work=True).results == ()
 
 
-def test_a_lost_result_that_is_not_needed_any_more_is_over(
+def test_a_lost_result_that_is_no_longer_needed_is_not_resent(
     world: SqliteProject, ada: Client
 ) -> None:
     world.submit()

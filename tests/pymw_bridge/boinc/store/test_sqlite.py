@@ -75,7 +75,10 @@ class TestTheStoreInSqliteUnderThreads(InSqlite, StoreUnderThreads):
 
 
 def fill(store, length):
-    """Queue `length` results for any host, behind equally many for trusted hosts only."""
+    """Queue `length` results that any host may take.
+
+    The same number of results for trusted hosts only is queued ahead of them.
+    """
     for reach, priority, each_has in [(Reach.TRUSTED, 5, 10), (Reach.VOLUNTEERS, 0, 1)]:
         workunits = store.add_workunits(
             [
@@ -130,7 +133,10 @@ MIDDLE = {}
 
 @pytest.fixture(scope="module")
 def short_and_long(tmp_path_factory):
-    """Two database files by queue length, one with a queue twenty times as long as the other's."""
+    """Return a dict from queue length to a database file with a queue of that length.
+
+    The long queue is twenty times as long as the short queue.
+    """
     files = {length: tmp_path_factory.mktemp("queue") / "project.sqlite3" for length in LENGTHS}
     for length, path in files.items():
         with closing(SqliteStore(path)) as store:

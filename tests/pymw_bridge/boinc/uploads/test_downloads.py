@@ -84,7 +84,9 @@ def test_a_private_file_is_not_public(downloads: Downloads, job: str) -> None:
     assert downloads.public(task_file(1).name) is None
 
 
-def test_a_token_opens_the_private_files_of_its_result(downloads: Downloads, job: str) -> None:
+def test_a_token_grants_access_to_the_private_files_of_its_result(
+    downloads: Downloads, job: str
+) -> None:
     token = download_token(SETTINGS.secret, job)
     found = downloads.private(job, token, task_file(1).name)
     assert found is not None
@@ -103,7 +105,7 @@ def test_a_token_expires_when_its_result_is_over(
     assert downloads.private(job, token, task_file(1).name) is None
 
 
-def test_a_token_opens_nothing_before_its_result_is_sent(
+def test_a_token_is_invalid_before_its_result_is_sent(
     world: SqliteProject, downloads: Downloads
 ) -> None:
     (unit,) = world.submit()
@@ -113,11 +115,11 @@ def test_a_token_opens_nothing_before_its_result_is_sent(
 
 
 @pytest.mark.parametrize("token", ["", "0" * 32, upload_token(SETTINGS.secret, "any")])
-def test_a_wrong_token_opens_nothing(downloads: Downloads, job: str, token: str) -> None:
+def test_a_wrong_token_grants_no_access(downloads: Downloads, job: str, token: str) -> None:
     assert downloads.private(job, token, task_file(1).name) is None
 
 
-def test_the_token_of_another_result_opens_nothing(
+def test_the_token_of_another_result_grants_no_access(
     world: SqliteProject, downloads: Downloads
 ) -> None:
     world.submit(2)

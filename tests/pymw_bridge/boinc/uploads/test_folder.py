@@ -14,7 +14,7 @@ from tests.pymw_bridge.boinc.uploads.helpers import OK, header, partial_files, s
 
 
 @pytest.mark.parametrize("name", ["../x", "a/b", "", ".", "x" * 300, "\x00"])
-def test_no_name_leads_out_of_the_folder(world: SqliteProject, name: str) -> None:
+def test_no_file_name_can_escape_the_upload_folder(world: SqliteProject, name: str) -> None:
     assert not world.uploads.holds(name, 0, md5(b""))
     with pytest.raises(ValueError, match="name"):
         output_path(world.folder, name)

@@ -36,7 +36,9 @@ def test_an_uploaded_output_is_stored(world: SqliteProject, job: str) -> None:
 
 
 @pytest.mark.parametrize("size", [0, 1, 8191, 8192, 8193, 1_000_000])
-def test_outputs_of_any_size_arrive_as_they_are(world: SqliteProject, job: str, size: int) -> None:
+def test_outputs_of_any_size_are_stored_unchanged(
+    world: SqliteProject, job: str, size: int
+) -> None:
     content = os.urandom(size)
     assert send(world, job, header(job, content) + content).status is OK
     assert stored(world, job) == content
@@ -56,7 +58,7 @@ def test_without_content_length_the_size_in_the_header_is_used(
     assert stored(world, job) == OUTPUT
 
 
-def test_the_body_is_never_in_memory_as_a_whole(world: SqliteProject, job: str) -> None:
+def test_the_whole_body_is_never_held_in_memory(world: SqliteProject, job: str) -> None:
     content = bytes(3_000_000)
     stream = io.BytesIO(header(job, content) + content)
     asked = []
@@ -104,13 +106,15 @@ def test_the_size_of_a_file_never_uploaded_is_zero(world: SqliteProject, job: st
     assert size_of(world, job) == 0
 
 
-def test_an_offset_beyond_what_has_arrived_leaves_no_hole(world: SqliteProject, job: str) -> None:
+def test_an_offset_beyond_the_received_bytes_is_rejected(world: SqliteProject, job: str) -> None:
     content = os.urandom(1000)
     reply = send(world, job, header(job, content, offset=500) + content[500:])
     assert (reply.status, stored(world, job)) == (TRANSIENT, None)
 
 
-def test_an_offset_before_the_end_writes_over_it(world: SqliteProject, job: str) -> None:
+def test_an_offset_before_the_end_overwrites_the_later_bytes(
+    world: SqliteProject, job: str
+) -> None:
     content = os.urandom(1000)
     send(world, job, header(job, content) + b"x" * 900, length=None)
     send(world, job, header(job, content) + content[:400], length=None)

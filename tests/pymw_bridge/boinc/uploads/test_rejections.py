@@ -48,7 +48,7 @@ def test_a_length_that_contradicts_the_header_stores_nothing(
     assert stored(world, job) is None
 
 
-def test_more_than_the_workunit_allows_is_refused_before_it_is_read(world: SqliteProject) -> None:
+def test_an_output_above_the_workunits_limit_is_rejected_unread(world: SqliteProject) -> None:
     world.submit(max_output=1000)
     (job,) = world.volunteer("ada").fetch()
     assert send(world, job, header(job, bytes(1001)) + bytes(1001)).status is PERMANENT
@@ -71,7 +71,7 @@ def test_an_upload_with_a_wrong_token_is_not_read(
     assert receive(world, job, read, 10_000_000, token=token).status is PERMANENT
 
 
-def test_the_token_of_a_download_opens_no_upload(world: SqliteProject, job: str) -> None:
+def test_a_download_token_does_not_authorise_an_upload(world: SqliteProject, job: str) -> None:
     token = download_token(SETTINGS.secret, job)
     assert world.upload(job, token=token).status is PERMANENT
 
@@ -80,7 +80,9 @@ def test_the_token_of_a_download_opens_no_upload(world: SqliteProject, job: str)
     "name",
     ["another_0", "../../../etc/passwd", "..", "/etc/passwd", "a/b", "a\\b", ".hidden", "x" * 300],
 )
-def test_only_the_results_own_output_is_taken(world: SqliteProject, job: str, name: str) -> None:
+def test_only_the_results_own_output_file_is_accepted(
+    world: SqliteProject, job: str, name: str
+) -> None:
     body = (header(job, OUTPUT) + OUTPUT).replace(f"{job}_0".encode(), name.encode())
     assert send(world, job, body).status is PERMANENT
     query = write_size_query("q").replace(b">q<", b">%s<" % name.encode())
@@ -96,7 +98,7 @@ def test_an_unsent_or_unknown_result_accepts_no_output(world: SqliteProject) -> 
 
 
 @pytest.mark.parametrize("outcome", [Outcome.CLIENT_ERROR, Outcome.DIDNT_NEED, Outcome.SUCCESS])
-def test_a_result_that_is_over_takes_no_output(
+def test_a_finished_result_accepts_no_output(
     world: SqliteProject, job: str, outcome: Outcome
 ) -> None:
     end_result(world, job, outcome)
@@ -104,7 +106,7 @@ def test_a_result_that_is_over_takes_no_output(
 
 
 @pytest.mark.parametrize("outcome", [Outcome.NO_REPLY, Outcome.CLIENT_DETACHED])
-def test_a_late_output_is_still_taken(world: SqliteProject, job: str, outcome: Outcome) -> None:
+def test_a_late_output_is_still_accepted(world: SqliteProject, job: str, outcome: Outcome) -> None:
     end_result(world, job, outcome)
     assert world.upload(job).status is OK
 

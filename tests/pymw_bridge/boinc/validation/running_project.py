@@ -70,7 +70,10 @@ class RunningProject:
         return host
 
     def take(self, host: Host, *, limit: int = 1000) -> list[Result]:
-        """Assign unsent results to the host and return them, at most one per workunit and owner."""
+        """Assign up to `limit` unsent results to the host and return them.
+
+        Skip workunits of which the host's owner has already received a result.
+        """
         taken = []
         for each in self.store.unsent(trusted=host.trusted, limit=1000):
             taken_by = self.store.recipients([each.workunit.id]).get(each.workunit.id, [])

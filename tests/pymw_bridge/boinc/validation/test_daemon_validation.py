@@ -19,7 +19,9 @@ TRUST_ALL = replace(SETTINGS, believe_all=True)
 
 
 class BusyJudge(DocumentJudge):
-    """A judge that writes to the store while examining outputs, as a web process might."""
+    """An output validator that writes to the store while it examines outputs, as a web process
+    might.
+    """
 
     store = None
 
@@ -43,7 +45,9 @@ def test_web_processes_can_write_while_the_judge_examines(project):
 
 
 class FailingJudge(DocumentJudge):
-    """A judge that raises on the results of the workunits named in `bad`."""
+    """An output validator that raises an exception on the results of the workunits
+    named in `bad`.
+    """
 
     bad = frozenset()
 
@@ -114,7 +118,7 @@ def test_a_result_is_eventually_rejected_if_the_judge_stays_broken(project):
 
 
 class ForgeryJudge(DocumentJudge):
-    """A judge that reports any output containing "forged" as a forgery."""
+    """An output validator that reports any output containing "forged" as a forgery."""
 
     def examine(self, jobs):
         return [
@@ -124,7 +128,11 @@ class ForgeryJudge(DocumentJudge):
 
 
 def a_liar_is_caught(running, *, seen):
-    """Let a trusted host finish app_1 unconfirmed and then forge app_2. Return the host."""
+    """Simulate a trusted host that is caught forging an output, and return the host.
+
+    The host's result for the first workunit is accepted without confirmation. The host then forges
+    its output for the second workunit.
+    """
     liar = running.host(1, trusted=True, valid=1000)
     running.submit(2, target_nresults=1, min_quorum=1, reach=Reach.TRUSTED)
     running.step()
@@ -273,7 +281,7 @@ def test_a_lie_is_detected_even_if_its_owners_lose_their_admission(project, mean
 
 
 class FaultyJudge(DocumentJudge):
-    """A faulty judge that reports every output as forged while `confused` is true."""
+    """A faulty output validator that reports every output as forged while `confused` is true."""
 
     confused = True
 
@@ -300,7 +308,7 @@ def test_a_faulty_judge_does_not_make_the_server_distrusted(project, caplog):
     assert running.workunit(2).canonical
 
 
-def test_a_liar_that_comes_late_changes_nothing(project):
+def test_a_late_wrong_result_does_not_change_the_canonical_result(project):
     running, caught = late_disagreement(project, None, "a lie")
     before = running.workunit().canonical
     running.compute(running.store.server_host())

@@ -16,7 +16,10 @@ FAILURE = {"type": "ValueError", "message": "no", "traceback": "line 1"}
 
 @pytest.fixture
 def examined(tmp_path):
-    """Provide `examined(*contents)`, which returns a `Finding` per output. None = missing file."""
+    """Provide `examined(*contents)`, which returns the validator's `Finding` for each output file.
+
+    Each argument is the content of one file, or None for a missing file.
+    """
 
     def examine(*contents, **options):
         jobs = []

@@ -21,7 +21,10 @@ UNLUCKY = next(n for n in range(99) if keyed_random(SETTINGS.secret, f"app_1_{n}
 
 
 def the_decision(results, workunit=None, *, trusted=(), established=(), **more):
-    """Run `decide` on the results, with a host built from each result's host ID and owner."""
+    """Return the quorum decision (`decide`) for the results.
+
+    Each result's host is built from the result's host ID and owner.
+    """
     rules = more.pop("rules", SETTINGS)
     streaks, distrusted = more.pop("streaks", {}), more.pop("distrusted", ())
     hosts = {
@@ -44,7 +47,7 @@ def test_two_first_time_owners_never_make_a_quorum():
     assert not decision.valid
 
 
-def test_many_first_time_owners_are_no_quorum_either():
+def test_many_first_time_owners_do_not_make_a_quorum_either():
     crowd = [a_success(number) for number in range(1, 30)]
     assert the_decision(crowd).verdict is Verdict.TRUSTED_NEEDED
 
@@ -81,7 +84,7 @@ def test_a_result_from_an_owner_excluded_later_does_not_count():
     assert (decision.verdict, decision.discounted) == (Verdict.MORE, {2})
 
 
-def test_a_distrusted_host_counts_for_nothing():
+def test_a_distrusted_hosts_result_does_not_count():
     decision = the_decision([a_success(1), a_success(2)], established={1, 2}, distrusted={2})
     assert decision.verdict is Verdict.MORE
     assert decision.discounted == {2}
@@ -93,7 +96,7 @@ def test_distrust_overrides_trust_and_a_long_streak():
     assert decision.verdict is Verdict.MORE
 
 
-def test_hosts_of_owners_who_are_not_admitted_count_for_nothing():
+def test_results_of_owners_who_are_not_admitted_do_not_count():
     decision = the_decision([a_success(1), a_success(2)], established={1, 2}, admitted={1})
     assert decision.verdict is Verdict.MORE
     assert decision.discounted == {2}
@@ -187,12 +190,12 @@ def test_a_workunit_picked_for_a_rerun_needs_a_trusted_host():
     assert the_decision(results[:1], needs_trusted=True).verdict is Verdict.MORE
 
 
-def test_the_server_confirms_what_only_trusted_hosts_may_compute():
+def test_a_result_of_trusted_only_work_still_needs_trusted_confirmation():
     decision = the_decision([a_success(1)], trusted={1}, reach=Reach.TRUSTED, min_quorum=1)
     assert decision.verdict is Verdict.TRUSTED_NEEDED
 
 
-def test_trusted_hosts_that_contradict_each_other_need_one_more():
+def test_disagreeing_trusted_hosts_require_another_trusted_result():
     results = [a_success(1), a_success(2), a_success(3, "other"), a_success(4, "other")]
     assert the_decision(results, trusted={1, 3}).verdict is Verdict.TRUSTED_NEEDED
 

@@ -186,7 +186,7 @@ def test_no_other_result_is_created_while_a_trusted_one_is_pending():
     assert again.for_trusted
 
 
-def test_a_workunit_that_will_be_replayed_goes_to_volunteers_first():
+def test_a_workunit_picked_for_a_rerun_goes_to_volunteers_first():
     assert not any(result.for_trusted for result in move(a_workunit(needs_trusted=True)).new)
 
 
@@ -195,7 +195,7 @@ def test_a_late_result_of_a_finished_workunit_is_validated():
     assert move(a_workunit(canonical=1), results).workunit.need_validate
 
 
-def test_a_late_result_comes_too_late_once_the_files_are_gone():
+def test_a_result_is_marked_too_late_once_the_files_are_deleted():
     late = a_success(2, file_delete_state=FileDeleteState.DONE)
     gone = a_workunit(
         canonical=1,

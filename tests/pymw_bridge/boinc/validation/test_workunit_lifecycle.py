@@ -45,8 +45,9 @@ CAME_TOO_LATE = (Outcome.NO_REPLY, Outcome.CLIENT_DETACHED)
 
 
 class WorkunitLifecycle(RuleBasedStateMachine):
-    """A state machine for one workunit. The rules act as hosts and clock, `settle` as
-    the daemon.
+    """A Hypothesis state machine for one BOINC workunit.
+
+    Its rules simulate the hosts and the clock, and `settle` simulates the server's daemon.
     """
 
     @initialize(

@@ -19,7 +19,9 @@ PROGRAM = Program("prober", (Path(__file__).with_name("prober.py"),))
 
 @dataclass(frozen=True)
 class ProbeResult:
-    """The outcome of a probe: its `result` as text, or its exception's class name and message."""
+    """The outcome of code that ran in a jail: its `result` as text, or its exception's name and
+    message.
+    """
 
     result: str | None
     error: str = ""
@@ -31,7 +33,7 @@ class ProbeResult:
 
 
 class Prober:
-    """Opens native jails, runs probes in them, and closes them all in `close`.
+    """Opens native jails, runs test code (probes) in them, and closes them all in `close`.
 
     The `without` option names isolation layers to omit. Hostile probes always run inside
     namespaces, so that they never see the host system, and no probe runs as root.
@@ -48,11 +50,14 @@ class Prober:
         return cell
 
     def probe(self, source, seconds=LONG_TIMEOUT, **options):
-        """Run a probe in a fresh jail. Jail exceptions such as `TooSlow` and `Closed` propagate."""
+        """Run the code in `source` in a fresh jail.
+
+        Exceptions such as `TooSlow` and `Closed` propagate.
+        """
         return ask(self.open(**options), source, seconds)
 
     def probe_behind(self, layers, source):
-        """Run a probe in a jail that has only the namespaces, the unprivileged user and
+        """Run `source` in a jail isolated only by namespaces, an unprivileged user and the given
         `layers`.
         """
         enabled = {"namespaces", "user", *layers}
@@ -64,6 +69,6 @@ class Prober:
 
 
 def ask(cell, source, seconds=LONG_TIMEOUT):
-    """Run a probe in a jail that is already open."""
+    """Run the code in `source` in the open jail `cell`, and return the outcome."""
     reply, _ = cell.ask(textwrap.dedent(source), seconds)
     return ProbeResult(reply.get("result"), reply.get("error", ""), reply.get("text", ""))

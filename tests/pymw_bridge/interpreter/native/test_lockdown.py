@@ -24,7 +24,7 @@ LIBRARY = "import ctypes; library = ctypes.CDLL(None, use_errno=True)\n"
 
 
 def call(name, *arguments):
-    """Return probe source that calls a C library function and raises OSError if it returns -1."""
+    """Return Python source that calls a C library function and raises OSError if it returns -1."""
     joined = ", ".join(arguments)
     return (
         f"{LIBRARY}if library.{name}({joined}) == -1: raise OSError(ctypes.get_errno(), '{name}')"
@@ -32,9 +32,10 @@ def call(name, *arguments):
 
 
 class Attack(NamedTuple):
-    """A probe's source code and the isolation layers that each stop it on their own.
+    """The source code of an attack on the jail, and the isolation layers that each suffice to stop
+    it.
 
-    If `layers` is empty, the namespaces alone stop the probe.
+    If `layers` is empty, the namespaces alone stop the attack.
     """
 
     source: str

@@ -30,7 +30,7 @@ class RowFactory:
         self._numbers = count(1)
 
     def owner(self, name="ann"):
-        """Create a device for the volunteer `name` and return the device."""
+        """Create and return a `Device`, which holds an account key, for the volunteer `name`."""
         device, _key = self.make_device(name)
         return device
 

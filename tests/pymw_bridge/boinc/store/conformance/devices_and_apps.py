@@ -87,7 +87,7 @@ class DeviceAndAppTests(StoreTestBase):
         assert store.public_file(secret.name) is None
 
     @pytest.mark.parametrize("name", ["", "nothing", "../keys/secret", *ODD_TEXTS])
-    def test_an_unknown_name_is_no_public_file(self, store, world, name):
+    def test_an_unknown_name_is_not_a_public_file(self, store, world, name):
         world.workunit()
         world.app_version()
         assert store.public_file(name) is None

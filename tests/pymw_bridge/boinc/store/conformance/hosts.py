@@ -76,7 +76,7 @@ class HostTests(StoreTestBase):
         kept = {name: getattr(host, name) for name in SERVER_MANAGED_FIELDS}
         assert store.host(host.id) == replace(reported, **kept)
 
-    def test_saving_one_host_leaves_the_others(self, store, world):
+    def test_saving_one_host_does_not_change_the_others(self, store, world):
         one, other = world.host(), world.host()
         store.save_host(replace(one, domain_name="new"))
         assert store.host(other.id) == other
@@ -91,7 +91,7 @@ class HostTests(StoreTestBase):
         assert store.host_by_cpid(owner=device.owner, cpid="c1") == latest
         assert store.host_by_cpid(owner=device.owner, cpid="c3") is None
 
-    def test_the_latest_host_that_looks_the_same_is_found(self, store, world):
+    def test_the_latest_host_with_the_same_fingerprint_is_found(self, store, world):
         device, stranger = world.owner("ann"), world.owner("bob")
         world.host(device, **FINGERPRINT)
         latest = world.host(device, **FINGERPRINT, cpid="c", ncpus=9, rpc_seqno=7)
@@ -102,7 +102,7 @@ class HostTests(StoreTestBase):
     @pytest.mark.parametrize(
         "difference", [{name: None} for name in FINGERPRINT], ids=list(FINGERPRINT)
     )
-    def test_a_host_that_differs_does_not_look_the_same(self, store, world, difference):
+    def test_a_host_with_another_fingerprint_is_not_matched(self, store, world, difference):
         device = world.owner()
         world.host(device, **FINGERPRINT)
         (name,) = difference
@@ -160,7 +160,7 @@ class HostTests(StoreTestBase):
         assert store.device(key).credit == pytest.approx(3.5)
         assert store.device(other_key).credit == 0.0
 
-    def test_recording_outcomes_for_one_host_leaves_the_others(self, store, world):
+    def test_recording_outcomes_for_one_host_does_not_change_the_others(self, store, world):
         one, other = world.host(), world.host()
         store.record_outcomes(one.id, valid=1, errors=1, credit=5.0, elapsed=1.0)
         store.distrust_host(one.id, reason="forged")
@@ -185,7 +185,7 @@ class HostTests(StoreTestBase):
         store.record_outcomes(server.id, valid=2, credit=5.0)
         assert store.server_host().consecutive_valid == 2
 
-    def test_results_that_too_few_others_confirm_are_found(self, store, world):
+    def test_workunits_that_depend_on_one_hosts_result_are_found(self, store, world):
         liar, one, two, trusted = *(world.host() for _ in range(3)), world.host(trusted=True)
         alone, by_one = self.confirmed(world, liar), self.confirmed(world, liar, one)
         self.confirmed(world, liar, one, two)
@@ -205,7 +205,7 @@ class HostTests(StoreTestBase):
             world.over(host, workunit, validate_state=ValidateState.VALID)
         return workunit
 
-    def test_a_host_of_the_same_owner_is_no_confirmation(self, store, world):
+    def test_a_host_of_the_same_owner_does_not_confirm_a_result(self, store, world):
         device = world.owner()
         liar, twin = world.host(device), world.host(device, trusted=True)
         workunit = self.confirmed(world, liar, twin)
@@ -216,7 +216,7 @@ class HostTests(StoreTestBase):
         self.confirmed(world, liar, store.server_host())
         assert store.unconfirmed_without(liar.id) == []
 
-    def test_a_distrusted_host_is_no_confirmation(self, store, world):
+    def test_a_distrusted_host_does_not_confirm_a_result(self, store, world):
         """Two colluding hosts are distrusted one after the other."""
         first, second, third = (world.host() for _ in range(3))
         workunit = self.confirmed(world, first, second, third)
@@ -270,7 +270,9 @@ class HostTests(StoreTestBase):
         assert store.last_contact(trusted=True) == 50.0
 
     def test_last_contact_ignores_hosts_without_an_app_version(self, store, world):
-        """A host with earlier valid results does count, as it may run another platform's app."""
+        """A host with earlier valid results still counts, because it may run another platform's
+        app.
+        """
         world.app_version(platform="windows_x86_64", deprecated=True)
         host = world.host(last_rpc=100.0, platform="windows_x86_64")
         assert store.last_contact() == 0.0
@@ -283,7 +285,7 @@ class HostTests(StoreTestBase):
         assert store.last_contact() == 0.0
         assert store.last_contact(trusted=True) == 0.0
 
-    def test_locking_a_host_reads_it(self, store, world):
+    def test_a_host_can_be_read_with_a_lock(self, store, world):
         host = world.host()
         assert store.atomically(lambda: store.host(host.id, lock=True)) == host
         assert store.atomically(lambda: store.host(host.id + 99, lock=True)) is None

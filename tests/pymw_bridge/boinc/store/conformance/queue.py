@@ -122,7 +122,9 @@ class QueueTests(StoreTestBase):
 
     @pytest.mark.parametrize("outcome", list(Outcome))
     def test_a_recipient_records_when_its_result_was_lost(self, store, world, outcome):
-        """The time of loss is the time of the report, or the deadline if there was no report."""
+        """A result is lost at the time of its failure report, or at its deadline if there was no
+        report.
+        """
         ann, workunit = world.host(), world.workunit()
         world.over(ann, workunit, outcome=outcome, received=4000.0)
         world.over(ann, workunit, outcome=outcome)

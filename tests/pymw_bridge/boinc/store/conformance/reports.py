@@ -93,7 +93,7 @@ class ReportTests(StoreTestBase):
     def test_saving_no_results_writes_none(self, store):
         assert store.save_results([], was={}) == set()
 
-    def test_the_same_state_twice_counts_as_written_both_times(self, store, world, host):
+    def test_saving_an_unchanged_result_still_counts_as_written(self, store, world, host):
         result = world.sent(host)
         assert store.save_results([result], was={result.id: IN_PROGRESS}) == {result.id}
         assert store.save_results([result], was={result.id: IN_PROGRESS}) == {result.id}
@@ -113,7 +113,7 @@ class ReportTests(StoreTestBase):
         assert store.save_results([report], was={report.id: MISSED}) == {report.id}
         assert world.read(report) == replace(report, **judged)
 
-    def test_the_validator_changes_its_verdict_of_a_result_that_is_over(self, store, world, host):
+    def test_the_validator_can_change_its_verdict_on_a_finished_result(self, store, world, host):
         result = world.over(host)
         valid = replace(result, validate_state=ValidateState.VALID, digest="d1", credit=2.0)
         assert store.save_results([valid], was={result.id: DONE}) == {result.id}
@@ -125,9 +125,7 @@ class ReportTests(StoreTestBase):
         assert store.save_results([reset], was={result.id: DONE}) == {result.id}
         assert world.read(result) == reset
 
-    def test_a_result_that_the_validator_could_not_read_changes_its_outcome(
-        self, store, world, host
-    ):
+    def test_an_unreadable_result_is_saved_with_a_validate_error(self, store, world, host):
         result = world.over(host)
         unread = replace(
             result,

@@ -13,7 +13,9 @@ from tests.pymw_bridge.boinc.store.conformance.base import StoreTestBase
 from tests.timeouts import LONG_TIMEOUT
 
 GRACE = 0.2
-"""Seconds to wait, long enough for the second thread to proceed if the store had no locks."""
+"""Seconds that a test holds a lock, long enough for a second thread to proceed if
+locking failed.
+"""
 
 
 class Abort(Exception):
@@ -21,7 +23,7 @@ class Abort(Exception):
 
 
 class TransactionTests(StoreTestBase):
-    def test_a_transaction_returns_what_its_work_returns(self, store):
+    def test_a_transaction_returns_the_value_of_its_function(self, store):
         assert store.atomically(lambda: 42) == 42
         assert store.atomically(lambda: None) is None
 
@@ -67,7 +69,7 @@ class TransactionTests(StoreTestBase):
             store.atomically(work)
         assert store.host(host.id) == host
 
-    def test_an_inner_error_that_is_caught_undoes_the_inner_part_alone(self, store, world):
+    def test_a_caught_inner_error_rolls_back_only_the_inner_transaction(self, store, world):
         host = world.host()
 
         def inner():
@@ -212,7 +214,7 @@ class StoreUnderThreads(StoreTestBase):
         after = store.host(host.id)
         assert (after.valid, after.consecutive_valid, after.credit) == (40, 40, 40.0)
 
-    def test_two_hosts_that_take_from_the_queue_never_take_the_same(self, store, world, threads):
+    def test_two_concurrent_hosts_never_take_the_same_result(self, store, world, threads):
         workunit = world.workunit()
         world.results(workunit, 12)
         hosts = [world.host(), world.host()]

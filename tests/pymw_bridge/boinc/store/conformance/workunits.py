@@ -69,7 +69,7 @@ class WorkunitTests(StoreTestBase):
         assert store.workunit(workunit.id) == workunit
         assert store.workunits_by_key([text])[text].id == workunit.id
 
-    def test_new_workunits_come_back_in_their_order(self, store, world):
+    def test_new_workunits_are_returned_in_the_given_order(self, store, world):
         made = world.workunits(3)
         more = world.workunits(2)
         ids = [workunit.id for workunit in made + more]
@@ -265,7 +265,7 @@ class WorkunitTests(StoreTestBase):
         store.save_workunits([workunit])
         assert store.workunit(workunit.id).canonical == 0
 
-    def test_saving_one_workunit_leaves_the_others(self, store, world):
+    def test_saving_one_workunit_does_not_change_the_others(self, store, world):
         one, other = world.workunits(2)
         store.save_workunits([replace(one, target_nresults=9)])
         assert store.workunit(other.id) == other
