@@ -34,7 +34,7 @@ def names_in(text: str) -> list[str]:
 
 
 def number(text: str) -> int:
-    return int(text.replace(" ", ""))
+    return int(text.replace(",", ""))
 
 
 def test_the_documented_standard_library_matches_the_image() -> None:
@@ -45,8 +45,8 @@ def test_the_documented_standard_library_matches_the_image() -> None:
 
 def test_every_documented_constant_has_its_value() -> None:
     found = {}
-    for names, values, _ in rows_of("The clock", "constant"):
-        documented = [number(value) for value in values.split(",")]
+    for names, values, _ in rows_of("The clock", "Constant"):
+        documented = [number(value) for value in values.split(", ")]
         for index, name in enumerate(names_in(names)):
             found[name] = documented[min(index, len(documented) - 1)]
     assert len(found) > 5
@@ -98,7 +98,7 @@ def linked(charged: list[int]) -> dict[str, Any]:
 def documented_functions() -> dict[str, str]:
     """Return the documented fuel cost of each host function, keyed by its linked name."""
     found = {}
-    for names, _, fuel in rows_of("All that a guest is linked to", "function"):
+    for names, _, fuel in rows_of("Host functions", "Function"):
         interface = ""
         for name in names_in(names):
             if name.startswith("host-"):
@@ -128,7 +128,7 @@ def test_every_host_function_costs_what_is_documented(
                 linked[name](None, *count)
             continue
         linked[name](None, *count)
-        fixed, *each = [number(n) for n in re.findall(r"\d[\d ]*\d", fuel)]
+        fixed, *each = [number(n) for n in re.findall(r"\d[\d,]*\d", fuel)]
         units = 8 if function == "get-random-u64" else 7
         assert sum(charged) == fixed + sum(units * cost for cost in each), name
 
