@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import cache
 
 from benchmarks._game_states import board, middle_of_a_game, with_some_food
-from pacman_engine.agent_api.from_core import full_state
+from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.distances import MazeDistances
 from pacman_engine.layout import Layout

@@ -101,10 +101,10 @@ def _seconds_until_shown(page: Page) -> float:
     return page.evaluate("performance.getEntriesByName('match-shown').at(-1).startTime") / 1000
 
 
-def _read_proc_files(file: str, word: bytes = b"") -> Iterator[str]:
+def _read_proc_files(file: str, command_part: bytes = b"") -> Iterator[str]:
     for pid in descendants(os.getpid()):
         with suppress(OSError):
-            if word in Path(f"/proc/{pid}/cmdline").read_bytes():
+            if command_part in Path(f"/proc/{pid}/cmdline").read_bytes():
                 yield Path(f"/proc/{pid}/{file}").read_text()
 
 

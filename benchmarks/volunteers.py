@@ -75,16 +75,16 @@ class _Load:
     def run(self) -> Iterator[Measurement]:
         yield from self._queues()
         # Give every host work, and make the server start all the threads that it will need.
-        self._closed(side_by_side=WARM_UP_CONCURRENCY, visits=HOSTS)
+        self._closed(concurrency=WARM_UP_CONCURRENCY, visits=HOSTS)
         yield from self._peak()
         yield from self._below_peak()
 
     def _queues(self) -> Iterator[Measurement]:
         """Time single scheduler requests for work, first with a short queue and then a long one."""
-        self._closed(side_by_side=1, visits=SERIAL_REQUESTS // 4)  # warm-up
-        short = self._closed(side_by_side=1, visits=SERIAL_REQUESTS)
+        self._closed(concurrency=1, visits=SERIAL_REQUESTS // 4)  # warm-up
+        short = self._closed(concurrency=1, visits=SERIAL_REQUESTS)
         self._site.add_workunits(WORKUNITS - SHORT_QUEUE)
-        long = self._closed(side_by_side=1, visits=SERIAL_REQUESTS)
+        long = self._closed(concurrency=1, visits=SERIAL_REQUESTS)
         for queued, stats in ((SHORT_QUEUE, short), (WORKUNITS, long)):
             median = stats["latency"]["scheduler"]["median"]
             yield _measurement(f"scheduler RPC, {queued} workunits queued", median, "ms")
@@ -94,7 +94,7 @@ class _Load:
         )
 
     def _peak(self) -> Iterator[Measurement]:
-        stats = self._closed(side_by_side=PEAK_CONCURRENCY, seconds=WINDOWS * SECONDS)
+        stats = self._closed(concurrency=PEAK_CONCURRENCY, seconds=WINDOWS * SECONDS)
         self._rate, self._peak_memory = stats["requests"]["scheduler"], self._site.resident()
         for what in ("sent", "reported"):
             windows = stats[what]

@@ -317,7 +317,7 @@ class _Check:
         record = self._play(contestants, layout, enough)
         steps.account = watched.account
         self._record_times(watched.account)
-        idle = unused_imports_note(watched.account.spared)
+        idle = unused_imports_note(watched.account.tolerated)
         if idle:
             self.report.warn(idle)
         if self._record_outcome(record, steps.current, steps.seconds()):
@@ -338,7 +338,7 @@ class _Check:
         self._record_times(account)
         if name == "baseline":
             self.report.write(replay=record.replay)
-            if account.doubt is not None:
+            if account.final_fault is not None:
                 record = self._full_match((candidate, opponent), layout) or record
         used = sum(account.calls.values())
         if self._record_outcome(record, name, used):

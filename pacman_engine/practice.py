@@ -82,7 +82,7 @@ def practise(
     record = play_match(spec_of(match, image), red, blue, limits=_LIMITS, follow=follow)
     slow = [move["move"] for move in record.logs[side]["warnings"]]
     messages += [
-        unused_imports_note(watched.account.spared),
+        unused_imports_note(watched.account.tolerated),
         *time_limit_warnings(summarise_times(watched.account, _LIMITS, LENGTH), _LIMITS),
         slow_moves_warning(slow, "practice", _LIMITS) if slow else "",
         *idle_warnings(record.replay, side),

@@ -13,9 +13,9 @@ from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from typing import Any
 
-from pacman_engine.agent_api.from_core import full_state
+from pacman_engine.agent_api.agent_adapter import AgentAdapter, make_team
+from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.hooks import HookedAgent, make_team
 from pacman_engine.faults import Fault, FaultKind, Side, score_after_faults
 from pacman_engine.layout import Layout
 from pacman_engine.replay import End, Replay, build_replay
@@ -65,12 +65,12 @@ class SharedRngGame:
         agents = self._load((red, blue), options)
         random.seed(f"{self.seed}/game")
         self.starter = random.randint(0, 1)  # noqa: S311
-        self._call_all(agents, HookedAgent.start, FaultKind.START)
+        self._call_all(agents, AgentAdapter.start, FaultKind.START)
         self._play_moves(agents)
-        self._call_all(agents, HookedAgent.final, FaultKind.FINAL)
+        self._call_all(agents, AgentAdapter.final, FaultKind.FINAL)
         return random.random()  # noqa: S311
 
-    def _load(self, loaders: tuple[Loader, Loader], options: Options) -> list[HookedAgent]:
+    def _load(self, loaders: tuple[Loader, Loader], options: Options) -> list[AgentAdapter]:
         modules = []
         for context, load in zip(self._contexts, loaders, strict=True):
             with context():
@@ -84,8 +84,8 @@ class SharedRngGame:
 
     def _call_all(
         self,
-        agents: list[HookedAgent],
-        hook: Callable[[HookedAgent, GameState], None],
+        agents: list[AgentAdapter],
+        hook: Callable[[AgentAdapter, GameState], None],
         kind: FaultKind,
     ) -> None:
         """Call the function `hook` on each agent in index order, stopping at the first fault."""
@@ -93,12 +93,12 @@ class SharedRngGame:
             if not self.faults:
                 self._call_agent(index, kind, partial(hook, agent, full_state(self.state)))
 
-    def _play_moves(self, agents: list[HookedAgent]) -> None:
+    def _play_moves(self, agents: list[AgentAdapter]) -> None:
         while not self.state.over and not self.faults and len(self.actions) < self.length:
             index = (self.starter + len(self.actions)) % AGENTS
             self._play_move(agents[index], index)
 
-    def _play_move(self, agent: HookedAgent, index: int) -> None:
+    def _play_move(self, agent: AgentAdapter, index: int) -> None:
         action = self._call_agent(
             index, FaultKind.CRASH, lambda: agent.act(full_state(self.state).deepCopy())
         )

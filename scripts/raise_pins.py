@@ -26,7 +26,7 @@ def key(name: str) -> str:
     return re.sub(r"[-_.]+", "-", name.partition("[")[0]).lower()
 
 
-def wanted(name: str, version: str) -> str:
+def requirement_for(name: str, version: str) -> str:
     """Return a requirement that allows this version or a later patch release.
 
     Sandbox packages stay pinned to the exact version.
@@ -36,7 +36,7 @@ def wanted(name: str, version: str) -> str:
     return f"{name}>={version},=={'.'.join(version.split('.')[:2])}.*"
 
 
-def newest(requirements: list[str]) -> dict[str, str]:
+def resolve_versions(requirements: list[str]) -> dict[str, str]:
     """Return the versions that pip would install together, by package name, without installing."""
     with tempfile.TemporaryDirectory() as folder:
         requirements_file, report = Path(folder, "requirements.txt"), Path(folder, "report.json")
@@ -55,7 +55,7 @@ def newest(requirements: list[str]) -> dict[str, str]:
     return {key(one["name"]): one["version"] for one in found}
 
 
-def raised(text: str, versions: dict[str, str]) -> str:
+def update_pins(text: str, versions: dict[str, str]) -> str:
     """Return the requirements text with its pins set to `versions`, keeping comments aligned."""
 
     def pin(match: re.Match[str]) -> str:
@@ -70,9 +70,11 @@ def raised(text: str, versions: dict[str, str]) -> str:
 def main() -> None:
     texts = {path: path.read_text("utf-8") for path in FILES}
     pins = {key(one["name"]): one for text in texts.values() for one in PIN.finditer(text)}
-    versions = newest([wanted(one["name"], one["version"]) for one in pins.values()])
+    versions = resolve_versions(
+        [requirement_for(one["name"], one["version"]) for one in pins.values()]
+    )
     for path, text in texts.items():
-        path.write_text(raised(text, versions), "utf-8")
+        path.write_text(update_pins(text, versions), "utf-8")
     for name, one in sorted(pins.items()):
         if versions.get(name, one["version"]) != one["version"]:
             print(f"{one['name']} {one['version']} -> {versions[name]}")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from django.urls import URLPattern, URLResolver, include, path
 
-from tournament.web.boinc.urls import before_attaching
-from tournament.web.courses.urls import of_a_course
+from tournament.web.boinc.urls import attach_urlpatterns
+from tournament.web.courses.urls import course_urlpatterns
 from tournament.web.guide import views as guide
 from tournament.web.pages import errors, home, proxy_check, runtime_images, student_package
 
@@ -22,12 +22,12 @@ SITE_URLS: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.courses.urls")),
     path("", include("tournament.web.sso.urls")),
     path("boinc/", include("tournament.web.boinc.urls")),
-    path("", include((before_attaching, "boinc_at_the_top"))),
+    path("", include((attach_urlpatterns, "boinc_at_the_top"))),
 ]
 COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", home.home, name="home"),
     path("live-strip/", home.live_strip, name="live_strip"),
-    path("", include((of_a_course, "course"))),
+    path("", include((course_urlpatterns, "course"))),
     path("", include("tournament.web.agents.urls")),
     path("", include("tournament.web.tournaments.urls")),
     path("", include("tournament.web.series.urls")),

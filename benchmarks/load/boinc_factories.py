@@ -19,7 +19,7 @@ from tournament.volunteers import account_keys, keyring, models
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.project import APP_NAME, FRIENDLY_NAME
 
-__all__ = ["add_hosts", "add_workunits", "publish"]
+__all__ = ["add_hosts", "add_workunits", "publish_dummy_app"]
 
 OWNERS = 200
 TEAMS = 50
@@ -29,7 +29,7 @@ LINUX = "x86_64-pc-linux-gnu"
 SIGNATURE = "\n".join(["5e" * 32] * 4) + "\n."
 
 
-def publish() -> None:
+def publish_dummy_app() -> None:
     """Store a signing key that the simulated clients trust, and a dummy app version."""
     keyring.save_keyring(keyring.Keyring(trusted_key()))
     program = AppFile("worker_" + "0" * 32, "1" * 64, "2" * 32, 60_000_000, SIGNATURE, True)

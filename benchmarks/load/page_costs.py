@@ -82,7 +82,7 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
     }
 
 
-def ratio(who: str, url: str) -> float:
+def ratio(username: str, url: str) -> float:
     """Return the median CPU time of `url` divided by that of `/guide/`, requested alternately."""
     from django.conf import settings
     from django.test import Client
@@ -90,8 +90,8 @@ def ratio(who: str, url: str) -> float:
     from tournament.domain.accounts.models import User
 
     client = Client(headers={"host": settings.ALLOWED_HOSTS[0]})
-    if who:
-        client.force_login(User.objects.get(username=who))
+    if username:
+        client.force_login(User.objects.get(username=username))
     times: dict[str, list[float]] = {url: [], GUIDE: []}
     for _ in range(ROUNDS):
         for path, found in times.items():

@@ -48,9 +48,9 @@ class Samples:
     def add(self, sample: Sample) -> None:
         self.requests.append(sample)
 
-    def fail(self, why: str) -> None:
+    def fail(self, message: str) -> None:
         self.failures += 1
-        self.errors = [*self.errors, why][:_MAX_ERRORS]
+        self.errors = [*self.errors, message][:_MAX_ERRORS]
 
     def summary(self, windows: int) -> dict[str, Any]:
         """Return the throughput and latency statistics of the recorded requests.

@@ -26,7 +26,7 @@ def main() -> int:
     if options.what == "workunits":
         boinc_factories.add_workunits(options.number)
         return 0
-    boinc_factories.publish()
+    boinc_factories.publish_dummy_app()
     print(json.dumps(boinc_factories.add_hosts(options.number)))
     return 0
 

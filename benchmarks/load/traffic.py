@@ -32,8 +32,8 @@ class Traffic:
         self._address = (host, port)
         self._wanted = wanted
 
-    async def closed(self, *, side_by_side: int, seconds: float = 0.0, visits: int = 0) -> Samples:
-        """Run a closed loop, which keeps `side_by_side` clients talking to the server at all times.
+    async def closed(self, *, concurrency: int, seconds: float = 0.0, visits: int = 0) -> Samples:
+        """Run a closed loop, which keeps `concurrency` clients talking to the server at all times.
 
         A visit is one client's uploads and scheduler request. Stop when `visits` visits have
         started or, if `visits` is 0, after `seconds`.
@@ -46,7 +46,7 @@ class Traffic:
                 return next(remaining, None) is not None
             return monotonic() - samples.began < seconds
 
-        await asyncio.gather(*(self._repeat(should_continue, samples) for _ in range(side_by_side)))
+        await asyncio.gather(*(self._repeat(should_continue, samples) for _ in range(concurrency)))
         samples.ended = monotonic()
         return samples
 

@@ -49,17 +49,17 @@ def show_progress(done: int, games: int) -> None:
     print(f"\r[{bar:<{BAR_WIDTH}}] {done}/{games} games", end=end, file=sys.stderr, flush=True)
 
 
-def report(figures: SoakStats, seconds: float) -> str:
+def report(stats: SoakStats, seconds: float) -> str:
     """Format the totals, one per line, followed by the first few mismatches."""
     rows = {
-        "games": figures.games,
-        "moves": figures.moves,
-        **dict(sorted(figures.events.items())),
-        "mismatches": len(figures.mismatches),
-        "moves/s": round(figures.moves / seconds),
+        "games": stats.games,
+        "moves": stats.moves,
+        **dict(sorted(stats.events.items())),
+        "mismatches": len(stats.mismatches),
+        "moves/s": round(stats.moves / seconds),
     }
     lines = [f"{name:<36} {value:>12,}" for name, value in rows.items()]
-    return "\n".join(lines + figures.mismatches[:MAX_MISMATCHES_SHOWN])
+    return "\n".join(lines + stats.mismatches[:MAX_MISMATCHES_SHOWN])
 
 
 def main(arguments: list[str]) -> int:

@@ -14,7 +14,7 @@ from functools import lru_cache
 from typing import Any
 
 from benchmarks.soak.random_players import RandomPlayers
-from pacman_engine.agent_api.from_core import full_state, observed_state
+from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.layout import Cell, Layout, layout_names, load_layout
 from pacman_engine.mazes import generate_maze

@@ -17,7 +17,7 @@ from pacman_engine.agent_api.aliases import SnakeCaseAliases
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.grid import Cell, Grid
 from pacman_engine.agent_api.place import Place
-from pacman_engine.agent_api.to_core import is_unmodified, needs_slow_rules, to_core_agent
+from pacman_engine.agent_api.to_engine_state import is_unmodified, needs_slow_rules, to_core_agent
 from pacman_engine.rules import MODERN, Rules
 from pacman_engine.state import AGENTS, State
 from pacman_engine.state import AgentState as CoreAgent

@@ -139,7 +139,7 @@ _FIGURE_POSITIONS: dict[int, tuple[list[Point], float]] = {
 
 
 @lru_cache(maxsize=4096)
-def draw_cell(size: int, look: Appearance) -> bytes:
+def draw_cell(size: int, appearance: Appearance) -> bytes:
     """Render a floor cell as `size` x `size` palette indices.
 
     `size` must be odd, so that the cell has a centre pixel.
@@ -147,11 +147,11 @@ def draw_cell(size: int, look: Appearance) -> bytes:
     If the cell has exactly one agent, the centre pixel has its team's colour, or the dimmed colour
     for a scared ghost.
     """
-    brush = Brush(size, Ink.RED_FLOOR if look.on_red else Ink.BLUE_FLOOR)
-    _draw_item(brush, look.item)
-    if look.figures:
-        places, scale = _FIGURE_POSITIONS[len(look.figures)]
-        for place, figure in zip(places, look.figures, strict=True):
+    brush = Brush(size, Ink.RED_FLOOR if appearance.on_red else Ink.BLUE_FLOOR)
+    _draw_item(brush, appearance.item)
+    if appearance.figures:
+        places, scale = _FIGURE_POSITIONS[len(appearance.figures)]
+        for place, figure in zip(places, appearance.figures, strict=True):
             brush.place(place, scale)
             _draw_figure(brush, figure)
     return brush.pixels()

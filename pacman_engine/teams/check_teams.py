@@ -17,7 +17,7 @@ class IdleTeam:
     def __init__(self, setup: TeamSetup) -> None:
         self.setup = setup
 
-    spared: tuple[MissingModule, ...] = ()
+    tolerated: tuple[MissingModule, ...] = ()
 
     @property
     def fuel(self) -> None:
@@ -65,8 +65,8 @@ class TimeUsage:
     moves: list[tuple[int, float]] = field(default_factory=list)
     calls: dict[str, float] = field(default_factory=dict)
     fault: TeamFault | None = None
-    spared: tuple[MissingModule, ...] = ()
-    doubt: TeamFault | None = None
+    tolerated: tuple[MissingModule, ...] = ()
+    final_fault: TeamFault | None = None
 
     def start(self, agent: int, seconds: float) -> None:
         """Add `seconds` to the agent's start-up time."""
@@ -101,9 +101,9 @@ class RecordingTeam:
         return self._team.fuel
 
     @property
-    def spared(self) -> tuple[MissingModule, ...]:
+    def tolerated(self) -> tuple[MissingModule, ...]:
         """The imports that failed during loading but were tolerated because no code uses them."""
-        return self._team.spared
+        return self._team.tolerated
 
     def ready(self) -> None:
         """Wait until the team can accept calls."""
@@ -112,7 +112,7 @@ class RecordingTeam:
     def load(self, seconds: float) -> float:
         """Import the team's main file and record the time taken."""
         taken = self._run_startup_step("load", self._team.load, seconds)
-        self.account.spared = self._team.spared
+        self.account.tolerated = self._team.tolerated
         return taken
 
     def create(self, seconds: float) -> float:
@@ -149,13 +149,13 @@ class RecordingTeam:
         If the match was cut short, a fault is stored in `account.final_fault` instead of being
         raised, because real matches are never cut short.
         """
-        if self.account.doubt is not None:
+        if self.account.final_fault is not None:
             return 0.0
         try:
             return self._team.final(agent, state, seconds)
         except TeamFault as fault:
             if not state.over and state.timeleft:
-                self.account.doubt = fault
+                self.account.final_fault = fault
                 return 0.0
             self.account.fault = fault
             self.account.call("final", fault.seconds)

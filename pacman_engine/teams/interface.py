@@ -159,7 +159,7 @@ class Team(Protocol):
         """The fuel (WebAssembly instruction count) used so far, or None if it is not measured."""
 
     @property
-    def spared(self) -> tuple[MissingModule, ...]:
+    def tolerated(self) -> tuple[MissingModule, ...]:
         """The imports that failed during loading but were tolerated because no code uses them."""
 
     def ready(self) -> None:

@@ -85,7 +85,7 @@ class TaskServer:
     def __init__(self, packer: Packer, image_of: Callable[[Task], Image | None]) -> None:
         self._packer = packer
         self._image_of = image_of
-        self.news = threading.Event()
+        self.work_available = threading.Event()
         """Event that is set when a task is added or cancelled."""
         self._lock = threading.Lock()
         self._pending: dict[Task, _PendingTask] = {}
@@ -135,7 +135,7 @@ class TaskServer:
                 task.task_finished(error)
             else:
                 self._add(task, pending)
-        self.news.set()
+        self.work_available.set()
 
     def _add(self, task: Task, pending: _PendingTask) -> None:
         with self._lock:
@@ -153,7 +153,7 @@ class TaskServer:
             attempt = self._attempts.pop(pending.attempt, None) if pending is not None else None
             if pending is not None and attempt is not None:
                 self._cancelled.append((attempt.worker, pending.attempt))
-        self.news.set()
+        self.work_available.set()
         return pending is not None
 
     def is_waiting(self, task: Task) -> bool:

@@ -135,8 +135,8 @@ def _server_host(resources: Resources, tasks: OpenTasks, workers: int) -> Server
     return ServerHost(
         resources.store,
         interface=partial(MulticoreInterface, workers, nice=_NICE),
-        at_once=workers,
+        max_running=workers,
         locate=resources.locate,
         output=resources.output,
-        news=tasks.news.set,
+        on_work=tasks.work_available.set,
     )

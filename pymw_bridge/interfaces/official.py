@@ -71,7 +71,7 @@ class OfficialInterface(RemoteInterface):
         quorum: int = 1,
         examine: Examine = examine,
     ) -> None:
-        self._votes = QuorumSettings(quorum)
+        self._quorum_settings = QuorumSettings(quorum)
         self._app = app
         self._client = create_client(project, account_key)
         check_access(self._client, app)
@@ -83,12 +83,12 @@ class OfficialInterface(RemoteInterface):
         )
         tracking = self._ledger, self._tasks
         batch_submitter = BatchSubmitter(
-            self._client, app, packer, *tracking, terms, self._request_pool, self._votes
+            self._client, app, packer, *tracking, terms, self._request_pool, self._quorum_settings
         )
-        self._follower = Poller(self._client, *tracking)
-        quorum_check = Quorum(self._client, self._votes, examine)
+        self._poller = Poller(self._client, *tracking)
+        quorum_check = Quorum(self._client, self._quorum_settings, examine)
         self._collector = Collector(self._client, *tracking, quorum_check, self._request_pool)
-        self._pace = PollInterval(poll)
+        self._poll_interval = PollInterval(poll)
         steps = (
             self._collector.end_dropped,
             batch_submitter.submit_new,
@@ -104,7 +104,7 @@ class OfficialInterface(RemoteInterface):
 
     def set_quorum(self, quorum: int, copies: int = 0) -> None:
         """Send each new task to `copies` hosts or more, of which `quorum` must agree."""
-        self._votes.change(quorum, max(quorum, copies))
+        self._quorum_settings.change(quorum, max(quorum, copies))
 
     def stalled(self, task: Task, patience: float) -> str:
         """Return the reason why the task is stuck, or "" if it is not stuck.
@@ -118,7 +118,7 @@ class OfficialInterface(RemoteInterface):
         attempt = self._ledger.by_id(self._tasks.workunit_of(task))
         if attempt is None or attempt.state != "UNSENT":
             return ""
-        if now - max(attempt.since, self._follower.last_started) < patience:
+        if now - max(attempt.since, self._poller.last_started) < patience:
             return ""
         return f"no host has picked up a task from the project for {patience:g} seconds"
 
@@ -137,13 +137,13 @@ class OfficialInterface(RemoteInterface):
         """Return the project's URL, the number of tasks in flight, and any blocking error."""
         return {"project": self._client.url, **super().get_status()}
 
-    def look(self) -> None:
+    def poll_now(self) -> None:
         """Make the background thread poll the BOINC project immediately. Thread-safe."""
-        self._pace.hurry()
-        super().look()
+        self._poll_interval.hurry()
+        super().poll_now()
 
     def _idle_delay(self) -> float:
-        return self._pace.remaining
+        return self._poll_interval.remaining
 
     def _blocks_all_steps(self, error: Exception) -> bool:
         return isinstance(error, ServerAway) and not isinstance(error, BrokenReply)
@@ -154,8 +154,8 @@ class OfficialInterface(RemoteInterface):
         return str(error) if isinstance(error, BrokenReply) else super()._describe_error(error)
 
     def _follow(self) -> None:
-        if not self._pace.remaining:
-            self._pace.look(self._follower.poll)
+        if not self._poll_interval.remaining:
+            self._poll_interval.poll_now(self._poller.poll)
 
     def _finish(self) -> None:
         """Clean up on the BOINC server before shutdown.

@@ -26,7 +26,7 @@ class TasksInFlight(Protocol):
     The `work_available` event is set whenever the interface's background thread has work to do.
     """
 
-    news: threading.Event
+    work_available: threading.Event
 
     def __len__(self) -> int: ...
 
@@ -139,18 +139,18 @@ class RemoteInterface:
             "trouble": backoff.reason if backoff is not None else "",
         }
 
-    def look(self) -> None:
+    def poll_now(self) -> None:
         """Make the background thread check for changes now, skipping any backoff. Thread-safe."""
         for backoff in (self._global_backoff, *self._steps.values()):
             backoff.retry_now()
-        self._tasks.news.set()
+        self._tasks.work_available.set()
 
     def close(self, force: bool = False) -> None:
         """Stop the background thread and disconnect. Remote work in progress is not cancelled."""
         if self._closed:
             return
         self._closed = True
-        self._tasks.news.set()
+        self._tasks.work_available.set()
         if self._thread.is_alive():
             self._thread.join(self.shutdown_timeout)
         self._disconnect()
@@ -194,11 +194,11 @@ class RemoteInterface:
     def _run(self) -> None:
         while not self._closed:
             pause = self._run_once()
-            if pause and self._tasks.news.wait(pause) and not self._closed:
+            if pause and self._tasks.work_available.wait(pause) and not self._closed:
                 time.sleep(self.batch_delay)
             # Clearing is safe: the next iteration handles everything signalled so far, including
             # shutdown.
-            self._tasks.news.clear()
+            self._tasks.work_available.clear()
         try:
             self._finish()
         except Exception as error:

@@ -34,22 +34,22 @@ class TrapInfo:
     failed: str = ""
 
 
-def classify_trap(ending: TrapInfo) -> InterpreterError:
+def classify_trap(trap: TrapInfo) -> InterpreterError:
     """Return the exception to raise for a WebAssembly trap.
 
     The exception is a subclass of `Interrupted` only if the sandboxed code is at fault.
     """
-    if ending.left == 0 and not (ending.refused or ending.failed):
-        return OutOfFuel("It had used all of its fuel.", ending.spent)
-    if "call stack exhausted" in ending.error:
+    if trap.left == 0 and not (trap.refused or trap.failed):
+        return OutOfFuel("It had used all of its fuel.", trap.spent)
+    if "call stack exhausted" in trap.error:
         return StackExhausted("It had used all of its native stack.")
-    if ending.refused:
-        return Trapped(f"It asked for what the sandbox does not have: {ending.refused}.")
-    if ending.failed:
-        return InterpreterError(f"a host function failed: {ending.failed}")
-    if _is_out_of_memory(ending.error):
+    if trap.refused:
+        return Trapped(f"It asked for what the sandbox does not have: {trap.refused}.")
+    if trap.failed:
+        return InterpreterError(f"a host function failed: {trap.failed}")
+    if _is_out_of_memory(trap.error):
         return OutOfMemory("Its interpreter broke down.")
-    return Trapped(_describe_trap(ending.error))
+    return Trapped(_describe_trap(trap.error))
 
 
 def _is_out_of_memory(text: str) -> bool:

@@ -116,7 +116,7 @@ def check_images(databases: Sequence[str] | None = None, **kwargs: Any) -> list[
     if not databases:
         return []
     try:
-        pinned = pinned_images(under_way=True)
+        pinned = pinned_images(in_progress=True)
     except DatabaseError:  # Other checks report an unavailable database.
         return []
     return [

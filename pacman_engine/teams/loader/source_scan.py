@@ -28,10 +28,10 @@ class Import:
     name: str
     bound: str
     scope: Scope | None
-    expects: bool
-    certain: bool
+    guarded: bool
+    unconditional: bool
 
-    def brings(self, module: str) -> bool:
+    def imports_module(self, module: str) -> bool:
         """Return True if this statement imports `module` or something inside that module."""
         path = (f"{self.module}.{self.name}" if self.name else self.module).lstrip(".")
         return f"{path}.".startswith(f"{module}.")

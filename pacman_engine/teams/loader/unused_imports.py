@@ -35,7 +35,7 @@ class UnusedImportFinder(Loader):
     def __init__(self, top: str, main: str) -> None:
         self._top = top
         self._needs = RequiredImports(top, main)
-        self.spared: list[MissingModule] = []
+        self.tolerated: list[MissingModule] = []
 
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
@@ -101,21 +101,25 @@ class UnusedImportFinder(Loader):
         itself. Tolerated imports are recorded in `tolerated`.
         """
         try:
-            found = [(n, each) for n in names for each in self._needs.imports if each.brings(n)]
-            if not found or any(each.expects or self._needs.use_of(each) for _, each in found):
+            found = [
+                (n, each) for n in names for each in self._needs.imports if each.imports_module(n)
+            ]
+            if not found or any(each.guarded or self._needs.use_of(each) for _, each in found):
                 return False
         except (SyntaxError, ValueError, RecursionError):  # The code cannot be analysed or run.
             return False
-        self.spared += [_missing(name, each) for name, each in found]
+        self.tolerated += [_missing(name, each) for name, each in found]
         return True
 
     def missing(self, module: str) -> list[MissingModule]:
         """Return all unavailable modules that the team needs, starting with `module`."""
         found: dict[str, MissingModule] = {}
-        for each in sorted(self._needs.imports, key=lambda each: not each.brings(module)):
+        for each in sorted(self._needs.imports, key=lambda each: not each.imports_module(module)):
             name = missing_part(each.module)
             use = self._needs.use_of(each)
-            if name and (each.brings(module) or (use and each.certain and not each.expects)):
+            if name and (
+                each.imports_module(module) or (use and each.unconditional and not each.guarded)
+            ):
                 found.setdefault(name, _missing(name, each, use))
         return list(found.values())
 
@@ -160,7 +164,7 @@ def _finder() -> UnusedImportFinder | None:
 def tolerated_imports() -> list[MissingModule]:
     """Return the failed imports that have been tolerated so far."""
     finder = _finder()
-    return finder.spared[:_MAX_REPORTED] if finder else []
+    return finder.tolerated[:_MAX_REPORTED] if finder else []
 
 
 def stub_failed_import(error: ImportError) -> bool:

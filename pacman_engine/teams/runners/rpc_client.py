@@ -156,7 +156,7 @@ class RpcTeam(ABC):
         return None
 
     @property
-    def spared(self) -> tuple[MissingModule, ...]:
+    def tolerated(self) -> tuple[MissingModule, ...]:
         """The imports that failed during loading but were tolerated because no code uses them."""
         return self._spared
 

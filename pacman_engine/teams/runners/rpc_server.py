@@ -12,8 +12,8 @@ from importlib.util import module_from_spec, spec_from_file_location
 from types import ModuleType
 from typing import Any
 
-from pacman_engine.agent_api.from_core import full_state, observed_state
-from pacman_engine.agent_api.hooks import make_team
+from pacman_engine.agent_api.agent_adapter import make_team
+from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.layout import Layout
 from pacman_engine.rules import Rules
 from pacman_engine.teams.diagnosis.tracebacks import describe

@@ -33,7 +33,7 @@ def main_file(files: Mapping[str, bytes]) -> str:
     """
     sources = {name: data for name, data in files.items() if name.endswith(".py")}
     for name in PREFERRED:
-        if name in sources and (defines_team(sources[name]) or imports_all(sources[name])):
+        if name in sources and (defines_team(sources[name]) or has_star_import(sources[name])):
             return name
     candidates = [name for name, data in sources.items() if defines_team(data)]
     own = without_framework(candidates)
@@ -53,7 +53,7 @@ def defines_team(source: bytes) -> bool:
     return _MAKES_TEAM.search(source.replace(b"\r", b"\n")) is not None
 
 
-def imports_all(source: bytes) -> bool:
+def has_star_import(source: bytes) -> bool:
     """Return True if the source contains a `from … import *` line."""
     return _STAR_IMPORT.search(source) is not None
 
@@ -80,7 +80,7 @@ def choose_main_file(files: Mapping[str, bytes]) -> str:
     """
     sources = {name: _strip_bom(data) for name, data in files.items() if name.endswith(".py")}
     for name in PREFERRED:
-        if name in sources and (_makes_team(sources[name]) or imports_all(sources[name])):
+        if name in sources and (_makes_team(sources[name]) or has_star_import(sources[name])):
             return name
     own = without_framework([name for name in sorted(sources) if _makes_team(sources[name])])
     if not own:

@@ -223,7 +223,7 @@ class Collector:
 
     def _deliver(self, attempt: Attempt) -> None:
         self._delivered.append(attempt)
-        self._tasks.news.set()
+        self._tasks.work_available.set()
 
 
 @contextmanager

@@ -120,7 +120,7 @@ class PollInterval:
         self._next = 0.0
         self._hurried = True
 
-    def look(self, query: Callable[[], bool]) -> None:
+    def poll_now(self, query: Callable[[], bool]) -> None:
         """Run one poll by calling `query`, and schedule the next poll.
 
         `query` must return True if any job's state has changed.

@@ -74,7 +74,7 @@ class Quorum:
 
     def __init__(self, client: Client, votes: QuorumSettings, examine: Examine) -> None:
         self._client = client
-        self._votes = votes
+        self._quorum_settings = votes
         self._examine = examine
 
     def result(self, task: Task, job: str) -> ResultDocument:
@@ -94,7 +94,7 @@ class Quorum:
             problem = finding.problem or problem
             if finding.digest:
                 votes[finding.digest] = votes.get(finding.digest, 0) + 1
-                if votes[finding.digest] == self._votes.quorum:
+                if votes[finding.digest] == self._quorum_settings.quorum:
                     return read_output(output, MAX_OUTPUT_BYTES)
         raise UnusableOutput(problem or "the hosts' results do not agree")
 
@@ -102,7 +102,7 @@ class Quorum:
         """Yield the job's canonical (accepted) output if the quorum is 1, and otherwise the output
         of each of its copies (BOINC results).
         """
-        if self._votes.quorum == 1:
+        if self._quorum_settings.quorum == 1:
             try:
                 yield self._client.output(job)
             except RequestRejected as refusal:

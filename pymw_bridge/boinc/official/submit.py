@@ -77,7 +77,7 @@ class BatchSubmitter:
     ) -> None:
         self._client = client
         self._app = app
-        self._votes = votes
+        self._quorum_settings = votes
         self._packer = packer
         self._staging = Staging(client)
         self._ledger = ledger
@@ -111,7 +111,7 @@ class BatchSubmitter:
             attempts = self._attempts(fresh)
             waiting.clear()
         finally:
-            self._tasks.put_back(waiting)
+            self._tasks.requeue_at_front(waiting)
         by_app: dict[str, list[JobRequest]] = {}
         for request in self._requests(attempts):
             by_app.setdefault(request.app or self._app, []).append(request)
@@ -172,7 +172,7 @@ class BatchSubmitter:
             try:
                 if terms is None:
                     raise task.failure("no host is allowed to compute this task", WorkunitFailed)
-                yield build_job_request(self._packer, task, attempt, terms, self._votes)
+                yield build_job_request(self._packer, task, attempt, terms, self._quorum_settings)
             except Exception as error:
                 _log.debug("could not create a job for %s", task.name, exc_info=True)
                 self._fail(task, error)
@@ -286,7 +286,7 @@ class BatchSubmitter:
             self._plans.extend(_Plan(part, plan.app) for part in parts)
 
     def _requeue(self, requests: Iterable[JobRequest]) -> None:
-        self._tasks.put_back(request.task for request in requests)
+        self._tasks.requeue_at_front(request.task for request in requests)
 
 
 def _first_free(client: Client, attempt: Attempt) -> tuple[int, JobStatus]:

@@ -85,10 +85,10 @@ def assign(
 
 def choose(
     page: Sequence[Assignment],
-    had: Collection[int],
+    tried_workunits: Collection[int],
     allowance: Allowance,
     fits: Callable[[Assignment], bool],
-    draw: Callable[[str], float],
+    random_for: Callable[[str], float],
 ) -> Selection:
     """Choose results for a host from one page of the queue, until the host's work `allowance` is
     used up.
@@ -98,8 +98,8 @@ def choose(
     within a priority the lowest numbers are chosen first.
     """
     chosen = Selection()
-    tried = set(had)
-    for each in sorted(page, key=lambda one: (-one.result.priority, draw(one.result.name))):
+    tried = set(tried_workunits)
+    for each in sorted(page, key=lambda one: (-one.result.priority, random_for(one.result.name))):
         if allowance.satisfied:
             break
         if each.workunit.id in tried or not fits(each):
@@ -166,7 +166,7 @@ def _gather(
         had = _tried_workunits(store, page, host, settings, now)
         found = choose(page, had, allowance, fits, draw)
         chosen.assignments += found.assignments
-        chosen.refusal = found.refusal or chosen.refusal or Refusal.NOTHING_WAITS
+        chosen.refusal = found.refusal or chosen.refusal or Refusal.QUEUE_EMPTY
         full = found.refusal is Refusal.FULL or allowance.limit()
         if len(page) < _PAGE_SIZE or allowance.satisfied or full:
             break

@@ -70,12 +70,12 @@ _KEY_CHANGED = (
 class Outputs(Protocol):
     """The operations that the scheduler needs from the storage of uploaded outputs."""
 
-    def holds(self, result_name: str, nbytes: int, md5: str) -> bool:
+    def has_output(self, result_name: str, nbytes: int, md5: str) -> bool:
         """Return True if the result's output has been uploaded completely, with this size and MD5
         digest.
         """
 
-    def forget(self, result_name: str) -> None:
+    def delete_output(self, result_name: str) -> None:
         """Delete any complete or partial upload for the result."""
 
 
@@ -137,7 +137,7 @@ def answer(
         call = _Call(store, settings, request, device, arrived, now, ip, gzipped_nbytes)
         reply = store.atomically(call.answer)
         for job in reply.results:  # a resent job is computed again, so discard its old upload
-            outputs.forget(job.name)
+            outputs.delete_output(job.name)
         return reply
     except TooManyHosts:
         return _message_reply(settings, settings.refusal_delay, _TOO_MANY_HOSTS, notice=True)
@@ -165,7 +165,7 @@ def _uploaded_outputs(
         for name, each in known.items()
         if each.result.owner == owner
         and may_be_reported(each.result)
-        and outputs.holds(name, reported[name].nbytes, reported[name].md5)
+        and outputs.has_output(name, reported[name].nbytes, reported[name].md5)
     }
 
 

@@ -25,7 +25,7 @@ _DAY = 86_400
 class Refusal(Enum):
     """The reason why a host gets no more work. The values are messages for the client's log."""
 
-    NOTHING_WAITS = "No jobs are available at the moment."
+    QUEUE_EMPTY = "No jobs are available at the moment."
     NOT_FOR_YOU = (
         "The remaining jobs are for other computers. Each volunteer can contribute only one"
         " result per job."

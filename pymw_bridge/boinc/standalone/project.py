@@ -105,7 +105,7 @@ class Project:
         """Return the path of an input file or of an app version's file."""
         return self.files / file.name
 
-    def keep(self, name: str, source: Path | bytes) -> Path:
+    def store_file(self, name: str, source: Path | bytes) -> Path:
         """Store a file in the download folder and return its path.
 
         An existing file is assumed to have the same content.

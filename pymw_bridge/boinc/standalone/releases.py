@@ -42,5 +42,5 @@ def release(
     )
     for version in versions:
         for one, file in zip(worker.files[version.platform], version.files, strict=True):
-            compress(project.keep(file.name, worker.folder / one.path))
+            compress(project.store_file(file.name, worker.folder / one.path))
     return store.atomically(lambda: [store.add_app_version(version) for version in versions])

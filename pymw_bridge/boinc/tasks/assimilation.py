@@ -87,7 +87,7 @@ class Assimilator:
 
     def _deliver(self, workunit: int) -> None:
         self._delivered.append(workunit)
-        self._tasks.news.set()
+        self._tasks.work_available.set()
 
     def _expire_unclaimed(self, unclaimed: Sequence[Workunit], now: float) -> None:
         self._unclaimed = {each.id: self._unclaimed.get(each.id, now) for each in unclaimed}

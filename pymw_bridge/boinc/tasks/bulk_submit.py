@@ -81,7 +81,7 @@ class BulkSubmitter:
             self._create_workunits(fresh, former, now)
             waiting.clear()
         finally:
-            self._tasks.put_back(waiting)
+            self._tasks.requeue_at_front(waiting)
         return True
 
     def _existing_workunits(self, tasks: Sequence[Task]) -> dict[Task, Workunit]:
@@ -141,7 +141,7 @@ class BulkSubmitter:
                 outdated[task] = workunit.id
         if outdated:
             self._store.atomically(lambda: self._retire(list(outdated.values()), now))
-            self._tasks.put_back(outdated)
+            self._tasks.requeue_at_front(outdated)
 
     def _build_workunits(self, tasks: Sequence[Task], now: float) -> list[tuple[Task, Workunit]]:
         """Build a new workunit for each task. If a workunit cannot be built, only that

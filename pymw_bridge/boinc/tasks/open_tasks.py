@@ -30,7 +30,7 @@ class OpenTasks:
     """
 
     def __init__(self, rescue: Callable[[Task], None] | None = None) -> None:
-        self.news = threading.Event()
+        self.work_available = threading.Event()
         self._rescue = rescue
         self._lock = threading.Lock()
         self._new: list[Task] = []
@@ -56,11 +56,11 @@ class OpenTasks:
                     late.append(task)
                 else:
                     self._new.append(task)
-        self.news.set()
+        self.work_available.set()
         for task in late:
             task.give_back()
 
-    def put_back(self, tasks: Iterable[Task]) -> None:
+    def requeue_at_front(self, tasks: Iterable[Task]) -> None:
         """Return tasks that could not get a workunit to the front of the queue."""
         with self._lock:
             self._new = [task for task in tasks if task in self._workunit_of] + self._new
@@ -99,7 +99,7 @@ class OpenTasks:
                 del self._task_of[number]
             self._workunit_of[task] = 0
             self._new.append(task)
-        self.news.set()
+        self.work_available.set()
 
     def drop(self, task: Task) -> bool:
         """Remove a task that is no longer wanted, and mark its workunit for cancellation.
@@ -112,7 +112,7 @@ class OpenTasks:
             if number and self._task_of.get(number) is task:
                 del self._task_of[number]
                 self._dropped[number] = None
-        self.news.set()
+        self.work_available.set()
         return number is not None
 
     def dropped(self, limit: int) -> list[int]:

@@ -90,7 +90,7 @@ def open_standalone(folder: str | os.PathLike[str] | None = None) -> Resources:
         raise InterfaceException("the 'boinc' interface needs a project", str(error)) from error
 
     def stage(file: InputFile, content: bytes | Path) -> None:
-        path = project.keep(file.name, content)
+        path = project.store_file(file.name, content)
         if file.sticky:
             compress(path)
 

@@ -54,23 +54,23 @@ class ServerHost:
         store: Store,
         *,
         interface: Callable[[], Any],
-        at_once: int,
+        max_running: int,
         locate: Callable[[InputFile], Path],
         output: Callable[[str], Path],
-        news: Callable[[], None],
+        on_work: Callable[[], None],
     ) -> None:
         self._store = store
         self._interface = interface
-        self._at_once = at_once
+        self._max_running = max_running
         self._locate = locate
         self._output = output
-        self._news = news
+        self._on_work = on_work
         self._master: ProxyMaster | None = None
         self._tasks = ProxyTasks()
         self._host = 0
         self._running: dict[int, tuple[Result, Task]] = {}
         self._ended: queue.SimpleQueue[tuple[Assignment, Task]] = queue.SimpleQueue()
-        self._ours: deque[Assignment] = deque()  # assigned to this host but not started yet
+        self._not_started: deque[Assignment] = deque()  # assigned to this host but not started yet
 
     def step(self, now: float) -> bool:
         """Report finished results and start waiting results. Return True if there was any work.
@@ -79,17 +79,17 @@ class ServerHost:
         """
         if not self._host:
             host = self._store.server_host().id
-            self._ours.extend(self._store.assigned_to(host))
+            self._not_started.extend(self._store.assigned_to(host))
             self._host = host
         reported = self._report_ended(now)
         self._save_progress()
-        capacity = self._at_once - len(self._running)
-        if capacity > len(self._ours):
-            self._ours.extend(self._take(capacity - len(self._ours), now))
-        started = min(capacity, len(self._ours))
+        capacity = self._max_running - len(self._running)
+        if capacity > len(self._not_started):
+            self._not_started.extend(self._take(capacity - len(self._not_started), now))
+        started = min(capacity, len(self._not_started))
         for _ in range(started):
-            self._start(self._ours[0])
-            self._ours.popleft()
+            self._start(self._not_started[0])
+            self._not_started.popleft()
         return reported or started > 0
 
     def run(self, task: Task) -> None:
@@ -108,7 +108,7 @@ class ServerHost:
 
     def get_status(self) -> dict[str, int]:
         """Return the current and the maximum number of results being computed."""
-        return {"computing": len(self._running), "at_once": self._at_once}
+        return {"computing": len(self._running), "at_once": self._max_running}
 
     def close(self) -> None:
         """Stop computing and return unfinished results to the queue.
@@ -118,7 +118,7 @@ class ServerHost:
         """
         if self._master is not None:
             self._master.leave()
-        left = [each.result for each in self._ours]
+        left = [each.result for each in self._not_started]
         while not self._ended.empty():
             left.append(self._ended.get()[0].result)
         was = dict.fromkeys((each.id for each in left), _IN_PROGRESS)
@@ -214,7 +214,7 @@ class ServerHost:
 
     def _on_end(self, assignment: Assignment, task: Task, _done: Any) -> None:
         self._ended.put((assignment, task))
-        self._news()
+        self._on_work()
 
     def _report_ended(self, now: float) -> bool:
         reported = False

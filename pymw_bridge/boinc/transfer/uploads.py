@@ -93,7 +93,7 @@ class Uploads:
         """Return the path of a result's complete output. The file may not exist yet."""
         return output_path(self._folder, result_name)
 
-    def holds(self, result_name: str, nbytes: int, md5: str) -> bool:
+    def has_output(self, result_name: str, nbytes: int, md5: str) -> bool:
         """Return True if the result's output has been uploaded completely, with this size and MD5
         digest.
         """
@@ -105,7 +105,7 @@ class Uploads:
         except (OSError, ValueError):
             return False
 
-    def forget(self, result_name: str) -> None:
+    def delete_output(self, result_name: str) -> None:
         """Delete any complete or partial upload for the result, so that a new output can be
         uploaded.
         """

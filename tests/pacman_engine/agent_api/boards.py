@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from pacman_engine.agent_api.from_core import full_state
+from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.layout import Layout
 from pacman_engine.rules import MODERN, Rules

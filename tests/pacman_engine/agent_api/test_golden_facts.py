@@ -186,7 +186,7 @@ def test_visibility_matches_the_original() -> None:
     "name", ["g40_classic_RANDOM8_CHAOS_BASE", "g42_rmit_RANDOM11_CHAOS_CHAOS"]
 )
 def test_recorded_observations_come_out_the_same(name: str) -> None:
-    from pacman_engine.agent_api.from_core import full_state
+    from pacman_engine.agent_api.from_engine_state import full_state
     from pacman_engine.layout import Layout
     from pacman_engine.rules import CLASSIC, MODERN
     from pacman_engine.state import State

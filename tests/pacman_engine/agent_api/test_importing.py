@@ -81,7 +81,7 @@ def test_common_student_imports_work() -> None:
 def test_importing_the_package_installs_nothing() -> None:
     found = run_python(
         "import json, sys\n"
-        "import pacman_engine.agent_api.from_core, pacman_engine.agent_api.hooks\n"
+        "import pacman_engine.agent_api.from_engine_state, pacman_engine.agent_api.agent_adapter\n"
         "print(json.dumps([n for n in ('game', 'util', 'contest') if n in sys.modules]))"
     )
     assert found == []
@@ -117,7 +117,7 @@ def test_importing_the_api_pulls_in_nothing_slow() -> None:
     found = run_python(
         "import json, sys\n"
         "before = set(sys.modules)\n"
-        "import pacman_engine.agent_api.from_core, pacman_engine.agent_api.hooks\n"
+        "import pacman_engine.agent_api.from_engine_state, pacman_engine.agent_api.agent_adapter\n"
         "import pacman_engine.agent_api.modules.capture_agents\n"
         "slow = {'pathlib', 'tempfile', 'subprocess', 'hashlib', 'importlib.resources', 'socket',\n"
         "        'asyncio', 'logging', 'unittest', 'json.decoder', 'argparse', 'zipfile', 'ssl'}\n"

@@ -23,7 +23,7 @@ MODULES = {
     "test_api_surface": 104,
     "test_golden_facts": 32,
     "test_grid": 9,
-    "test_hooks": 14,
+    "test_agent_adapter": 14,
     "test_spelling": 19,
     "test_states": 21,
     "test_agent_rules": 19,

@@ -11,8 +11,8 @@ from types import ModuleType
 
 import pytest
 
-from pacman_engine.agent_api import hooks, importing
-from pacman_engine.agent_api.from_core import full_state
+from pacman_engine.agent_api import agent_adapter, importing
+from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
 from tests.pacman_engine.agent_api.boards import small_board
@@ -26,10 +26,10 @@ def _importable() -> Iterator[None]:
         yield
 
 
-def team(source: str) -> list[hooks.HookedAgent]:
+def team(source: str) -> list[agent_adapter.AgentAdapter]:
     module = ModuleType("aTeam")
     exec(textwrap.dedent(source), vars(module))
-    return hooks.make_team(module, 0, 2, True)
+    return agent_adapter.make_team(module, 0, 2, True)
 
 
 def moves(source: str, count: int = 8) -> list[str]:

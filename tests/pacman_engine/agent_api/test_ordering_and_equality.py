@@ -17,7 +17,7 @@ from pacman_engine.agent_api.containers import PriorityQueue, PriorityQueueWithF
 from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.directions import Actions
 from pacman_engine.agent_api.distancer import Distancer, computeDistances
-from pacman_engine.agent_api.from_core import full_state, observed_state
+from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.agent_api.game_state import GameState, noisyDistance
 from pacman_engine.agent_api.grid import Grid
 from pacman_engine.agent_api.modules import util

@@ -151,10 +151,10 @@ def test_a_snake_case_agent_may_keep_unused_camel_case_methods() -> None:
         def get_weights(self, game_state: Any, action: str) -> dict[str, int]:
             return {"successorScore": -1}
 
-    from pacman_engine.agent_api.hooks import HookedAgent
+    from pacman_engine.agent_api.agent_adapter import AgentAdapter
     from pacman_engine.agent_api.spelling import Spelling
 
     state = small_state()
-    agent = HookedAgent(Contest(0), Spelling.SNAKE)
+    agent = AgentAdapter(Contest(0), Spelling.SNAKE)
     agent.start(state)
     assert agent.act(state) in state.getLegalActions(0)

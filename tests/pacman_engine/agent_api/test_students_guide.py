@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from pacman_engine.agent_api import hooks, importing
-from pacman_engine.agent_api.from_core import full_state, observed_state
+from pacman_engine.agent_api import agent_adapter, importing
+from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.cli import main
 from pacman_engine.cli.report import print_fault
 from pacman_engine.faults import FaultKind, Side
@@ -37,13 +37,16 @@ OUTPUT_BLOCKS = re.findall(r"```text\n(.*?)```", GUIDE, flags=re.DOTALL)
 SNIPPETS = [block for block in BLOCKS if not block.startswith(("# myTeam.py", "# careless.py"))]
 
 
-def play(text: str, moves: int) -> tuple[list[hooks.HookedAgent], Any]:
+def play(text: str, moves: int) -> tuple[list[agent_adapter.AgentAdapter], Any]:
     """Play the team in `text` against itself, and return the agents and agent 0's next
     observation.
     """
     module = ModuleType("myTeam")
     exec(text, vars(module))
-    red, blue = hooks.make_team(module, 0, 2, True), hooks.make_team(module, 1, 3, False)
+    red, blue = (
+        agent_adapter.make_team(module, 0, 2, True),
+        agent_adapter.make_team(module, 1, 3, False),
+    )
     players = [red[0], blue[0], red[1], blue[1]]
     state = State.initial(load_layout("nightgarden"), MODERN, 1200)
     for player in players:

@@ -14,8 +14,8 @@ from typing import Any
 import pytest
 
 from pacman_engine import agents
-from pacman_engine.agent_api import hooks, importing
-from pacman_engine.agent_api.from_core import full_state, observed_state
+from pacman_engine.agent_api import agent_adapter, importing
+from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.observation import match_noise, observe
 from pacman_engine.rules import MODERN, IllegalAction, successor
@@ -57,8 +57,8 @@ class Match:
 
     def __init__(self, red: str, blue: str, layout: Layout, options: dict[str, str] | None = None):
         random.seed(f"{red} {blue}")
-        reds = hooks.make_team(load(red), 0, 2, True, options)
-        blues = hooks.make_team(load(blue), 1, 3, False)
+        reds = agent_adapter.make_team(load(red), 0, 2, True, options)
+        blues = agent_adapter.make_team(load(blue), 1, 3, False)
         self.agents = [reds[0], blues[0], reds[1], blues[1]]
         self.state = State.initial(layout, MODERN, 1200)
         self.actions: list[str] = []

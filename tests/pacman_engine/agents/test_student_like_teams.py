@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from pacman_engine.agent_api.from_core import full_state
+from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.cli import shared_rng
 from pacman_engine.layout import load_layout
 from pacman_engine.referee import Contestant, MatchSpec, play_match

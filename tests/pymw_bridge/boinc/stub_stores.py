@@ -20,10 +20,10 @@ class UnavailableStore:
 
 
 class NoOutputs:
-    def holds(self, result_name: str, nbytes: int, md5: str) -> bool:
+    def has_output(self, result_name: str, nbytes: int, md5: str) -> bool:
         return False
 
-    def forget(self, result_name: str) -> None:
+    def delete_output(self, result_name: str) -> None:
         pass
 
 

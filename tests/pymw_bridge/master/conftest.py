@@ -70,7 +70,7 @@ def interface_of(tmp_path, request):
             stack.callback(project.close)
             interface = get_interface(name, workers=workers, project=project.resources())
             hosts = [project.host(f"owner {number}") for number in range(workers)]
-            stack.enter_context(HostLoop(hosts, interface.look))
+            stack.enter_context(HostLoop(hosts, interface.poll_now))
             return interface
 
         yield make

@@ -16,7 +16,7 @@ _spec.loader.exec_module(raise_pins)
 
 
 def allows(name: str, version: str, later: str) -> bool:
-    return later in SpecifierSet(raise_pins.wanted(name, version).removeprefix(name))
+    return later in SpecifierSet(raise_pins.requirement_for(name, version).removeprefix(name))
 
 
 def test_only_patch_releases_are_allowed_and_sandbox_pins_never_change():
@@ -28,5 +28,5 @@ def test_only_patch_releases_are_allowed_and_sandbox_pins_never_change():
 
 def test_an_upgraded_pin_keeps_its_comment_aligned():
     text = "# What\nDjango==5.2.9  # the site\nmypy_extensions==1.2.0\nnew-one==1.0\n"
-    raised = raise_pins.raised(text, {"django": "5.2.20", "mypy-extensions": "1.2.1"})
+    raised = raise_pins.update_pins(text, {"django": "5.2.20", "mypy-extensions": "1.2.1"})
     assert raised == "# What\nDjango==5.2.20 # the site\nmypy_extensions==1.2.1\nnew-one==1.0\n"

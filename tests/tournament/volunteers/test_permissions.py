@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 
 from tournament.domain.permissions import PERMISSIONS, Audience, Resource
-from tournament.web.boinc.urls import before_attaching, urlpatterns
+from tournament.web.boinc.urls import attach_urlpatterns, urlpatterns
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 TOKEN = "0" * 32
@@ -53,7 +53,7 @@ def test_a_session_grants_no_extra_access(route, ada, bob, client_of):
         assert response.headers["Cache-Control"] == "no-store"
 
 
-@pytest.mark.parametrize("entry", before_attaching, ids=str)
+@pytest.mark.parametrize("entry", attach_urlpatterns, ids=str)
 def test_urls_used_before_attaching_also_work_at_the_site_root(entry, bob, client_of):
     response = client_of(bob).get(f"/{entry.pattern}")
     assert (response.status_code, response.headers["Content-Type"]) == (

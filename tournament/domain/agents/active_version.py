@@ -21,13 +21,15 @@ if TYPE_CHECKING:
         chosen_at: Any
         turn: Any
 
-    AgentInTurn = WithAnnotations[Agent, _Turn]
+    AgentWithPriority = WithAnnotations[Agent, _Turn]
 
 # Priority bonuses that are added to a version number. Version numbers are always smaller.
 _CHOSEN, _UPLOADED_SINCE = 10**10, 2 * 10**10
 
 
-def by_priority(agents: QuerySet[Agent], until: datetime | None = None) -> QuerySet[AgentInTurn]:
+def by_priority(
+    agents: QuerySet[Agent], until: datetime | None = None
+) -> QuerySet[AgentWithPriority]:
     """Order submissions by priority, so that a team's first one is the one that plays.
 
     Each row is annotated with `turn`, its priority, and `chosen`, the primary key of the version
@@ -51,7 +53,7 @@ def by_priority(agents: QuerySet[Agent], until: datetime | None = None) -> Query
 
 def active_versions(
     teams: QuerySet[Team], agents: QuerySet[Agent], until: datetime | None = None
-) -> QuerySet[AgentInTurn]:
+) -> QuerySet[AgentWithPriority]:
     """Return the submission that plays for each team, chosen from `agents`.
 
     Each row has the annotations that `by_priority` adds.

@@ -20,7 +20,7 @@ from .models import PLAYS, Agent, Check, Invitation, Membership, Team
 from .states import AgentState, InvitationState
 
 if TYPE_CHECKING:
-    from .active_version import AgentInTurn
+    from .active_version import AgentWithPriority
 
 
 def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
@@ -33,7 +33,7 @@ def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
     return active_versions(teams, ready).order_by("team__name")
 
 
-def latest_agent(team: Team) -> AgentInTurn | None:
+def latest_agent(team: Team) -> AgentWithPriority | None:
     """Return the team's newest submission, with its check and trial matches loaded. One query.
 
     The row has the annotations that `by_priority` adds.
@@ -42,7 +42,7 @@ def latest_agent(team: Team) -> AgentInTurn | None:
     return by_priority(known).order_by("-version").first()
 
 
-def playing_agent(team: Team) -> AgentInTurn | None:
+def playing_agent(team: Team) -> AgentWithPriority | None:
     """Return the team's active submission, which is the version that would play now. One query."""
     return by_priority(team.agents.filter(state=AgentState.READY)).first()
 

@@ -24,7 +24,7 @@ from tournament.domain.tournaments.deadlines import cutoff
 from tournament.domain.tournaments.models import Backend, Extension, Tournament
 
 if TYPE_CHECKING:
-    from tournament.domain.agents.active_version import AgentInTurn
+    from tournament.domain.agents.active_version import AgentWithPriority
 
 
 class NotPlayingReason(StrEnum):
@@ -147,7 +147,7 @@ def _entrants(tournament: Tournament, teams: QuerySet[Team]) -> list[Entrant]:
     playing = {
         one.team: one for one in map(AgentVersion._make, found.values_list(*AgentVersion._fields))
     }
-    others: dict[int, list[AgentInTurn]] = {}
+    others: dict[int, list[AgentWithPriority]] = {}
     for agent in _other_versions(tournament, teams, playing):
         others.setdefault(agent.team_id, []).append(agent)
     return [
@@ -194,7 +194,10 @@ def _awaited(tournament: Tournament, teams: QuerySet[Team]) -> Iterable[Agent]:
 
 
 def _entrant(
-    tournament: Tournament, team: Team, agent: AgentVersion | None, others: Iterable[AgentInTurn]
+    tournament: Tournament,
+    team: Team,
+    agent: AgentVersion | None,
+    others: Iterable[AgentWithPriority],
 ) -> Entrant:
     """Build the `Entrant` for a team that plays with `agent`, or with no submission if that is
     None.
@@ -210,7 +213,7 @@ def _entrant(
 
 
 def _reason(
-    tournament: Tournament, agent: AgentInTurn, playing: AgentVersion | None
+    tournament: Tournament, agent: AgentWithPriority, playing: AgentVersion | None
 ) -> NotPlayingReason:
     """Return the reason why `agent` does not play. `playing` is the version that does, if any."""
     closed = cutoff(tournament)
@@ -256,7 +259,7 @@ _UNDECIDED = Q(state=AgentState.CHECKING, check_row__isnull=False)
 
 def _other_versions(
     tournament: Tournament, teams: QuerySet[Team], playing: Mapping[int, AgentVersion]
-) -> Iterable[AgentInTurn]:
+) -> Iterable[AgentWithPriority]:
     """Return the submissions that teams might expect to play instead of those in `playing`.
 
     These are each team's newest version, its chosen version, and all versions with a pending check.

@@ -200,7 +200,7 @@ def completed_tournaments() -> list[Tournament]:
     return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))
 
 
-def pinned_images(*, under_way: bool = False) -> defaultdict[str, list[str]]:
+def pinned_images(*, in_progress: bool = False) -> defaultdict[str, list[str]]:
     """Map each runtime image's digest to the names of the tournaments pinned to it. Two queries.
 
     If `under_way` is true, include only tournaments in progress, which cannot continue without
@@ -208,7 +208,7 @@ def pinned_images(*, under_way: bool = False) -> defaultdict[str, list[str]]:
     """
     found: defaultdict[str, list[str]] = defaultdict(list)
     rows = Tournament.objects.exclude(image="").order_by("-started_at")
-    if under_way:
+    if in_progress:
         rows = rows.filter(state__in=IN_PROGRESS_STATES)
     late = Entry.objects.filter(tournament__in=rows).exclude(image="").order_by().distinct()
     pins = (*rows.values_list("image", "name"), *late.values_list("image", "tournament__name"))

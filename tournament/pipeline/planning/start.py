@@ -243,7 +243,7 @@ def _commit_start(
         move(draft, TournamentState.RUNNING, **fields)
         _close_superseded_extensions(draft)
         entries = _create_entries(draft, plan.agents, groups)
-        for entrant in plan.places:
+        for entrant in plan.entrants:
             if entrant.other is not None:
                 record(
                     tournament=draft, action="field", sentence=_skipped_submission_message(entrant)

@@ -27,7 +27,7 @@ class Plan:
     checks.
     """
 
-    places: list[Entrant]
+    entrants: list[Entrant]
     schedule: Schedule
     estimate: Estimate
     worst_case: WorstCase
@@ -36,29 +36,29 @@ class Plan:
     @cached_property
     def agents(self) -> list[Agent]:
         """The submissions that would play, ordered by team name. Takes one query."""
-        return agents_of(self.places)
+        return agents_of(self.entrants)
 
     @cached_property
     def entering(self) -> list[Entrant]:
         """The teams that would take part."""
-        return [entrant for entrant in self.places if entrant.agent]
+        return [entrant for entrant in self.entrants if entrant.agent]
 
     @cached_property
     def awaited(self) -> list[Entrant]:
         """The teams whose newest submission is still being checked."""
-        return [entrant for entrant in self.places if entrant.is_awaited]
+        return [entrant for entrant in self.entrants if entrant.is_awaited]
 
     @cached_property
     def left_out(self) -> list[Entrant]:
         """The teams that would not take part."""
-        return [entrant for entrant in self.places if entrant.agent is None]
+        return [entrant for entrant in self.entrants if entrant.agent is None]
 
     @property
     def native_only(self) -> int:
         """The number of teams whose newest submission is skipped because it cannot run in the
         WebAssembly sandbox.
         """
-        return sum(entrant.reason == NotPlayingReason.NATIVE for entrant in self.places)
+        return sum(entrant.reason == NotPlayingReason.NATIVE for entrant in self.entrants)
 
     @property
     def jobs(self) -> int:
@@ -83,14 +83,14 @@ class Plan:
         """
         return self._problem_with(self.entering)
 
-    def _problem_with(self, places: list[Entrant]) -> str:
-        return size_error(self.schedule, *_count_teams(places)) or self.backend_problem
+    def _problem_with(self, entrants: list[Entrant]) -> str:
+        return size_error(self.schedule, *_count_teams(entrants)) or self.backend_problem
 
 
-def _count_teams(places: list[Entrant]) -> tuple[int, int]:
+def _count_teams(entrants: list[Entrant]) -> tuple[int, int]:
     """Return the number of student teams and the number of baseline teams."""
-    baselines = len([entrant for entrant in places if entrant.team.is_baseline])
-    return len(places) - baselines, baselines
+    baselines = len([entrant for entrant in entrants if entrant.team.is_baseline])
+    return len(entrants) - baselines, baselines
 
 
 def plan_of(tournament: Tournament) -> Plan:
@@ -100,7 +100,7 @@ def plan_of(tournament: Tournament) -> Plan:
         *_count_teams([entrant for entrant in entrants if entrant.agent])
     )
     return Plan(
-        places=entrants,
+        entrants=entrants,
         schedule=tournament.schedule,
         estimate=estimate_duration(jobs=jobs, length=tournament.length),
         worst_case=WorstCase.of(
@@ -117,14 +117,14 @@ def _backend_problem(tournament: Tournament) -> str:
     return "" if found.complete else backend_unavailable_message(found)
 
 
-def _numpy_problem(tournament: Tournament, places: list[Entrant]) -> str:
+def _numpy_problem(tournament: Tournament, entrants: list[Entrant]) -> str:
     """Return an error message if a submission needs numpy and numpy is unavailable, or else "".
 
     In the error case, also request a build of the runtime image that includes numpy.
     """
     if tournament.backend != Backend.WASM or not missing_numpy():
         return ""
-    playing = [entrant.agent.pk for entrant in places if entrant.agent]
+    playing = [entrant.agent.pk for entrant in entrants if entrant.agent]
     used = Agent.objects.filter(pk__in=playing, **{f"check_row__report__{HAD_NUMPY}": True})
     team = used.order_by().values_list("team__name", flat=True).first()
     if not team:

@@ -62,7 +62,7 @@ class Strength(NamedTuple):
 UNKNOWN = Strength(0.0, PRIOR)
 
 
-def chances(difference: float, drawing: float) -> tuple[float, float, float]:
+def match_expectation(difference: float, drawing: float) -> tuple[float, float, float]:
     """Return `(expected score, variance of the score, draw probability)` for one match.
 
     The score is that of a player who is stronger by `difference`. `drawing` is the model's draw
@@ -156,7 +156,7 @@ class Fit:
         )
         self._links: list[list[float]] = [[] for _ in means]
         for one, other, matches, score in self._pairs:
-            expected, variance, draw = chances(means[one] - means[other], self.drawing)
+            expected, variance, draw = match_expectation(means[one] - means[other], self.drawing)
             surprise, link = score - matches * expected, matches * max(0.0, variance)
             cross = matches * draw * (0.5 - expected)
             slopes[one] += surprise

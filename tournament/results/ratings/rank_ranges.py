@@ -7,7 +7,7 @@ from random import Random
 
 from pacman_engine.trial_text import ordinal
 
-from .bradley_terry import Strength, Z, chances
+from .bradley_terry import Strength, Z, match_expectation
 
 SAMPLES = 300
 TAIL_SAMPLES = 7
@@ -62,6 +62,6 @@ def matches_to_decide(one: Strength, other: Strength, drawing: float) -> int | N
     if difference < 1e-6:
         return None
     lacking = (Z / difference) ** 2 - 1 / (one.error**2 + other.error**2)
-    needed = lacking / max(1e-9, chances(difference, drawing)[1])
+    needed = lacking / max(1e-9, match_expectation(difference, drawing)[1])
     step = 1 if needed < 20 else 10
     return max(1, step * round(needed / step)) if needed <= MAX_MATCHES else None

@@ -9,9 +9,9 @@ MAX_KEY = 200
 MAX_PROBLEM = 500
 
 
-def text(longest: int = MAX_TEXT) -> models.CharField[str, str]:
+def text(max_length: int = MAX_TEXT) -> models.CharField[str, str]:
     """Return a `CharField` that may be blank and defaults to the empty string."""
-    return models.CharField(max_length=longest, blank=True, default="")
+    return models.CharField(max_length=max_length, blank=True, default="")
 
 
 def state(choices: type[models.IntegerChoices], default: int) -> models.PositiveSmallIntegerField:

@@ -12,14 +12,14 @@ from . import attach, files, scheduler
 
 app_name = "boinc"
 
-before_attaching = [
+attach_urlpatterns = [
     path("get_project_config.php", attach.project_config, name="project_config"),
     path("lookup_account.php", attach.lookup_account, name="lookup_account"),
     path("create_account.php", attach.create_account, name="create_account"),
 ]
 urlpatterns = [
     path("", attach.master_page, name="master"),
-    *before_attaching,
+    *attach_urlpatterns,
     path("scheduler", scheduler.scheduler, name="scheduler"),
     path("file_upload_handler/<str:result>/<str:token>", files.upload, name="upload"),
     path("download/<str:name>", files.public_file, name="download"),

@@ -51,7 +51,7 @@ def split_course_prefix(url_path: str) -> tuple[str, str]:
 def urlconf_of(slug: str) -> Any:
     """Return a URLconf with which `reverse` puts the `/courses/SLUG/` prefix on course URLs."""
     urls = import_module(settings.ROOT_URLCONF)
-    return (*urls.OF_THE_SITE, path(f"courses/{slug}/", include(urls.OF_A_COURSE)))
+    return (*urls.SITE_URLS, path(f"courses/{slug}/", include(urls.COURSE_URLS)))
 
 
 def course_of(request: HttpRequest) -> Course:

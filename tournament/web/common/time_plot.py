@@ -13,7 +13,7 @@ from pacman_engine.fuel import fuel_to_seconds
 from pacman_engine.state import AGENTS
 
 WIDTH, HEIGHT = 1000, 190  # the width is stretched to fit the page; the height is in pixels
-SIDE, TOP, BOTTOM = 6, 8, 8
+SIDE_MARGIN, TOP, BOTTOM = 6, 8, 8
 MIN_SECONDS = 1e-5  # seconds; faster moves are plotted on the bottom line
 MAX_DOTS = 400  # per agent; with more moves, each dot is the slowest move of a group
 Move = tuple[int, int, float]
@@ -129,7 +129,7 @@ class TimePlot:
         return self.slowest[0]
 
     @property
-    def words(self) -> str:
+    def summary(self) -> str:
         """A one-sentence summary of the plot for screen readers."""
         summaries = [
             f"agent {one.agent}: {one.total} in total, slowest {one.largest}, median {one.median}"
@@ -220,7 +220,7 @@ def _lines(limits: Mapping[str, float], scale: Scale) -> list[Line]:
 
 
 def _x(number: int, last: int) -> float:
-    return SIDE + (WIDTH - 2 * SIDE) * number / max(1, last)
+    return SIDE_MARGIN + (WIDTH - 2 * SIDE_MARGIN) * number / max(1, last)
 
 
 def format_seconds(seconds: float) -> str:

@@ -13,7 +13,7 @@ urlpatterns = [
     path("join/", joining.resend_invitation, name="send_again"),
     path("join/<slug:token>/", joining.open_invitation, name="join"),
 ]
-of_a_course = [
+course_urlpatterns = [
     path("my-team/enrol/", joining.enrol, name="enrol"),
     path("instructor/course/", courses.settings, name="settings"),
     path("instructor/course/archive/", courses.archive, name="archive"),

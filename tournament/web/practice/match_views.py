@@ -13,12 +13,12 @@ from tournament.domain.agents.models import Agent
 from tournament.web.common.access import sign_in_reason
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
 
-from .views import PRIVATE, get_visible_practice
+from .views import PRIVATE_MESSAGE, get_visible_practice
 
 
 @with_sandbox
 @require_safe
-@sign_in_reason(PRIVATE)
+@sign_in_reason(PRIVATE_MESSAGE)
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     found = _get_match(request, pk, number)
     practice = found.practice

@@ -26,9 +26,9 @@ from tournament.web.common.flash_messages import flash_result, validated_data
 
 from .forms import ComparisonForm, PracticeForm, PracticeLimitsForm
 
-PRIVATE = "Only the teams involved can see these practice matches."
+PRIVATE_MESSAGE = "Only the teams involved can see these practice matches."
 PER_PAGE = 24
-LATEST = 8
+MAX_RECENT_PRACTICES = 8
 
 
 @requires(Resource.ACCOUNT)
@@ -70,7 +70,9 @@ def index(request: SignedInRequest) -> HttpResponse:
         "versions": versions,
         "usual_matches": TYPICAL_MATCHES,
         "quota": selectors.quota_of(team),
-        "practices": selectors.with_titles(selectors.practices_of(team, private=True)[:LATEST]),
+        "practices": selectors.with_titles(
+            selectors.practices_of(team, private=True)[:MAX_RECENT_PRACTICES]
+        ),
     }
     return render(request, "practice/index.html", context, status=422 if posted else 200)
 
@@ -121,7 +123,7 @@ def team_practices(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 @require_safe
-@sign_in_reason(PRIVATE)
+@sign_in_reason(PRIVATE_MESSAGE)
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
     practice = get_visible_practice(request, pk)
     own = _own_team(request, practice)

@@ -16,7 +16,7 @@ from tournament.core.background.work import WorkState
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import QueueSweep
 
-from .stall import FOR_INSTRUCTORS, Stall, age, elapsed, latest
+from .stall import INSTRUCTOR_CAN_FIX_HINT, Stall, age, elapsed, latest
 
 PICKUP_TIMEOUT = timedelta(minutes=1)
 """The longest time that due work may wait while no worker is active at all."""
@@ -83,7 +83,7 @@ def failures() -> list[Stall]:
         Stall(
             f"{counted(backlog.failed, 'background task')} failed ({backlog.label}).",
             reverse("agents:instructor"),
-            hint=FOR_INSTRUCTORS,
+            hint=INSTRUCTOR_CAN_FIX_HINT,
             is_error=False,
         )
         for backlog in unfinished()

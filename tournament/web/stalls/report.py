@@ -17,7 +17,14 @@ from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentStat
 
 from . import background, host_shortage, tournaments
 from .master_work import MasterTask, master_tasks
-from .stall import ASK_TO_RESTART_MASTER, FOR_INSTRUCTORS, RESTART_MASTER, Stall, age, elapsed
+from .stall import (
+    ASK_TO_RESTART_MASTER,
+    INSTRUCTOR_CAN_FIX_HINT,
+    RESTART_MASTER,
+    Stall,
+    age,
+    elapsed,
+)
 
 MASTER_TIMEOUT = timedelta(seconds=30)
 """How long work may wait before the master process is reported as missing.
@@ -34,7 +41,7 @@ def site_stalls() -> list[Stall]:
     courses = list(Course.objects.filter(archived_at=None))
     for course in courses:
         held = [
-            Stall(one.sentence, hint=FOR_INSTRUCTORS, is_error=False)
+            Stall(one.sentence, hint=INSTRUCTOR_CAN_FIX_HINT, is_error=False)
             for one in course_todos(course)
         ]
         prefix = f"{course.name}: " if len(courses) > 1 else ""

@@ -16,7 +16,7 @@ ASK_TO_RESTART_MASTER = (
 RESTART_MASTER = (
     "Look for errors in the log of the master process, then restart the process: manage.py master"
 )
-FOR_INSTRUCTORS = "An instructor can resolve this from the course's overview page."
+INSTRUCTOR_CAN_FIX_HINT = "An instructor can resolve this from the course's overview page."
 
 
 @dataclass(frozen=True)

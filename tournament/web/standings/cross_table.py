@@ -26,7 +26,7 @@ class Cell:
 
     jobs: list[Job] = field(default_factory=list)
     tally: Tally = field(default_factory=Tally)
-    film: bool = False
+    has_gif: bool = False
 
     @property
     def result(self) -> str:
@@ -87,8 +87,8 @@ def cross_table(
     jobs_with_gif = set(drawn.values_list("match__job", flat=True))
     cells: dict[tuple[int, int], Cell] = {}
     for job in jobs:
-        _add_job(cells, job, film=job.pk in jobs_with_gif, first=True)
-        _add_job(cells, job, film=job.pk in jobs_with_gif, first=False)
+        _add_job(cells, job, has_gif=job.pk in jobs_with_gif, first=True)
+        _add_job(cells, job, has_gif=job.pk in jobs_with_gif, first=False)
     return CrossTable(columns, [Row(line, _row(line, columns, cells)) for line in rows])
 
 
@@ -122,13 +122,13 @@ def _jobs(tournament: Tournament, lines: list[StandingsLine]) -> list[Job]:
     )
 
 
-def _add_job(cells: dict[tuple[int, int], Cell], job: Job, *, film: bool, first: bool) -> None:
+def _add_job(cells: dict[tuple[int, int], Cell], job: Job, *, has_gif: bool, first: bool) -> None:
     pair = (job.first_id, job.second_id) if first else (job.second_id, job.first_id)
     cell = cells.setdefault(pair, Cell())
     cell.jobs.append(job)
     if job.state == JobState.DONE and not job.annulled:
         cell.tally += tally_of(job_result(job), first=first)
-        cell.film = film
+        cell.has_gif = has_gif
 
 
 def blocks(teams: int) -> list[tuple[int, int, int]]:
@@ -156,7 +156,7 @@ class FormattedCell:
     score: str = ""
     decided: int = 0
     url: str = ""
-    film: bool = False
+    has_gif: bool = False
     label: str = ""
 
 
@@ -194,7 +194,7 @@ def _format_cell(cell: Cell | None, own: str, other: str) -> FormattedCell:
     decided = _deciding_score(cell)
     if decided:
         label += ", which broke the tie"
-    return FormattedCell(cell.result, score, decided, url, cell.film, label)
+    return FormattedCell(cell.result, score, decided, url, cell.has_gif, label)
 
 
 def _deciding_score(cell: Cell) -> int:

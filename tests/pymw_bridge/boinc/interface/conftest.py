@@ -59,7 +59,9 @@ def crowd():
     with contextlib.ExitStack() as stack:
 
         def gather(master, *hosts, **options):
-            return stack.enter_context(HostLoop(hosts, master._adapter.interface.look, **options))
+            return stack.enter_context(
+                HostLoop(hosts, master._adapter.interface.poll_now, **options)
+            )
 
         yield gather
 

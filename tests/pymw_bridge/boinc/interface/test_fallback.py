@@ -69,7 +69,7 @@ def test_without_hosts_a_task_falls_back_after_the_timeout(make_project, clock, 
     task = master.submit_task(jobs.identity, (5,), key="k")
     wait_until(lambda: project.store.counts()["unsent"] == 1)
     clock.tick(STALL_TIMEOUT - 1)
-    boinc.look()
+    boinc.poll_now()
     assert not eventually(lambda: task.moved)
     clock.tick(2)
     assert task.result(timeout=LONG_TIMEOUT) == 5
@@ -89,7 +89,7 @@ def test_a_task_falls_back_after_two_missed_deadlines(make_project, clock, start
         host = project.host(f"owner {number}", slow=10**6)
         wait_until(lambda: host.step() or host.jobs)  # noqa: B023
         clock.tick(400)
-        boinc.look()
+        boinc.poll_now()
     assert task.result(timeout=LONG_TIMEOUT) == 5
     assert "deadline 2 times" in task.moved
 
@@ -102,9 +102,9 @@ def test_a_task_falls_back_when_no_active_host_is_eligible(make_project, clock, 
 
     def tick():
         clock.tick(30)
-        boinc.look()
+        boinc.poll_now()
 
-    with HostLoop([project.host("ann"), project.host("ann")], boinc.look, tick=tick):
+    with HostLoop([project.host("ann"), project.host("ann")], boinc.poll_now, tick=tick):
         assert task.result(timeout=LONG_TIMEOUT) == 5
     assert "busy or ineligible" in task.moved
 
@@ -125,16 +125,16 @@ def test_a_task_running_on_a_host_does_not_fall_back(make_project, clock, start,
     task = master.submit_task(jobs.identity, (5,), key="k")
     host = project.host("ann", slow=10**6)
     wait_until(lambda: host.step() or host.jobs)
-    boinc.look()
+    boinc.poll_now()
     wait_until(lambda: task.state is TaskState.RUNNING)
     for _ in range(3):
         clock.tick(STALL_TIMEOUT)
         host.step()
-        boinc.look()
+        boinc.poll_now()
         assert not eventually(lambda: task.moved)
     assert task.state is TaskState.RUNNING
     host.slow = 0
-    with HostLoop([host], boinc.look):
+    with HostLoop([host], boinc.poll_now):
         assert task.result(timeout=LONG_TIMEOUT) == 5
     assert task.moved == ""
 
@@ -151,10 +151,10 @@ def test_a_result_that_arrives_after_the_fallback_is_ignored(make_project, clock
     for host in hosts:
         wait_until(lambda: host.step() or host.jobs)  # noqa: B023
         clock.tick(400)
-        boinc.look()
+        boinc.poll_now()
     assert task.result(timeout=LONG_TIMEOUT) == 5
     for host in hosts:
         host.slow = 0
-    with HostLoop(hosts, boinc.look):
+    with HostLoop(hosts, boinc.poll_now):
         wait_until(lambda: not any(host.jobs or host.reports for host in hosts))
     assert task.result() == 5

@@ -126,7 +126,7 @@ def test_progress_reported_by_a_host_reaches_the_task(make_project, make_master,
         while next(iter(host.jobs.values())).steps <= steps:  # progress lags by one step
             clock.tick(3)
             host.step()
-        master._adapter.interface.look()
+        master._adapter.interface.poll_now()
         wait_until(lambda: seen.append(task.progress) or task.progress >= steps / 20)  # noqa: B023
     assert task.state is TaskState.RUNNING
     assert seen == sorted(seen)
@@ -271,9 +271,9 @@ def test_close_does_not_wait_for_the_next_poll(project, monkeypatch):
                 assert self.wait(LONG_TIMEOUT)
             super().clear()
 
-    interface._tasks.news = Late()
+    interface._tasks.work_available = Late()
     interface.attach(lambda: None)
-    interface.look()
+    interface.poll_now()
     wait_until(lambda: closing.ident is not None)
     closing.join(LONG_TIMEOUT)
     assert not closing.is_alive()

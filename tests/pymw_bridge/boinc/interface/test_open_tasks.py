@@ -88,7 +88,7 @@ def test_cancelling_a_task_during_submission_drops_its_new_workunit(tasks, make_
     assert tasks.take_new(10) == [task]
     tasks.drop(task)
     tasks.bind(task, a_workunit(7))
-    tasks.put_back([task])
+    tasks.requeue_at_front([task])
     assert (tasks.dropped(10), tasks.take_new(10)) == ([7], [])
 
 

@@ -207,10 +207,10 @@ def compute_all(project, resources, fatal):
     host = ServerHost(
         store,
         interface=InlineInterface,
-        at_once=2,
+        max_running=2,
         locate=resources.locate,
         output=resources.output,
-        news=news.set,
+        on_work=news.set,
     )
     while project.store.counts()["over"] < 3:
         news.clear()

@@ -39,4 +39,4 @@ def make_master(url, tmp_path):
 @pytest.fixture
 def crowd(project):
     """Provide `crowd(master)`, a context manager that runs fake volunteers during its block."""
-    return lambda master: VolunteerLoop(project, master._adapter.interface.look)
+    return lambda master: VolunteerLoop(project, master._adapter.interface.poll_now)

@@ -49,7 +49,7 @@ def on_official_project(folder: Path) -> Iterator[OfficialInterface]:
     project = Project()
     with served(project) as url:
         interface = an_interface(url, folder)
-        with VolunteerLoop(project, interface.look):
+        with VolunteerLoop(project, interface.poll_now):
             yield interface
 
 

@@ -23,7 +23,10 @@ def interface(url, tmp_path, monkeypatch):
 
 def test_set_boinc_args_sets_the_replication_and_quorum(interface, project):
     interface.set_boinc_args(target_nresults=3, min_quorum=2)
-    with pymw.PyMW_Master(interface=interface) as master, VolunteerLoop(project, interface.look):
+    with (
+        pymw.PyMW_Master(interface=interface) as master,
+        VolunteerLoop(project, interface.poll_now),
+    ):
         task = master.submit_task(jobs.add, (3, 4))
         assert master.get_result(task) == (task, 7)
     (job,) = project.jobs.values()

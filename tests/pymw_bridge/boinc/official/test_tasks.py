@@ -40,7 +40,7 @@ def results(tasks):
 
 
 def poll_now(master):
-    master._adapter.interface.look()
+    master._adapter.interface.poll_now()
 
 
 @pytest.mark.slow
@@ -334,7 +334,7 @@ def test_the_poll_interval_is_at_least_the_duration_of_the_last_poll(monkeypatch
     moments = iter([100.0, 109.0, 109.0])
     monkeypatch.setattr(polling, "time", SimpleNamespace(monotonic=moments.__next__))
     slow = polling.PollInterval(2.0)
-    slow.look(lambda: True)
+    slow.poll_now(lambda: True)
     assert slow.remaining == 9.0
 
 

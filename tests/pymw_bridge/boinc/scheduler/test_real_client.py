@@ -69,7 +69,7 @@ class Site:
             signature=self.project.signing_key().sign(md5(PROGRAM)),
             main_program=True,
         )
-        self.project.keep(program.name, PROGRAM)
+        self.project.store_file(program.name, PROGRAM)
         version = AppVersion(0, "reverse", "Reverse", 100, LINUX, "7.20.0", (program,))
         self.project.store.add_app_version(version)
 
@@ -103,7 +103,7 @@ class Site:
     def _keep(self, content: bytes) -> InputFile:
         sha256 = hashlib.sha256(content).hexdigest()
         name = private_name(self.project.settings.secret, sha256)
-        self.project.keep(name, content)
+        self.project.store_file(name, content)
         return InputFile(name, "task", sha256, md5(content), len(content), private=True)
 
     def result(self, name: str) -> Result:

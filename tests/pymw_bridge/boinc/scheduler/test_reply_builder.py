@@ -65,7 +65,7 @@ def test_a_file_that_several_workunits_need_is_described_once(
 
 def test_an_empty_queue_produces_a_message(ada: Client) -> None:
     reply = ada.call(cpu_req_secs=100)
-    assert [message.text for message in reply.messages] == [Refusal.NOTHING_WAITS.value]
+    assert [message.text for message in reply.messages] == [Refusal.QUEUE_EMPTY.value]
     assert not reply.messages[0].notice
 
 

@@ -122,7 +122,7 @@ class CountingOutputs:
     def __init__(self) -> None:
         self.read: list[str] = []
 
-    def holds(self, result_name: str, nbytes: int, md5: str) -> bool:
+    def has_output(self, result_name: str, nbytes: int, md5: str) -> bool:
         self.read.append(result_name)
         return True
 
@@ -405,7 +405,9 @@ def test_a_key_revoked_during_an_rpc_gets_no_acks_and_no_work(
     world.upload(job)
     device = world.store.device(ada.key)
     assert device is not None
-    monkeypatch.setattr(world.uploads, "holds", lambda *_: world.store.revoke_device(device.id))
+    monkeypatch.setattr(
+        world.uploads, "has_output", lambda *_: world.store.revoke_device(device.id)
+    )
     reply = ada.call(results=(success_report(job),), other_results=(), cpu_req_secs=1e6)
     assert not reply.acks
     assert not reply.results
@@ -415,9 +417,9 @@ def test_outputs_are_read_only_for_reports_that_can_change_something(
     world: SqliteProject, ada: Client, bob: Client, job: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     read: list[str] = []
-    holds = world.uploads.holds
+    holds = world.uploads.has_output
     monkeypatch.setattr(
-        world.uploads, "holds", lambda name, *about: read.append(name) or holds(name, *about)
+        world.uploads, "has_output", lambda name, *about: read.append(name) or holds(name, *about)
     )
     world.upload(job)
     bob.report(job)

@@ -47,7 +47,7 @@ def submit(project, number=1):
         InputFile(public_name("image", public), "image", public, md5(IMAGE), len(IMAGE), False),
     )
     for file, content in zip(files, (SECRET, IMAGE), strict=True):
-        project.keep(file.name, content)
+        project.store_file(file.name, content)
     unit = Workunit(0, f"pymw_{number:016x}", f"key {number}", "pymw", 1.0, 1e12, files=files)
     (stored,) = project.store.add_workunits([unit])
     project.store.add_results([Result(0, f"{unit.name}_0", stored.id, 1.0)])

@@ -144,9 +144,9 @@ def test_files_are_stored_by_name_and_never_overwritten(create, tmp_path):
     project = create()
     source = tmp_path / "source"
     source.write_bytes(b"from a file")
-    project.keep("one", b"from bytes")
-    project.keep("two", source)
-    project.keep("one", b"something else")
+    project.store_file("one", b"from bytes")
+    project.store_file("two", source)
+    project.store_file("one", b"something else")
     found = {file.name: file.read_bytes() for file in project.files.iterdir()}
     assert found == {"one": b"from bytes", "two": b"from a file"}
     assert project.locate(InputFile("two", "task", "", "", 11)).read_bytes() == b"from a file"
@@ -156,7 +156,7 @@ def test_files_are_stored_by_name_and_never_overwritten(create, tmp_path):
 def test_a_file_cannot_be_stored_outside_the_files_folder(create, name):
     project = create()
     with pytest.raises((ValueError, ProtocolError)):
-        project.keep(name, b"x")
+        project.store_file(name, b"x")
     assert list(project.files.iterdir()) == []
 
 

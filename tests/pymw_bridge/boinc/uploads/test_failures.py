@@ -123,7 +123,7 @@ def test_a_superseded_upload_does_not_complete_the_newer_one(
     half = header(job, new) + new[:10]
 
     def overtake() -> None:
-        world.uploads.forget(job)
+        world.uploads.delete_output(job)
         send(world, job, half, length=len(half) + 10)
 
     pieces = iter([header(job, old), old[:10], overtake, old[10:]])

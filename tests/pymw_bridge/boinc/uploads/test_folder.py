@@ -15,7 +15,7 @@ from tests.pymw_bridge.boinc.uploads.helpers import OK, header, partial_files, s
 
 @pytest.mark.parametrize("name", ["../x", "a/b", "", ".", "x" * 300, "\x00"])
 def test_no_file_name_can_escape_the_upload_folder(world: SqliteProject, name: str) -> None:
-    assert not world.uploads.holds(name, 0, md5(b""))
+    assert not world.uploads.has_output(name, 0, md5(b""))
     with pytest.raises(ValueError, match="name"):
         output_path(world.folder, name)
 
@@ -24,11 +24,11 @@ def test_holds_requires_a_complete_file_with_matching_size_and_md5(
     world: SqliteProject, job: str
 ) -> None:
     send(world, job, header(job, OUTPUT) + OUTPUT[:5], length=None)
-    assert not world.uploads.holds(job, len(OUTPUT), md5(OUTPUT))
+    assert not world.uploads.has_output(job, len(OUTPUT), md5(OUTPUT))
     world.upload(job)
-    assert world.uploads.holds(job, len(OUTPUT), md5(OUTPUT))
-    assert not world.uploads.holds(job, len(OUTPUT), md5(b"another"))
-    assert not world.uploads.holds(job, len(OUTPUT) + 1, md5(OUTPUT))
+    assert world.uploads.has_output(job, len(OUTPUT), md5(OUTPUT))
+    assert not world.uploads.has_output(job, len(OUTPUT), md5(b"another"))
+    assert not world.uploads.has_output(job, len(OUTPUT) + 1, md5(OUTPUT))
 
 
 def test_discarding_an_output_also_removes_partial_uploads(world: SqliteProject, job: str) -> None:

@@ -32,7 +32,7 @@ from tests.pymw_bridge.boinc.uploads.helpers import (
 def test_an_uploaded_output_is_stored(world: SqliteProject, job: str) -> None:
     assert world.upload(job).status is OK
     assert stored(world, job) == OUTPUT
-    assert world.uploads.holds(job, len(OUTPUT), md5(OUTPUT))
+    assert world.uploads.has_output(job, len(OUTPUT), md5(OUTPUT))
 
 
 @pytest.mark.parametrize("size", [0, 1, 8191, 8192, 8193, 1_000_000])

@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.tournament.results.ratings import simulation
-from tournament.results.ratings.bradley_terry import PRIOR, Fit, Strength, chances
+from tournament.results.ratings.bradley_terry import PRIOR, Fit, Strength, match_expectation
 from tournament.results.ratings.rank_ranges import bands, matches_to_decide, ranges
 from tournament.results.ratings.scale import fit_to_scale
 
@@ -41,7 +41,7 @@ def test_the_fit_reproduces_each_teams_score_for_any_results(sums):
     surprise = {key: -mean / PRIOR**2 for key, (mean, _) in fit.strengths.items()}
     for (one, other), (wins, draws, losses) in sums.items():
         apart = fit.strengths[one].mean - fit.strengths[other].mean
-        more = wins + draws / 2 - (wins + draws + losses) * chances(apart, fit.drawing)[0]
+        more = wins + draws / 2 - (wins + draws + losses) * match_expectation(apart, fit.drawing)[0]
         surprise[one], surprise[other] = surprise[one] + more, surprise[other] - more
     assert all(abs(left) < 0.05 for left in surprise.values())
     scaled = fit_to_scale(sums, range(4), [6], {})

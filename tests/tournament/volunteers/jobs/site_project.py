@@ -70,10 +70,10 @@ class DrivenMaster:
         self._checker = Validator()
         if name == "official":
             interface = official_interface(workers=1, nice=0, checker=self._checker)
-            self._poll = interface._inner[0].look
+            self._poll = interface._inner[0].poll_now
         else:
             interface = volunteer_interface(name, workers=1, checker=self._checker)
-            self._poll = interface.look
+            self._poll = interface.poll_now
         self._pymw = Master(interface, remember=0)
         self.dispatcher = Dispatcher(
             pymw=self._pymw,

@@ -40,7 +40,7 @@ def loaded(tmp_path_factory, job):
         site.add_workunits(WORKUNITS)
         site.serve()
         with Generator(site, hosts, job.output, wanted=WANTED) as clients:
-            closed = clients.closed(side_by_side=2, visits=2 * HOSTS)
+            closed = clients.closed(concurrency=2, visits=2 * HOSTS)
             opened = clients.open(rate=20.0, seconds=0.4)  # fewer visits than hosts
         yield site, closed, opened
 

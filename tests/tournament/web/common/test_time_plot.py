@@ -52,7 +52,7 @@ def test_each_agents_statistics_are_formatted_as_text():
     assert (first.startup, first.share, first.median) == ("1 s", "0.2%", "1 s")
     assert (second.largest, second.median) == ("2 ms", "2 ms")
     assert plot.used == "0.1%"
-    assert "agent 0: 2 s in total, slowest 1.5 s" in plot.words
+    assert "agent 0: 2 s in total, slowest 1.5 s" in plot.summary
 
 
 def test_higher_limits_and_slower_moves_are_drawn_higher():

@@ -139,12 +139,12 @@ def record_context(
     }
 
 
-def outcome_context(seasons: list[Participation]) -> dict[str, Any]:
+def outcome_context(participations: list[Participation]) -> dict[str, Any]:
     """Return the template context for the team's latest tournament and its forfeits in it.
 
     `participations` lists the team's tournament results, newest first. This takes one query.
     """
-    latest = seasons[0] if seasons else None
+    latest = participations[0] if participations else None
     return {"latest": latest, "lost": forfeits.in_tournament(latest) if latest else None}
 
 

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from pacman_engine.agent_api import hooks
+from pacman_engine.agent_api import agent_adapter
 from pacman_engine.agent_api.capture_agent import CaptureAgent
-from pacman_engine.agent_api.from_core import full_state, observed_state
+from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.agent_api.spelling import Spelling
 from pacman_engine.observation import observe
 from pacman_engine.rules import MODERN
@@ -66,7 +66,7 @@ def core() -> State:
 def test_agent_methods_are_called_in_the_naming_style_of_the_factory(
     factory: str, called: list[str]
 ) -> None:
-    first, _ = hooks.make_team(team(**{factory: make_recording_team}), 0, 2, True)
+    first, _ = agent_adapter.make_team(team(**{factory: make_recording_team}), 0, 2, True)
     first.start(full_state(core()))
     assert first.act(observed_state(observe(core(), 0, (0,) * 4))) == "Stop"
     first.final(full_state(core()))
@@ -80,19 +80,19 @@ def test_indices_side_and_options_reach_the_factory() -> None:
         seen.extend([arguments, options])
         return [RecordingAgent(1), RecordingAgent(3)]
 
-    hooks.make_team(team(createTeam=createTeam), 1, 3, False, {"depth": "4"})
+    agent_adapter.make_team(team(createTeam=createTeam), 1, 3, False, {"depth": "4"})
     assert seen == [(1, 3, False), {"depth": "4"}]
 
 
 def test_a_module_without_a_factory_is_rejected() -> None:
-    with pytest.raises(hooks.NoTeam, match="neither createTeam nor create_team"):
-        hooks.make_team(team(), 0, 2, True)
+    with pytest.raises(agent_adapter.NoTeam, match="neither createTeam nor create_team"):
+        agent_adapter.make_team(team(), 0, 2, True)
 
 
 @pytest.mark.parametrize("made", [None, [], [None, None], [RecordingAgent], 7])
 def test_a_factory_must_return_two_agents(made: Any) -> None:
-    with pytest.raises(hooks.NoTeam, match="must return a list of two agents"):
-        hooks.make_team(team(createTeam=lambda *_: made), 0, 2, True)
+    with pytest.raises(agent_adapter.NoTeam, match="must return a list of two agents"):
+        agent_adapter.make_team(team(createTeam=lambda *_: made), 0, 2, True)
 
 
 def test_a_locally_defined_factory_determines_the_naming_style() -> None:
@@ -103,12 +103,12 @@ def test_a_locally_defined_factory_determines_the_naming_style() -> None:
 
     create_team.__module__ = "someTeam"
     vars(module)["create_team"] = create_team
-    assert hooks.team_naming_style(module) is Spelling.SNAKE
+    assert agent_adapter.team_naming_style(module) is Spelling.SNAKE
 
 
 def test_an_agent_only_needs_a_get_action_method() -> None:
     agent = SimpleNamespace(getAction=lambda state: "Stop")
-    hooked = hooks.HookedAgent(agent, Spelling.CAMEL)
+    hooked = agent_adapter.AgentAdapter(agent, Spelling.CAMEL)
     hooked.start(full_state(core()))
     assert hooked.act(full_state(core())) == "Stop"
     hooked.final(full_state(core()))
@@ -116,7 +116,7 @@ def test_an_agent_only_needs_a_get_action_method() -> None:
 
 def test_the_default_observation_function_returns_the_observation() -> None:
     state = observed_state(observe(core(), 0, (3, 3, 3, 3)))
-    assert hooks.HookedAgent(RecordingAgent(0), Spelling.CAMEL).observe(state) is state
+    assert agent_adapter.AgentAdapter(RecordingAgent(0), Spelling.CAMEL).observe(state) is state
 
 
 def test_a_custom_observation_function_cannot_see_hidden_agents() -> None:
@@ -128,12 +128,12 @@ def test_a_custom_observation_function_cannot_see_hidden_agents() -> None:
 
     agent = Curious(0)
     state = observed_state(observe(core(), 0, (3, 3, 3, 3)))
-    assert hooks.HookedAgent(agent, Spelling.CAMEL).act(state) == "Stop"
+    assert agent_adapter.AgentAdapter(agent, Spelling.CAMEL).act(state) == "Stop"
     assert agent.calls == ["observed", "chooseAction"]
     assert agent.getCurrentObservation().getAgentDistances() == state.getAgentDistances()
 
 
 def test_a_full_state_is_observed_with_fresh_noise() -> None:
-    seen = hooks.HookedAgent(RecordingAgent(0), Spelling.CAMEL).observe(full_state(core()))
+    seen = agent_adapter.AgentAdapter(RecordingAgent(0), Spelling.CAMEL).observe(full_state(core()))
     assert seen.getAgentPosition(1) is None
     assert len(seen.getAgentDistances()) == 4

@@ -21,7 +21,7 @@ class NoTeam(Exception):
     """
 
 
-class HookedAgent:
+class AgentAdapter:
     """Adapter for a student's agent. Call `start` once, `act` for each move and `final`
     at the end.
     """
@@ -80,7 +80,7 @@ class HookedAgent:
 
 def make_team(
     module: Any, first: int, second: int, is_red: bool, options: Mapping[str, Any] | None = None
-) -> list[HookedAgent]:
+) -> list[AgentAdapter]:
     """Call the team module's `createTeam` or `create_team` and return the two wrapped agents.
 
     `options` are passed as keyword arguments. Raises `NoTeam` if the function is missing or does
@@ -93,7 +93,7 @@ def make_team(
     agents = list(made) if isinstance(made, (list, tuple)) else []
     if len(agents) != 2 or any(agent is None for agent in agents):
         raise NoTeam(f"{name} must return a list of two agents, but it returned {made!r:.200}")
-    return [HookedAgent(agent, spelling) for agent in agents]
+    return [AgentAdapter(agent, spelling) for agent in agents]
 
 
 def team_naming_style(module: Any) -> Spelling:
