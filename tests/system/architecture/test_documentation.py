@@ -32,7 +32,7 @@ def test_every_internal_link_has_a_target(page: Path) -> None:
 
 
 def test_every_stored_format_is_documented() -> None:
-    manual = "".join(page.read_text("utf-8") for page in PAGES)
+    table = (ROOT / "docs" / "formats.md").read_text("utf-8")
     sources = [
         p
         for top in ("pacman_engine", "pymw_bridge", "tournament")
@@ -41,4 +41,4 @@ def test_every_stored_format_is_documented() -> None:
     written = re.compile(r"""FORMAT\w*(?:: Final)? = "([^"]+)"|"format":"([^"/]+/\d+)\"""")
     found = {a or b for path in sources for a, b in written.findall(path.read_text("utf-8"))}
     assert len(found) >= 10
-    assert {name for name in found if f"`{name}`" not in manual} == set()
+    assert {name for name in found if f"`{name}`" not in table} == set()

@@ -42,7 +42,18 @@ PAGES = {
         "upgrading",
     ),
     Reader.VOLUNTEER: ("volunteers",),
-    Reader.DEVELOPER: ("pymw", "pymw-migration", "benchmarks", "sandbox", "developers"),
+    Reader.DEVELOPER: (
+        "architecture",
+        "developers",
+        "testing",
+        "releasing",
+        "formats",
+        "internals",
+        "sandbox",
+        "benchmarks",
+        "pymw",
+        "pymw-migration",
+    ),
 }
 """The names of each audience's pages, in reading order."""
 NAMES = tuple(name for names in PAGES.values() for name in names)
