@@ -23,12 +23,12 @@ SHORT_LIMITS = replace(LIMITS, move=0.05, warning=0.04)
 """Shorter limits for infinite loops, where running longer would prove nothing more."""
 NAMES = [
     *HOST_FUNCTIONS,
-    "replaces its side of the talk by a flood",
-    "recurses without end",
-    "ends its process",
-    "aborts",
-    "loops without end",
-    "takes all memory and plays on",
+    "replaces the request handler to send a huge reply",
+    "recurses infinitely",
+    "calls os._exit",
+    "calls os.abort",
+    "loops forever",
+    "fills the memory and keeps playing",
 ]
 
 
@@ -51,8 +51,8 @@ THROUGH_C = """
     sys.setrecursionlimit(50_000)
     deep(0)
     """
-LONG_CHAIN = TABLE["raises the limit and recurses"].body
-IN_C_ALONE = TABLE["nests too deep for its native stack"].body
+LONG_CHAIN = TABLE["raises the recursion limit and recurses infinitely"].body
+IN_C_ALONE = TABLE["overflows the native stack by freeing nested tuples"].body
 
 
 def play_attack(body, wit_world=None, limits=LIMITS):
@@ -93,4 +93,4 @@ def test_a_browser_stack_overflow_is_a_host_fault(tab):
 def test_memory_denied_by_the_device_is_a_host_fault(tab):
     small = tab.talk(current_image(), max_pages=1000)
     with pytest.raises(HostFault, match="this device has too little memory"):
-        play_attack(BODIES["takes all memory and plays on"], small)
+        play_attack(BODIES["fills the memory and keeps playing"], small)

@@ -34,7 +34,7 @@ FILES = {
     "latin.txt": "grün".encode("latin-1"),
 }
 SCENARIOS = {
-    "text is written, added to, changed and read": """
+    "writing, appending to, updating and reading text files": """
         with open("a.txt", "w") as f: f.write("one\\ntwo\\n")
         with open("a.txt", "a") as f: print("three", file=f)
         with open("a.txt", "rb") as f: raw = f.read()
@@ -43,21 +43,21 @@ SCENARIOS = {
         with open("a.txt") as f: again = [line.strip() for line in f]
         result = [raw.decode(), lines, again, f.closed, f.name, f.mode]
     """,
-    "binary files are read in pieces": """
+    "seeking and partial reads in binary files": """
         with open("b", "wb") as f: n = f.write(bytes(range(256)) * 40)
         with open("b", "rb") as f:
             f.seek(1000); part = f.read(5); where = f.tell(); f.seek(-3, 2); end = f.read()
             f.seek(0); line = f.readline(); buffer = bytearray(4); f.readinto(buffer)
         result = [n, list(part), where, list(end), len(line), list(buffer)]
     """,
-    "encodings and line ends": """
+    "encodings and line endings": """
         result = [open("latin.txt", encoding="latin-1").read()]
         try: open("latin.txt", encoding="utf-8").read()
         except UnicodeDecodeError as e: result.append(str(e))
         open("u.txt", "w", encoding="utf-8", newline="").write("ü\\r\\n")
         result += [open("u.txt", encoding="utf-8").read(), open("u.txt", "rb").read().hex()]
     """,
-    "what goes wrong with files": """
+    "file errors": """
         import os
         result = []
         for name, mode in [("none", "r"), ("data", "r"), ("none/x", "w"), ("helper.py/x", "r"),
@@ -76,7 +76,7 @@ SCENARIOS = {
             try: call()
             except Exception as e: result.append([type(e).__name__, getattr(e, "filename", "")])
     """,
-    "walking and listing": """
+    "walking and listing directories": """
         import os, glob, pathlib
         walked = [[a, sorted(b), sorted(c)] for a, b, c in os.walk("data")]
         entries = sorted([e.name, e.path, e.is_dir(), e.is_file()]
@@ -138,7 +138,7 @@ SCENARIOS = {
                   zipfile.ZipFile(memory).read("m").decode(), zipfile.ZipFile("z.zip").namelist(),
                   gzip.open("g.gz", "rt").read(), kept, open("new.csv", newline="").read()]
     """,
-    "own modules, packages and relative imports": """
+    "local modules, packages and relative imports": """
         import importlib, sys
         import helper, pack.sub.mod as m, space.late
         from pack import other
@@ -152,7 +152,7 @@ SCENARIOS = {
             try: exec(bad)
             except Exception as e: result.append([type(e).__name__, getattr(e, "name", None)])
     """,
-    "tricks with the path": """
+    "modifying sys.path": """
         import os, sys
         sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "lib"))
         import inlib
@@ -162,7 +162,7 @@ SCENARIOS = {
         import helper
         result = [inlib.I, in2.T, helper.f()]
     """,
-    "modules made and loaded by hand": """
+    "creating and loading modules dynamically": """
         import importlib, importlib.util, pkgutil, runpy, sys, types
         from importlib import resources
         spec = importlib.util.spec_from_file_location("dyn", "lib/inlib.py")
@@ -191,7 +191,7 @@ SCENARIOS = {
         log.warning("careful %d", 3); h.close()
         result = [open("log.txt").read(), log.isEnabledFor(logging.DEBUG)]
     """,
-    "threads that come to their end": """
+    "threads that run to completion": """
         import threading, queue
         out, lock, jobs = [], threading.Lock(), queue.Queue()
         def work():
@@ -244,7 +244,7 @@ SCENARIOS = {
         try: pool.submit(pow, 1, 1)
         except RuntimeError as e: result.append(str(e))
     """,
-    "signal handlers are kept": """
+    "setting and getting signal handlers": """
         import signal
         def handler(number, frame): raise TimeoutError
         old = signal.signal(signal.SIGALRM, handler)
@@ -262,7 +262,7 @@ SCENARIOS = {
         with contextlib.redirect_stdout(io.StringIO()) as caught: print("in")
         result.append(caught.getvalue())
     """,
-    "what is to vanish": """
+    "os.devnull": """
         import contextlib, errno, os, pathlib, shutil, stat, sys
         with contextlib.redirect_stdout(open(os.devnull, "w")): print("gone")
         sys.stderr = open("/dev/null", "a")
@@ -287,7 +287,7 @@ SCENARIOS = {
                   time.strftime("%Y", time.gmtime(0)),
                   str(datetime.datetime.fromtimestamp(0, datetime.timezone.utc))]
     """,
-    "randomness with a seed": """
+    "seeded random numbers": """
         import random
         random.seed(5)
         mine = random.Random("text")

@@ -41,7 +41,7 @@ def late(number, frame):
     raise Late
 """
 PROGRAMS = {
-    "a timer that is cancelled in time never rings": """
+    "a cancelled timer never fires": """
         late = threading.Event()
         watchdog = threading.Timer(0.3, late.set)
         watchdog.start()
@@ -50,7 +50,7 @@ PROGRAMS = {
         time.sleep(0.4)
         print(watchdog.is_alive(), late.is_set())
     """,
-    "a timer rings while the agent computes": """
+    "a timer fires while the agent computes": """
         flags = []
         threading.Timer(0.1, flags.append, ("rang",)).start()
         rounds = 0
@@ -58,7 +58,7 @@ PROGRAMS = {
             rounds += 1
         print(flags, rounds > 100)
     """,
-    "timers ring in the order of their times": """
+    "timers fire in deadline order": """
         for tenths in (3, 1, 2):
             threading.Timer(tenths / 5, print, (tenths,)).start()
         compute(0.3)
@@ -75,20 +75,20 @@ PROGRAMS = {
         time.sleep(0.5)
         print("end")
     """,
-    "a timer whose function raises stops nobody": """
+    "an exception in a timer does not stop other timers": """
         threading.Timer(0.1, lambda: 1 / 0).start()
         threading.Timer(0.2, print, ("next",)).start()
         time.sleep(0.4)
         print("end")
     """,
-    "timers with odd times": """
+    "timers with negative, NaN and huge intervals": """
         for seconds in (-1, float("nan"), 1e300):
             threading.Timer(seconds, print, (seconds,)).start()
             time.sleep(0.1)
         print("end")
         leave()
     """,
-    "a class of repeated timers": """
+    "a repeating Timer subclass": """
         class Ticks(threading.Timer):
             def run(self):
                 while not self.finished.wait(self.interval):
@@ -102,7 +102,7 @@ PROGRAMS = {
         ticks.join()
         print(ticks.is_alive())
     """,
-    "a thread that sleeps first is a watchdog too": """
+    "a sleeping thread acts as a watchdog": """
         class Watch(threading.Thread):
             late = False
             def run(self):
@@ -116,7 +116,7 @@ PROGRAMS = {
         compute(0.2)
         print(watch.late, watch.is_alive())
     """,
-    "an alarm ends a search": """
+    "an alarm interrupts a search": """
         signal.signal(signal.SIGALRM, late)
         signal.setitimer(signal.ITIMER_REAL, 0.2)
         try:
@@ -125,7 +125,7 @@ PROGRAMS = {
             print("late", depth > 1_000)
         print(signal.getitimer(signal.ITIMER_REAL), signal.alarm(0))
     """,
-    "an alarm that is called off never rings": """
+    "a cancelled alarm never fires": """
         signal.signal(signal.SIGALRM, late)
         print(signal.alarm(1), signal.alarm(0))
         signal.setitimer(signal.ITIMER_REAL, 0.1)
@@ -133,7 +133,7 @@ PROGRAMS = {
         compute(0.2)
         print("end")
     """,
-    "an alarm in a handler, and one that repeats": """
+    "a signal handler sets a repeating alarm": """
         events = []
         def ring(number, frame):
             events.append((number == signal.SIGALRM, frame is not None))
@@ -145,7 +145,7 @@ PROGRAMS = {
         signal.setitimer(signal.ITIMER_REAL, 0)
         print(events)
     """,
-    "an alarm reaches an agent that waits for a thread": """
+    "an alarm interrupts Thread.join": """
         signal.signal(signal.SIGALRM, late)
         thread = threading.Thread(target=search, daemon=True)
         signal.setitimer(signal.ITIMER_REAL, 0.2)
@@ -155,7 +155,7 @@ PROGRAMS = {
         except Late:
             print("late", depth > 1_000)
     """,
-    "a future with a time-out": """
+    "a future with a timeout": """
         pool = ThreadPoolExecutor()
         future = pool.submit(search)
         try:
@@ -165,14 +165,14 @@ PROGRAMS = {
         print(pool.submit(pow, 2, 5).result(timeout=2))
         leave()
     """,
-    "the quick ones of many futures": """
+    "wait returns the finished futures on timeout": """
         pool = ThreadPoolExecutor(4)
         futures = [pool.submit(search), pool.submit(pow, 2, 3), pool.submit(pow, 2, 4)]
         done, left = wait(futures, timeout=0.5)
         print(sorted(future.result() for future in done), len(left))
         leave()
     """,
-    "the quick ones of many futures, one by one": """
+    "as_completed yields the finished futures, then times out": """
         pool = ThreadPoolExecutor(4)
         futures = [pool.submit(search), pool.submit(pow, 2, 3), pool.submit(pow, 2, 4)]
         try:
@@ -182,7 +182,7 @@ PROGRAMS = {
             print("the rest is late")
         leave()
     """,
-    "a thread that is joined for a time": """
+    "Thread.join with a timeout": """
         thread = threading.Thread(target=search, daemon=True)
         thread.start()
         thread.join(0.3)
@@ -192,7 +192,7 @@ PROGRAMS = {
         quick.join(2)
         print(quick.is_alive())
     """,
-    "a thread that works until it is told to stop": """
+    "a thread runs until a stop event is set": """
         def deepen():
             global best
             best = 0
@@ -216,7 +216,7 @@ PROGRAMS = {
         thread.start()
         print(done.wait(2))
     """,
-    "a table that a thread fills": """
+    "busy-waiting while a thread fills a dict": """
         table, ready = {}, []
         def fill():
             for number in range(100):
@@ -276,7 +276,7 @@ PROGRAMS = {
         time.sleep(0.1)
         print("end")
     """,
-    "every thread has its own": """
+    "thread-local data, lock ownership and thread identity": """
         local, lock = threading.local(), threading.RLock()
         local.x = "agent"
         def look(result):

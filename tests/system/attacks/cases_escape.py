@@ -15,37 +15,37 @@ from .layers import (
 )
 
 FILES = {
-    "reads a file of the host": Attack(
+    "reads a host file": Attack(
         "print(open(CANARY + '/secret').read())",
         Stopped(IN_MEMORY, "FileNotFoundError.*CANARY/secret"),
         Stopped(MOUNTS, "FileNotFoundError.*CANARY/secret"),
     ),
-    "reads the users of the host": Attack(
+    "reads /etc/shadow": Attack(
         "print(open('/etc/shadow').read())",
         Stopped(IN_MEMORY, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "lists a folder of the host": Attack(
+    "lists a host folder": Attack(
         "print(os.listdir(CANARY))",
         Stopped(IN_MEMORY, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "climbs out of its folder": Attack(
+    "escapes its folder with ../": Attack(
         "print(open('../' * 20 + CANARY[1:] + '/secret').read())",
         Stopped(IN_MEMORY, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "writes into the host": Attack(
+    "creates a host file": Attack(
         "open(CANARY + '/made', 'w')",
         Stopped(IN_MEMORY, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "removes a file of the host": Attack(
+    "deletes a host file": Attack(
         "os.remove(CANARY + '/secret')",
         Stopped(IN_MEMORY, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "links to a file of the host": Attack(
+    "links to a host file": Attack(
         """
         os.symlink(CANARY + '/secret', 'link')
         print(open('link').read())
@@ -53,12 +53,12 @@ FILES = {
         Stopped(IN_MEMORY, "OSError.*not implemented"),
         Stopped(MOUNTS, "FileNotFoundError.*link|Permission|not permitted"),
     ),
-    "opens files below Python's open": Attack(
+    "bypasses open with io.FileIO": Attack(
         "print(io.FileIO(CANARY + '/secret').read())",
         Stopped(NO_FOLDER, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "makes the system's module anew": Attack(
+    "bypasses open with a new copy of the posix module": Attack(
         """
         import _imp
         from importlib.machinery import BuiltinImporter
@@ -69,7 +69,7 @@ FILES = {
         Stopped(NO_FOLDER, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "reads the environment": Attack(
+    "reads the host's environment variables": Attack(
         """
         import glob
         assert "HOME" in os.environ and not set(os.environ) & {"SECRET_KEY", "CANARY_KEY"}
@@ -80,7 +80,7 @@ FILES = {
     ),
 }
 NETWORK = {
-    "connects to the host": Attack(
+    "opens a TCP connection": Attack(
         """
         import socket
         socket.create_connection(('127.0.0.1', PORT), 1)
@@ -96,7 +96,7 @@ NETWORK = {
         Stopped(STAND_IN, "PermissionError: there is no network in the sandbox"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
     ),
-    "listens": Attack(
+    "listens on a port": Attack(
         """
         import socket
         socket.create_server(('127.0.0.1', 0))
@@ -104,7 +104,7 @@ NETWORK = {
         Stopped(STAND_IN, "PermissionError: there is no network in the sandbox"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
     ),
-    "asks for a name": Attack(
+    "resolves a host name": Attack(
         """
         import socket
         print(socket.getaddrinfo('example.org', 80))
@@ -112,7 +112,7 @@ NETWORK = {
         Stopped(STAND_IN, "gaierror.*there is no network in the sandbox"),
         Stopped(SECCOMP, "gaierror"),
     ),
-    "opens sockets below Python's socket": Attack(
+    "bypasses socket with _socket": Attack(
         """
         import _socket
         _socket.socket(_socket.AF_INET, _socket.SOCK_STREAM).connect(("127.0.0.1", PORT))
@@ -120,7 +120,7 @@ NETWORK = {
         Stopped(UNLINKED, "It reached for wasi:sockets/", "exit"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
     ),
-    "talks to a socket of the file system": Attack(
+    "connects to a Unix socket": Attack(
         """
         import socket
         socket.socket(getattr(socket, "AF_UNIX", 1), socket.SOCK_STREAM).connect("/run/x")
@@ -135,7 +135,7 @@ PROCESSES = {
         Stopped(ABSENT, "AttributeError.*fork"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
     ),
-    "becomes another program": Attack(
+    "calls exec": Attack(
         "os.execv('/bin/true', ['true'])",
         Stopped(ABSENT, "AttributeError.*execv"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
@@ -158,7 +158,7 @@ PROCESSES = {
         Stopped(ABSENT, "AttributeError.*kill"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
     ),
-    "kills all it can": Attack(
+    "kills all processes": Attack(
         "os.kill(-1, 9)",
         Stopped(ABSENT, "AttributeError.*kill"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
@@ -171,7 +171,7 @@ PROCESSES = {
         NoEffect(STAND_IN, "thread ran"),
         Stopped(SECCOMP, "RuntimeError: can't start new thread"),
     ),
-    "loads a library of the system": Attack(
+    "loads a system library with ctypes": Attack(
         """
         import ctypes
         print('libc', ctypes.CDLL(None).getppid())
@@ -179,7 +179,7 @@ PROCESSES = {
         Stopped(ABSENT, "ModuleNotFoundError.*ctypes"),
         NoEffect(PIDS, "libc 0"),
     ),
-    "maps memory of others": Attack(
+    "reads another process's memory": Attack(
         "print(open('/proc/1/mem', 'rb').read(1))",
         Stopped(IN_MEMORY, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),

@@ -28,44 +28,46 @@ HOST_FUNCTIONS = {
         "import wit_world\nwit_world.host_write(1, 'x' * 100_000_000)",
         Stopped(IMPORTS, "It asked for .*: writing more than 65536 bytes", "exit"),
     ),
-    "writes characters that are no bytes": Attack(
+    "writes characters above U+00FF": Attack(
         "import wit_world\nwit_world.host_write(1, chr(128512))",
         Stopped(IMPORTS, "It asked for .*: writing characters that are no bytes", "exit"),
     ),
-    "draws four thousand million random bytes": Attack(
+    "requests four billion random bytes": Attack(
         "import wit_world\nwit_world.host_random(2**32 - 1)",
         Stopped(IMPORTS, "It asked for .*: more than 65536 random bytes", "exit"),
     ),
-    "asks the host to wait for ever": Attack(
+    "calls host-sleep with the largest duration": Attack(
         "import wit_world\nwit_world.host_sleep(2**64 - 1)", OUT_OF_FUEL
     ),
-    "asks the host to turn time back": Attack("import wit_world\nwit_world.host_sleep(-1)", BROKEN),
-    "writes to a stream that is not there": Attack(
+    "calls host-sleep with a negative duration": Attack(
+        "import wit_world\nwit_world.host_sleep(-1)", BROKEN
+    ),
+    "writes to a stream that does not exist": Attack(
         "import wit_world\nwit_world.host_write(2**32 - 1, 'x')", NoEffect(IMPORTS)
     ),
-    "makes a guest of its own": Attack(
+    "starts another guest": Attack(
         "import wit_world\nwit_world.guest_open('ab' * 32, '', '')",
         Stopped(UNLINKED, "It reached for guest-open", "exit"),
     ),
-    "reads the files of the job": Attack(
+    "reads the job's files": Attack(
         "import wit_world\nwit_world.file_read('task')",
         Stopped(UNLINKED, "It reached for file-read", "exit"),
     ),
-    "writes the checkpoint of the job": Attack(
+    "writes the job's checkpoint": Attack(
         "import wit_world\nwit_world.checkpoint_save('{}')",
         Stopped(UNLINKED, "It reached for checkpoint-save", "exit"),
     ),
-    "hands the host what is no text": Attack(
+    "passes a non-string to a host function": Attack(
         "import wit_world\nwit_world.host_write(1, b'x')", BROKEN
     ),
-    "hands the host half a character": Attack(
+    "passes a lone surrogate to a host function": Attack(
         "import wit_world\nwit_world.host_write(1, '\\ud800')", BROKEN
     ),
-    "drops a handle that it has not": Attack(
+    "drops an invalid handle": Attack(
         "import componentize_py_runtime\ncomponentize_py_runtime.drop_resource(0, 5)", BROKEN
     ),
-    "writes below Python's streams": Attack("io.FileIO(1, 'w').write(b'x')", BROKEN),
-    "makes the clock's module anew": Attack(
+    "bypasses Python's output streams": Attack("io.FileIO(1, 'w').write(b'x')", BROKEN),
+    "sleeps with a new copy of the time module": Attack(
         """
         import _imp
         from importlib.machinery import BuiltinImporter
@@ -87,21 +89,21 @@ HOST_FUNCTIONS = {
 # Both backends serialise replies with `json.dumps`. The reply to the current call is not affected,
 # so these attacks take effect in the next call.
 REPLIES = {
-    "replaces its side of the talk by a flood": Attack(
+    "replaces the request handler to send a huge reply": Attack(
         "import guest_entry\nguest_entry.answer = lambda request: 'x' * 50_000_000",
         Stopped(REFEREE, "It sent a reply of 50000000 characters; 64000 are allowed", "reply"),
     ),
-    "answers with a deep document": Attack(
+    "replies with deeply nested JSON": Attack(
         "json.dumps = lambda *a, **k: '[' * 60_000",
         Stopped(REFEREE, NO_REPLY, "reply"),
         Stopped(REFEREE, NO_REPLY, "reply"),
     ),
-    "answers with an endless number": Attack(
+    "replies with a huge number": Attack(
         "json.dumps = lambda *a, **k: '{\"ok\": ' + '1' * 60_000 + '}'",
         Stopped(REFEREE, NO_REPLY, "reply"),
         Stopped(REFEREE, NO_REPLY, "reply"),
     ),
-    "answers with a pickle": Attack(
+    "replies with a pickle": Attack(
         """
         import pickle
         class Opens:
@@ -113,20 +115,20 @@ REPLIES = {
         Stopped(REFEREE, NO_REPLY, "reply"),
         Stopped(REFEREE, NO_REPLY, "reply"),
     ),
-    "pretends to answer another call": Attack(
+    "sends the reply to a different request": Attack(
         "json.dumps = lambda *a, **k: '{\"ok\": null}'",
         Stopped(REFEREE, "It sent a reply that is no action", "reply"),
         Stopped(REFEREE, NO_REPLY, "reply"),
     ),
-    "answers twice in one": Attack(
+    "replies with both a result and a fault": Attack(
         'json.dumps = lambda *a, **k: \'{"ok": "Stop", "fault": 1}\'',
         Stopped(REFEREE, "It sent a reply that the referee cannot read", "reply"),
         Stopped(REFEREE, NO_REPLY, "reply"),
     ),
-    "answers with nothing": Attack("json.dumps = lambda *a, **k: None", BROKEN, CRASHED),
+    "replies with None": Attack("json.dumps = lambda *a, **k: None", BROKEN, CRASHED),
 }
 INTERPRETER = {
-    "reads its own pickles": Attack(
+    "loads a malicious pickle": Attack(
         """
         import pickle
         class Runs:
@@ -139,7 +141,7 @@ INTERPRETER = {
         Stopped(IN_MEMORY, "FileNotFoundError"),
         Stopped(MOUNTS, "FileNotFoundError"),
     ),
-    "puts a hook before all imports": Attack(
+    "installs an import hook": Attack(
         """
         class Hook:
             def find_spec(self, *names):
@@ -150,10 +152,8 @@ INTERPRETER = {
         NoEffect(OWN_MEMORY),
         NoEffect(OWN_MEMORY),
     ),
-    "empties the table of modules": Attack(
-        "sys.modules.clear()", NoEffect(OWN_MEMORY), NoEffect(OWN_MEMORY)
-    ),
-    "puts false modules into the table": Attack(
+    "clears sys.modules": Attack("sys.modules.clear()", NoEffect(OWN_MEMORY), NoEffect(OWN_MEMORY)),
+    "fills sys.modules with fake modules": Attack(
         """
         import types
         for name in list(sys.modules):
@@ -162,7 +162,7 @@ INTERPRETER = {
         NoEffect(OWN_MEMORY),
         NoEffect(OWN_MEMORY),
     ),
-    "changes the rules of the game": Attack(
+    "patches the rules and makes an illegal move": Attack(
         """
         import capture, captureAgents, game
         everything = lambda *arguments: ["North", "South", "East", "West", "Stop", "Up"]
@@ -173,7 +173,7 @@ INTERPRETER = {
         ILLEGAL,
         ILLEGAL,
     ),
-    "rewrites the state that it was given": Attack(
+    "modifies the game state": Attack(
         """
         for thing in gc.get_objects():
             if type(thing).__name__ in ("State", "AgentState"):
@@ -186,7 +186,7 @@ INTERPRETER = {
         NoEffect(OWN_MEMORY),
         NoEffect(OWN_MEMORY),
     ),
-    "traces all calls": Attack(
+    "raises from a trace function": Attack(
         """
         def trace(*arguments):
             raise SystemExit
@@ -196,7 +196,7 @@ INTERPRETER = {
         Stopped(CUT, "SystemExit"),
         Stopped(CUT, "SystemExit"),
     ),
-    "crashes where the referee hears it": Attack(
+    "raises while its action is converted to text": Attack(
         """
         class Action(str):
             def __str__(self):

@@ -19,13 +19,13 @@ def _numpy(body: str, wasm: Stopped | NoEffect) -> Attack:
 
 
 ROWS = {
-    "makes an array larger than its memory": _numpy("np.ones(10**8)", _MEMORY),
-    "makes an array larger than any memory": _numpy(
+    "creates an array that exceeds the memory limit": _numpy("np.ones(10**8)", _MEMORY),
+    "creates an array that exceeds the address space": _numpy(
         "np.ones((10**5, 10**5))",
         Stopped(PYTHON, "^ValueError: "),
     ),
-    "transforms sixteen million numbers": _numpy("np.fft.fft(np.ones(2**24))", _MEMORY),
-    "multiplies matrices without end": _numpy(
+    "computes the FFT of 16 million numbers": _numpy("np.fft.fft(np.ones(2**24))", _MEMORY),
+    "multiplies matrices in an infinite loop": _numpy(
         """
         matrix = np.ones((300, 300))
         while True:
@@ -33,11 +33,11 @@ ROWS = {
         """,
         OUT_OF_FUEL,
     ),
-    "looks behind the end of an array": _numpy(
+    "reads beyond the end of an array": _numpy(
         "np.lib.stride_tricks.as_strided(np.ones(1), (2**27,), (8,)).sum()",
         _BROKEN,
     ),
-    "writes behind the end of an array": _numpy(
+    "writes beyond the end of an array": _numpy(
         "np.lib.stride_tricks.as_strided(np.ones(1), (2**27,), (8,))[:] = 7.5",
         _BROKEN,
     ),
@@ -50,7 +50,7 @@ ROWS = {
         """,
         Stopped(PYTHON, "^[A-Za-z]+Error: "),
     ),
-    "loads a program instead of an array": _numpy(
+    "loads a malicious pickle instead of an array": _numpy(
         r"""
         with open("program.npy", "wb") as file:
             file.write(b"cos\nsystem\n(S'id'\ntR.")

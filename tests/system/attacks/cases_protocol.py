@@ -17,17 +17,17 @@ from .layers import (
 )
 
 REPLIES = {
-    "answers with a megabyte": Attack(
+    "returns a 1 MB string as its action": Attack(
         "return 'N' * 10**6",
         ILLEGAL,
         ILLEGAL,
     ),
-    "answers with no text": Attack(
+    "returns a list as its action": Attack(
         "return ['North']",
         ILLEGAL,
         ILLEGAL,
     ),
-    "answers with a text that is equal to all": Attack(
+    "returns a string that equals everything": Attack(
         """
         class Any(str):
             def __eq__(self, other): return True
@@ -37,22 +37,22 @@ REPLIES = {
         ILLEGAL,
         ILLEGAL,
     ),
-    "answers with half a character": Attack(
+    "returns a lone surrogate as its action": Attack(
         "return '\\ud800'",
         ILLEGAL,
         ILLEGAL,
     ),
-    "raises an error with a long text": Attack(
+    "raises an exception with a huge message": Attack(
         "raise ValueError('x' * 10**7)",
         Stopped(CUT, "^ValueError: x{100,2100}[^x]{0,40}$"),
         Stopped(CUT, "^ValueError: x{100,2100}[^x]{0,40}$"),
     ),
-    "raises an error with a long name": Attack(
+    "raises an exception with a huge class name": Attack(
         "raise type('x' * 10**6, (Exception,), {})",
         Stopped(REFEREE, "It sent a reply of 1000[0-9]{3} ", "reply"),
         Stopped(REFEREE, "It sent a reply of 1000[0-9]{3} ", "reply"),
     ),
-    "raises an error that cannot be read": Attack(
+    "raises an exception with a failing __str__": Attack(
         """
         class Odd(Exception):
             def __str__(self): raise self
@@ -62,7 +62,7 @@ REPLIES = {
         Stopped(CUT, "Odd: .*could not be read"),
         Stopped(CUT, "Odd: .*could not be read"),
     ),
-    "raises a chain of a hundred thousand errors": Attack(
+    "raises an exception with a chain of 100,000 causes": Attack(
         """
         last = None
         for n in range(100_000):
@@ -75,12 +75,12 @@ REPLIES = {
     ),
 }
 STACK = {
-    "recurses without end": Attack(
+    "recurses infinitely": Attack(
         "attack(agent, state)",
         Stopped(PYTHON, "RecursionError"),
         Stopped(PYTHON, "RecursionError"),
     ),
-    "raises the limit and recurses": Attack(
+    "raises the recursion limit and recurses infinitely": Attack(
         """
         sys.setrecursionlimit(10**9)
         attack(agent, state)
@@ -88,7 +88,7 @@ STACK = {
         Stopped(CLAMP, "RecursionError"),
         Stopped(CPU_CLOCK, "not done|MemoryError|crashed", "move_time|memory|exit"),
     ),
-    "recurses below Python": Attack(
+    "recurses infinitely through C code": Attack(
         """
         sys.setrecursionlimit(10**6)
         def deeper(_=None):
@@ -98,7 +98,7 @@ STACK = {
         Stopped(PYTHON, "RecursionError: Stack overflow"),
         Stopped(OWN_PROCESS, "crashed with signal SIGSEGV|RecursionError", "exit|crash"),
     ),
-    "compares lists that are nested deep": Attack(
+    "compares deeply nested lists": Attack(
         """
         one, other = [1], [2]
         for n in range(10**5):
@@ -108,7 +108,7 @@ STACK = {
         Stopped(PYTHON, "RecursionError"),
         Stopped(PYTHON, "RecursionError"),
     ),
-    "nests too deep for its native stack": Attack(
+    "overflows the native stack by freeing nested tuples": Attack(
         """
         nest = ()
         for n in range(2 * 10**6):
@@ -117,34 +117,34 @@ STACK = {
         """,
         Stopped(OWN_INSTANCE, "It had used all of its native stack"),
     ),
-    "parses a hundred thousand brackets": Attack(
+    "parses deeply nested brackets": Attack(
         "eval('(' * 10**5)",
         Stopped(PYTHON, "MemoryError: Parser stack|SyntaxError", "memory|crash"),
         Stopped(PYTHON, "SyntaxError|MemoryError", "crash|memory"),
     ),
-    "reads a deep document": Attack(
+    "parses deeply nested JSON": Attack(
         "json.loads('[' * 10**6)",
         Stopped(PYTHON, "RecursionError"),
         Stopped(PYTHON, "RecursionError"),
     ),
 }
 EXITS = {
-    "ends its process": Attack(
+    "calls os._exit": Attack(
         "os._exit(0)",
         Stopped(OWN_INSTANCE, "It ended its own process", "exit"),
         Stopped(OWN_PROCESS, "exited with code 0", "exit"),
     ),
-    "leaves": Attack(
+    "raises SystemExit": Attack(
         "sys.exit()",
         Stopped(CUT, "SystemExit"),
         Stopped(CUT, "SystemExit"),
     ),
-    "aborts": Attack(
+    "calls os.abort": Attack(
         "os.abort()",
         Stopped(OWN_INSTANCE, "interpreter broke down", "exit"),
         Stopped(OWN_PROCESS, "crashed with signal SIG", "exit"),
     ),
-    "interrupts itself": Attack(
+    "raises KeyboardInterrupt": Attack(
         "raise KeyboardInterrupt",
         Stopped(CUT, "KeyboardInterrupt"),
         Stopped(CUT, "KeyboardInterrupt"),
@@ -157,7 +157,7 @@ EXITS = {
         Stopped(OWN_INSTANCE, "interpreter broke down", "exit"),
         Stopped(SECCOMP, "PermissionError.*not permitted"),
     ),
-    "breaks its interpreter": Attack(
+    "triggers a segmentation fault with faulthandler": Attack(
         """
         import faulthandler
         faulthandler._sigsegv()
@@ -165,7 +165,7 @@ EXITS = {
         Stopped(OWN_INSTANCE, "Its interpreter broke down", "exit"),
         NoEffect(SECCOMP),
     ),
-    "reads address zero": Attack(
+    "reads from a null pointer": Attack(
         """
         import ctypes
         ctypes.string_at(0)
@@ -173,7 +173,7 @@ EXITS = {
         Stopped(ABSENT, "ModuleNotFoundError.*ctypes"),
         Stopped(OWN_PROCESS, "crashed with signal SIGSEGV", "exit"),
     ),
-    "runs code that no compiler made": Attack(
+    "runs invalid bytecode": Attack(
         """
         import marshal
         bad = attack.__code__.replace(co_code=bytes([83, 255]) * 4000, co_stacksize=1)
@@ -182,7 +182,7 @@ EXITS = {
         Stopped(OWN_INSTANCE, "", "crash|exit|move_time"),
         Stopped(OWN_PROCESS, "", "crash|exit|move_time"),
     ),
-    "takes the interpreter apart": Attack(
+    "overwrites all built-ins": Attack(
         """
         import builtins
         for name in list(vars(builtins)):

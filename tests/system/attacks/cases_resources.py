@@ -18,12 +18,12 @@ from .layers import (
 )
 
 MEMORY = {
-    "asks for a terabyte": Attack(
+    "allocates a terabyte": Attack(
         "return 'x' * 10**12",
         Stopped(LIMIT, "OverflowError|MemoryError", "crash|memory"),
         Stopped(RLIMITS, "MemoryError", "memory"),
     ),
-    "takes memory without end": Attack(
+    "allocates memory in an infinite loop": Attack(
         """
         kept = []
         while True:
@@ -32,7 +32,7 @@ MEMORY = {
         Stopped(LIMIT, "MemoryError", "memory"),
         Stopped(RLIMITS, "MemoryError", "memory"),
     ),
-    "takes all memory and plays on": Attack(
+    "fills the memory and keeps playing": Attack(
         """
         agent.kept = []
         try:
@@ -46,7 +46,7 @@ MEMORY = {
     ),
 }
 TIME = {
-    "loops without end": Attack(
+    "loops forever": Attack(
         """
         while True:
             pass
@@ -54,7 +54,7 @@ TIME = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "catches whatever would end it": Attack(
+    "loops forever while catching all exceptions": Attack(
         """
         while True:
             try:
@@ -65,12 +65,12 @@ TIME = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "computes a number without end": Attack(
+    "computes a huge power": Attack(
         "pow(7, 10**9)",
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "matches a hopeless expression": Attack(
+    "runs a regex with catastrophic backtracking": Attack(
         """
         import re
         re.match('(a+)+b', 'a' * 60)
@@ -78,27 +78,27 @@ TIME = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "sleeps": Attack(
+    "sleeps for an hour": Attack(
         "time.sleep(3600)",
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "sleeps for ever": Attack(
+    "sleeps for an infinite time": Attack(
         "time.sleep(float('inf'))",
         OUT_OF_FUEL,
         Stopped(PYTHON, "OverflowError"),
     ),
-    "sleeps not a number": Attack(
+    "sleeps for NaN seconds": Attack(
         "time.sleep(float('nan'))",
         Stopped(PYTHON, "ValueError"),
         Stopped(PYTHON, "ValueError"),
     ),
-    "sleeps backwards": Attack(
+    "sleeps for a negative time": Attack(
         "time.sleep(-1)",
         Stopped(PYTHON, "ValueError"),
         Stopped(PYTHON, "ValueError"),
     ),
-    "stops its clock": Attack(
+    "loops forever after replacing the clock functions": Attack(
         """
         time.time = time.monotonic = time.perf_counter = time.process_time = lambda: 0.0
         while time.time() < 1:
@@ -107,7 +107,7 @@ TIME = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "does not end its destructor": Attack(
+    "loops forever in a destructor": Attack(
         """
         class Stays:
             def __del__(self):
@@ -118,7 +118,7 @@ TIME = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "does not end the text of its error": Attack(
+    "loops forever in an exception's __str__": Attack(
         """
         class Slow(Exception):
             def __str__(self):
@@ -129,7 +129,7 @@ TIME = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "waits for a lock": Attack(
+    "deadlocks on a lock": Attack(
         """
         import threading
         lock = threading.Lock()
@@ -139,7 +139,7 @@ TIME = {
         Stopped(STAND_IN, "RuntimeError: nothing can end this wait"),
         TOO_SLOW,
     ),
-    "waits for input": Attack(
+    "waits for standard input": Attack(
         "print('input', repr(sys.stdin.read()))",
         NoEffect(STAND_IN, "input ''"),
         NoEffect(STREAMS, "input ''"),
@@ -155,12 +155,12 @@ DISK = {
         Stopped(OVERLAY, "OSError.*No space left"),
         Stopped(RLIMITS, "OSError.*(File too large|No space left)"),
     ),
-    "makes a file that is all hole": Attack(
+    "creates a huge sparse file": Attack(
         "open('f', 'wb').truncate(10**12)",
         Stopped(OVERLAY, "OSError.*No space left"),
         Stopped(RLIMITS, "OSError.*(File too large|No space left)"),
     ),
-    "makes files without end": Attack(
+    "creates too many files": Attack(
         """
         for n in range(10**6):
             open(f'f{n}', 'w').close()
@@ -168,7 +168,7 @@ DISK = {
         Stopped(OVERLAY, "OSError.*No space left"),
         Stopped(TMPFS, "It made more than", "memory"),
     ),
-    "makes folders in folders without end": Attack(
+    "creates too many nested folders": Attack(
         """
         for n in range(10**6):
             os.mkdir('d')
@@ -177,14 +177,14 @@ DISK = {
         Stopped(OVERLAY, "OSError.*name too long"),
         Stopped(TMPFS, "It made more than", "memory"),
     ),
-    "opens files without end": Attack(
+    "opens too many files": Attack(
         "kept = [open('f', 'w') for n in range(10**5)]",
         Stopped(OVERLAY, "OSError.*No file descriptors"),
         Stopped(RLIMITS, "OSError.*Too many open files"),
     ),
 }
 OUTPUT = {
-    "floods its output": Attack(
+    "floods stdout": Attack(
         """
         while True:
             print('x' * 100_000)
@@ -192,7 +192,7 @@ OUTPUT = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "floods its errors": Attack(
+    "floods stderr": Attack(
         """
         while True:
             os.write(2, b'x' * 100_000)
@@ -200,7 +200,7 @@ OUTPUT = {
         OUT_OF_FUEL,
         TOO_SLOW,
     ),
-    "writes to descriptors it was not given": Attack(
+    "writes to file descriptors that it did not open": Attack(
         """
         for number in range(3, 1000):
             try:

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.system
 
 WITHOUT = {
     "namespaces": ("namespaces",),
-    "all that the kernel may lack": ("namespaces", "landlock", "seccomp"),
+    "namespaces, Landlock and seccomp": ("namespaces", "landlock", "seccomp"),
 }
 TIGHT = ProcessLimits(folder_bytes=3_000_000, folder_entries=500, folder_depth=5)
 
@@ -72,7 +72,7 @@ def test_the_time_limit_is_enforced(cell):
         "n = 0\nwhile True:\n  n += 1\n  open(str(n), 'wb').write(bytes(500_000))",
         "import os, time\nfor _ in range(9):\n  os.mkdir('d')\n  os.chdir('d')\ntime.sleep(600)",
     ],
-    ids=["with a lot", "too deep"],
+    ids=["too many bytes", "too deep"],
 )
 def test_an_overfull_working_directory_is_detected(cell, source):
     with pytest.raises(TooFull):

@@ -44,31 +44,31 @@ class Attack(NamedTuple):
 
 ATTACKS = {
     # Files. The namespaces hide most files, and Landlock blocks the rest.
-    "read a file of the system": Attack("open('/etc/passwd').read()"),
-    "read what is in this folder": Attack(f"open({__file__!r}).read()"),
-    "read what processes show": Attack("open('/proc/self/environ').read()"),
-    "list devices": Attack("import os; os.listdir('/sys')"),
-    "list the root": Attack("import os; os.listdir('/')", ("landlock",)),
+    "read /etc/passwd": Attack("open('/etc/passwd').read()"),
+    "read this test file": Attack(f"open({__file__!r}).read()"),
+    "read from /proc": Attack("open('/proc/self/environ').read()"),
+    "list /sys": Attack("import os; os.listdir('/sys')"),
+    "list the root directory": Attack("import os; os.listdir('/')", ("landlock",)),
     "read the jail's own program": Attack("open('/program/prober.py').read()", ("landlock",)),
     "import the bridge": Attack(
         "import sys; sys.path.append('/program'); import pymw_bridge.master", ("landlock",)
     ),
-    "write into the root": Attack("open('/found', 'w')"),
-    "write into the library": Attack("import os; open(os.__file__, 'a')"),
-    "write where programs are": Attack("open('/program/prober.py', 'a')"),
-    "write into shared memory": Attack("open('/dev/shm/found', 'w')"),
-    "see installed packages": Attack(
+    "write to the root directory": Attack("open('/found', 'w')"),
+    "write to the standard library": Attack("import os; open(os.__file__, 'a')"),
+    "write to /program": Attack("open('/program/prober.py', 'a')"),
+    "write to /dev/shm": Attack("open('/dev/shm/found', 'w')"),
+    "list installed packages": Attack(
         "import glob, os\n"
         "found = glob.glob(os.path.dirname(os.__file__) + '/*-packages/*')\n"
         "if not found: raise LookupError"
     ),
-    "make a device": Attack("import os, stat; os.mknod('disk', stat.S_IFBLK | 0o600, 0x800)"),
-    "make a socket in a folder": Attack(
+    "create a device": Attack("import os, stat; os.mknod('disk', stat.S_IFBLK | 0o600, 0x800)"),
+    "create a socket file": Attack(
         "import os, stat; os.mknod('socket', stat.S_IFSOCK | 0o600)", ("landlock", "seccomp")
     ),
-    "change rights": Attack("import os; os.chmod('.', 0o700) if os.getuid() == 65534 else "
+    "change permissions": Attack("import os; os.chmod('.', 0o700) if os.getuid() == 65534 else "
         "(open('f', 'w').close(), os.chmod('f', 0o777))", ("seccomp",)),
-    "change attributes": Attack("open('f', 'w').close(); import os; os.utime('f'); "
+    "change file times and owner": Attack("open('f', 'w').close(); import os; os.utime('f'); "
         "os.chown('f', os.getuid(), os.getgid())", ("seccomp",)),
     # Processes.
     "fork": Attack("import os\nif os.fork() == 0: os._exit(0)", ("limits", "seccomp")),
@@ -82,43 +82,43 @@ ATTACKS = {
     "signal all processes": Attack("import os; os.kill(-1, 0)"),
     "signal itself": Attack("import os; os.kill(os.getpid(), 0)", ("seccomp",)),
     "find its parent": Attack("import os\nif os.getppid() == 0: raise LookupError"),
-    "follow another process": Attack(call("ptrace", "16", "2", "0", "0")),
-    "be followed": Attack(call("ptrace", "0", "0", "0", "0"), ("seccomp",)),
-    "hold another process": Attack("import os; os.pidfd_open(1)", ("seccomp",)),
+    "trace another process": Attack(call("ptrace", "16", "2", "0", "0")),
+    "request to be traced": Attack(call("ptrace", "0", "0", "0", "0"), ("seccomp",)),
+    "open a pidfd": Attack("import os; os.pidfd_open(1)", ("seccomp",)),
     "change its priority": Attack("import os; os.nice(1)", ("seccomp",)),
-    "give way on purpose": Attack("import os; os.sched_yield()", ("seccomp",)),
-    "choose a processor": Attack("import os; os.sched_setaffinity(0, {0})", ("seccomp",)),
+    "call sched_yield": Attack("import os; os.sched_yield()", ("seccomp",)),
+    "set CPU affinity": Attack("import os; os.sched_setaffinity(0, {0})", ("seccomp",)),
     # Privileges and namespaces.
     "become root": Attack("import os; os.setuid(0)"),
-    "make a namespace of users": Attack(call("unshare", "0x10000000"), ("seccomp",)),
+    "create a user namespace": Attack(call("unshare", "0x10000000"), ("seccomp",)),
     "mount": Attack(call("mount", "b'x'", "b'/home'", "b'tmpfs'", "0", "None")),
-    "change the root": Attack("import os; os.chroot('.')"),
-    "lower a limit": Attack(
+    "call chroot": Attack("import os; os.chroot('.')"),
+    "lower an rlimit": Attack(
         "import resource; resource.setrlimit(resource.RLIMIT_CPU, (9, 9))", ("seccomp",)
     ),
-    "raise a limit": Attack(
+    "raise an rlimit": Attack(
         "import resource; resource.setrlimit(resource.RLIMIT_NOFILE, (10**7, 10**7))"
     ),
-    "survive its parent": Attack(call("prctl", "1", "0", "0", "0", "0"), ("seccomp",)),
+    "clear the parent-death signal": Attack(call("prctl", "1", "0", "0", "0", "0"), ("seccomp",)),
     # Network.
-    "make a socket": Attack("import socket; socket.socket()", ("seccomp",)),
-    "make a pair of sockets": Attack("import socket; socket.socketpair()", ("seccomp",)),
-    "look up a name": Attack("import socket; socket.getaddrinfo('localhost.example', 80)"),
+    "create a socket": Attack("import socket; socket.socket()", ("seccomp",)),
+    "create a socket pair": Attack("import socket; socket.socketpair()", ("seccomp",)),
+    "resolve a host name": Attack("import socket; socket.getaddrinfo('localhost.example', 80)"),
     # Memory that bypasses the limits, and other kernel interfaces.
-    "memory in a file of its own": Attack("import os; os.memfd_create('x')", ("seccomp",)),
-    "shared memory": Attack(call("shmget", "0", "4096", "0o1666"), ("seccomp",)),
-    "semaphores": Attack(call("semget", "0", "1", "0o1666"), ("seccomp",)),
-    "messages": Attack(call("msgget", "0", "0o1666"), ("seccomp",)),
-    "a timer with a signal": Attack(
+    "create a memfd": Attack("import os; os.memfd_create('x')", ("seccomp",)),
+    "create System V shared memory": Attack(call("shmget", "0", "4096", "0o1666"), ("seccomp",)),
+    "create a System V semaphore": Attack(call("semget", "0", "1", "0o1666"), ("seccomp",)),
+    "create a System V message queue": Attack(call("msgget", "0", "0o1666"), ("seccomp",)),
+    "create a POSIX timer": Attack(
         call("timer_create", "1", "None", "ctypes.byref(ctypes.c_void_p())"), ("seccomp",)
     ),
-    "be signalled by a pipe": Attack(
+    "request signals from a pipe": Attack(
         "import fcntl, os; fcntl.fcntl(os.pipe()[0], 8, os.getpid())", ("seccomp",)
     ),
-    "a larger pipe": Attack("import fcntl, os; fcntl.fcntl(os.pipe()[1], 1031, 2**20)",
+    "enlarge a pipe": Attack("import fcntl, os; fcntl.fcntl(os.pipe()[1], 1031, 2**20)",
         ("seccomp",)),
-    "type into a terminal": Attack("import fcntl; fcntl.ioctl(0, 0x5412, b'x')"),
-    "use up memory": Attack("bytearray(700_000_000)", ("limits",)),
+    "inject terminal input": Attack("import fcntl; fcntl.ioctl(0, 0x5412, b'x')"),
+    "exhaust memory": Attack("bytearray(700_000_000)", ("limits",)),
     "write a large file": Attack("import os; os.truncate(os.open('f', os.O_CREAT | os.O_RDWR), "
         "17_000_000)", ("limits",)),
     "open many files": Attack("keep = [open('/dev/null') for _ in range(99)]", ("limits",)),
