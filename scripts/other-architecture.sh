@@ -8,7 +8,7 @@ set -eu
 cd "$(dirname "$0")/.."
 python=.venv/bin/python
 folder=${1:-$(mktemp -d)}
-names='["until 0.02 s are over", "a set of objects", "floats and mathematics", "memory", "learner"]'
+names='["until 0.005 s are over", "a set of objects", "floats and mathematics", "memory", "learner"]'
 
 { command -v debootstrap && command -v qemu-aarch64-static; } > /dev/null ||
     apt-get install -y -q qemu-user-static debootstrap

@@ -147,7 +147,7 @@ def light_isolation(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
-def _nothing_remembered() -> None:
+def _empty_cache() -> None:
     """Clear the cache, because rows created by different tests can have the same primary keys."""
     cache.clear()
 

@@ -147,7 +147,7 @@ def play():
 
 
 @pytest.fixture
-def living():
+def process_exists():
     """Return a function that checks if a process ID exists and is not a zombie."""
 
     def is_living(pid):
@@ -162,7 +162,7 @@ def living():
 
 
 @pytest.fixture
-def crowd():
+def busy_core():
     """Keep one CPU core busy, and yield a function that pins a process ID to that core."""
     core = {min(os.sched_getaffinity(0))}
     # Each process gets its own session, like the team, because Linux shares CPU time between

@@ -168,7 +168,7 @@ def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> 
 
 
 @pytest.fixture
-def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page]:
+def fresh_page(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page]:
     """Yield a page in a fresh browser context, where console errors do not fail the test.
 
     Also use this fixture for changes that cannot be undone in a shared tab, such as a fake clock or

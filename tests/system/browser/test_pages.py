@@ -197,8 +197,8 @@ def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
         expect(estimate.locator("[data-jobs]")).to_have_text(str(worst.jobs))
 
 
-def test_the_countdown_ignores_the_visitors_clock(stranger: Page):
-    page = stranger
+def test_the_countdown_ignores_the_visitors_clock(fresh_page: Page):
+    page = fresh_page
     page.clock.install(time=0)
     visit(page, "/leaderboard/")
     page.clock.pause_at(3600)
@@ -211,8 +211,8 @@ def test_the_countdown_ignores_the_visitors_clock(stranger: Page):
         page.clock.fast_forward("01:00:00")
 
 
-def test_the_countdown_omits_a_unit_that_is_zero(stranger: Page):
-    page = stranger
+def test_the_countdown_omits_a_unit_that_is_zero(fresh_page: Page):
+    page = fresh_page
     page.clock.install(time=0)
     visit(page, "/leaderboard/")
     page.clock.pause_at(3600)

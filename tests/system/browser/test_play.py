@@ -172,8 +172,8 @@ def test_a_dropped_folder_plays_and_downloads_unchanged(open_page: OpenPage, tmp
         assert {name: archive.read(name) for name in archive.namelist()} == files
 
 
-def test_browser_problems_show_a_message_and_lose_no_code(stranger: Page):
-    page, image = stranger, "**/images/*.wasm"
+def test_browser_problems_show_a_message_and_lose_no_code(fresh_page: Page):
+    page, image = fresh_page, "**/images/*.wasm"
     page.add_init_script("indexedDB.open = () => { throw new DOMException('forbidden'); }")
     page.context.route(image, lambda route: route.abort())
     write(visit(page), CRASHES)

@@ -19,16 +19,16 @@ from tests.timeouts import LONG_TIMEOUT
 
 
 @pytest.mark.system
-def test_waiting_for_a_cpu_is_not_charged_to_the_agent(play, crowd):
+def test_waiting_for_a_cpu_is_not_charged_to_the_agent(play, busy_core):
     team = play.ready(attacker(WORK))
-    crowd(team.cell.process.number)
+    busy_core(team.cell.process.number)
     assert_cpu_wait_is_not_charged(team)
 
 
 @pytest.mark.system
-def test_waiting_for_a_cpu_is_charged_if_patient_is_false(play, crowd):
+def test_waiting_for_a_cpu_is_charged_if_patient_is_false(play, busy_core):
     team = play.ready(attacker(WORK), patient=False)
-    crowd(team.cell.process.number)
+    busy_core(team.cell.process.number)
     with pytest.raises(TeamFault) as caught:
         team.act(0, observation(), 0.5)
     assert caught.value.kind is FaultKind.MOVE_TIME
@@ -79,9 +79,9 @@ def test_the_reading_is_exact_for_a_sleeping_process(watched):
 
 
 @pytest.mark.system
-def test_a_timeout_is_declared_only_after_waiting_is_accounted_for(play, crowd):
+def test_a_timeout_is_declared_only_after_waiting_is_accounted_for(play, busy_core):
     team = play.ready(attacker("while True: pass"))
-    crowd(team.cell.process.number)
+    busy_core(team.cell.process.number)
     with pytest.raises(TeamFault) as caught:
         team.act(0, observation(), 0.3)
     assert caught.value.seconds > 0.295  # the process may wait again before it is paused

@@ -51,8 +51,8 @@ def make_master(project):
 
 
 @pytest.fixture
-def crowd():
-    """Provide `crowd(master, *hosts)`, which runs fake BOINC hosts in a background thread.
+def running_hosts():
+    """Provide `running_hosts(master, *hosts)`, which runs fake BOINC hosts in a background thread.
 
     The hosts stop when the test or the `with` block ends.
     """

@@ -26,9 +26,9 @@ def results_of(project, key):
     return project.store.results_of([number]).get(number, [])
 
 
-def test_a_task_is_computed_by_a_host(project, make_master, crowd):
+def test_a_task_is_computed_by_a_host(project, make_master, running_hosts):
     master = make_master()
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     task = master.submit(jobs.identity, 7)
     assert task.result(timeout=LONG_TIMEOUT) == 7
     status = master.status()["interface"]
@@ -36,16 +36,16 @@ def test_a_task_is_computed_by_a_host(project, make_master, crowd):
 
 
 @pytest.mark.slow
-def test_many_tasks_are_submitted_in_bulk(project, make_master, crowd):
+def test_many_tasks_are_submitted_in_bulk(project, make_master, running_hosts):
     """A thousand workunits are created in one transaction, and shared files are stored once."""
     master = make_master()
     tasks = [master.submit(jobs.identity, number % 10) for number in range(1000)]
-    crowd(master, *(project.host(f"owner {n}", ncpus=16) for n in range(4)))
+    running_hosts(master, *(project.host(f"owner {n}", ncpus=16) for n in range(4)))
     assert [task.result(timeout=300) for task in tasks] == [n % 10 for n in range(1000)]
     assert len(list(project.project.files.glob("image_*"))) == 1
 
 
-def test_terms_are_requested_for_many_tasks_at_a_time(project, make_master, crowd):
+def test_terms_are_requested_for_many_tasks_at_a_time(project, make_master, running_hosts):
     asked, all_there = [], threading.Event()
 
     def terms(tasks):
@@ -57,7 +57,7 @@ def test_terms_are_requested_for_many_tasks_at_a_time(project, make_master, crow
     tasks = [master.submit_task(jobs.identity, (n,), key=f"k{n}") for n in range(50)]
     wait_until(lambda: master.status()["interface"]["tasks_in_flight"] == 50)
     all_there.set()
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     for task in tasks:
         task.result(timeout=LONG_TIMEOUT)
     assert sum(asked) == 2 * 50  # requested again once the files are staged
@@ -65,9 +65,9 @@ def test_terms_are_requested_for_many_tasks_at_a_time(project, make_master, crow
     assert workunit_of(project, "k7").label == "no. 7"
 
 
-def test_an_exception_fails_only_its_own_task(project, make_master, crowd):
+def test_an_exception_fails_only_its_own_task(project, make_master, running_hosts):
     master = make_master()
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     good, bad = master.submit(jobs.identity, 1), master.submit(jobs.print_then_fail)
     with pytest.raises(TaskError, match="it broke here") as caught:
         bad.result(timeout=LONG_TIMEOUT)
@@ -77,9 +77,11 @@ def test_an_exception_fails_only_its_own_task(project, make_master, crowd):
     assert good.result(timeout=LONG_TIMEOUT) == 1
 
 
-def test_a_task_that_fails_on_every_host_reports_the_last_error(project, make_master, crowd):
+def test_a_task_that_fails_on_every_host_reports_the_last_error(
+    project, make_master, running_hosts
+):
     master = make_master()
-    crowd(master, *(project.host(f"owner {n}", fails=1.0) for n in range(6)))
+    running_hosts(master, *(project.host(f"owner {n}", fails=1.0) for n in range(6)))
     task = master.submit(jobs.null)
     with pytest.raises(WorkunitFailed, match=r"too many hosts failed.*status 11") as caught:
         task.result(timeout=LONG_TIMEOUT)
@@ -87,34 +89,34 @@ def test_a_task_that_fails_on_every_host_reports_the_last_error(project, make_ma
     assert caught.value.task is task
 
 
-def test_a_task_that_takes_too_long_everywhere_is_a_timeout(project, make_master, crowd):
+def test_a_task_that_takes_too_long_everywhere_is_a_timeout(project, make_master, running_hosts):
     master = make_master()
-    crowd(master, *(project.host(f"owner {n}", fails=1.0, status=197) for n in range(6)))
+    running_hosts(master, *(project.host(f"owner {n}", fails=1.0, status=197) for n in range(6)))
     task = master.submit_task(jobs.null, timeout=5, key="k")
     with pytest.raises(TaskTimeout):
         task.result(timeout=LONG_TIMEOUT)
     assert workunit_of(project, "k").seconds_bound == 5
 
 
-def test_occasional_host_failures_only_delay_tasks(project, make_master, crowd):
+def test_occasional_host_failures_only_delay_tasks(project, make_master, running_hosts):
     master = make_master()
-    crowd(master, project.host("ann", fails=0.3), project.host("bob", aborts=0.3, seed=1))
-    crowd(master, project.host("eve"), project.host("joe"))
+    running_hosts(master, project.host("ann", fails=0.3), project.host("bob", aborts=0.3, seed=1))
+    running_hosts(master, project.host("eve"), project.host("joe"))
     tasks = [master.submit(jobs.identity, number) for number in range(40)]
     assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(40))
 
 
-def test_a_retry_is_a_new_workunit(project, make_master, crowd, tmp_path):
+def test_a_retry_is_a_new_workunit(project, make_master, running_hosts, tmp_path):
     master = make_master()
     (tmp_path / "attempts").mkdir()
     task = master.submit_task(jobs.fail_until, (str(tmp_path / "attempts"), 2), retries=2, key="k")
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     assert task.result(timeout=LONG_TIMEOUT) == 2
     assert task.attempts == 3
     assert workunit_of(project, "k").id == 3
 
 
-def test_progress_reported_by_a_host_reaches_the_task(make_project, make_master, crowd):
+def test_progress_reported_by_a_host_reaches_the_task(make_project, make_master, running_hosts):
     clock = Clock()
     project = make_project(clock=clock)
     master = make_master(project, clock=clock)
@@ -132,15 +134,15 @@ def test_progress_reported_by_a_host_reaches_the_task(make_project, make_master,
     assert seen == sorted(seen)
     assert seen[-1] < 1
     host.slow = 0
-    crowd(master, host)
+    running_hosts(master, host)
     task.result(timeout=LONG_TIMEOUT)
     assert task.times.started == sent
 
 
-def test_a_cancelled_task_stops_on_its_host(project, make_master, crowd):
+def test_a_cancelled_task_stops_on_its_host(project, make_master, running_hosts):
     master = make_master()
     host = project.host("ann", slow=10**6)
-    crowd(master, host)
+    running_hosts(master, host)
     task = master.submit_task(jobs.null, key="k")
     wait_until(lambda: host.jobs)
     assert task.cancel()
@@ -148,12 +150,12 @@ def test_a_cancelled_task_stops_on_its_host(project, make_master, crowd):
     assert workunit_of(project, "k").error_mask == ErrorMask.CANCELLED
 
 
-def test_a_task_that_was_cancelled_may_be_submitted_again(project, make_master, crowd):
+def test_a_task_that_was_cancelled_may_be_submitted_again(project, make_master, running_hosts):
     master = make_master()
     for _ in range(3):
         assert master.submit_task(jobs.null, key="k").cancel()
     again = master.submit_task(jobs.identity, (5,), key="k")
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     assert again.result(timeout=LONG_TIMEOUT) == 5
 
 
@@ -173,17 +175,17 @@ def test_aborting_a_workunit_externally_fails_its_task(project, make_master):
         task.result(timeout=LONG_TIMEOUT)
 
 
-def test_private_files_reach_the_host(project, make_master, crowd, tmp_path):
+def test_private_files_reach_the_host(project, make_master, running_hosts, tmp_path):
     path = tmp_path / "secret.txt"
     path.write_text("a secret")
     master = make_master(terms=lambda tasks: [Terms(private=True)] * len(tasks))
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     task = master.submit_task(jobs.read_files, ("secret.txt",), data_files=[path])
     assert task.result(timeout=LONG_TIMEOUT) == ["a secret"]
     assert {file.name[:2] for file in project.project.files.iterdir()} == {"p_", "im"}
 
 
-def test_a_missing_data_file_fails_only_its_own_task(project, make_master, crowd, tmp_path):
+def test_a_missing_data_file_fails_only_its_own_task(project, make_master, running_hosts, tmp_path):
     path = tmp_path / "data"
     path.write_text("x")
     gate = threading.Event()
@@ -193,7 +195,7 @@ def test_a_missing_data_file_fails_only_its_own_task(project, make_master, crowd
         return [Terms()] * len(tasks)
 
     master = make_master(terms=terms)
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     bad = master.submit_task(jobs.null, data_files=[path])
     good = master.submit(jobs.identity, 1)
     path.unlink()
@@ -203,7 +205,7 @@ def test_a_missing_data_file_fails_only_its_own_task(project, make_master, crowd
         bad.result(timeout=LONG_TIMEOUT)
 
 
-def test_a_temporary_store_outage_loses_no_tasks(project, make_master, crowd, monkeypatch):
+def test_a_temporary_store_outage_loses_no_tasks(project, make_master, running_hosts, monkeypatch):
     monkeypatch.setattr("pymw_bridge.interfaces.boinc._RETRY_DELAY", 0.01)
     master = make_master()
     store = master._adapter.interface._resources.store
@@ -215,14 +217,14 @@ def test_a_temporary_store_outage_loses_no_tasks(project, make_master, crowd, mo
         return add(workunits)
 
     monkeypatch.setattr(store, "add_workunits", sometimes)
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     tasks = [master.submit(jobs.identity, number) for number in range(5)]
     assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(5))
     assert next(away, None) is None
 
 
 def test_a_failing_submission_does_not_block_other_tasks_from_finishing(
-    project, make_master, crowd, caplog
+    project, make_master, running_hosts, caplog
 ):
     """The `terms` callback raises for the second task, but the first task still finishes."""
 
@@ -236,12 +238,12 @@ def test_a_failing_submission_does_not_block_other_tasks_from_finishing(
     wait_until(lambda: project.store.workunits_by_key(["good"]))
     bad = master.submit_task(jobs.null, key="bad")
     wait_until(lambda: "on which terms?" in caplog.text)
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     assert good.result(timeout=LONG_TIMEOUT) == 1
     assert not bad.done()
 
 
-def test_a_task_can_be_resubmitted_while_it_is_being_cancelled(project, crowd):
+def test_a_task_can_be_resubmitted_while_it_is_being_cancelled(project, running_hosts):
     again = []
 
     class Slow(BoincInterface):
@@ -254,7 +256,7 @@ def test_a_task_can_be_resubmitted_while_it_is_being_cancelled(project, crowd):
         task = master.submit_task(jobs.identity, (5,), key="k")
         wait_until(lambda: project.store.workunits_by_key(["k"]))
         task.cancel()
-        crowd(master, project.host("ann"))
+        running_hosts(master, project.host("ann"))
         assert again[0].result(timeout=LONG_TIMEOUT) == 5
 
 
@@ -280,14 +282,14 @@ def test_close_does_not_wait_for_the_next_poll(project, monkeypatch):
 
 
 @pytest.mark.slow
-def test_unclaimed_output_files_are_deleted(make_project, make_master, crowd):
+def test_unclaimed_output_files_are_deleted(make_project, make_master, running_hosts):
     project = make_project(delete_delay=0.2)
     first = make_master(project)
     first.submit_task(jobs.null, key="k")
     wait_until(lambda: project.store.workunits_by_key(["k"]))
     first.leave()
     master = make_master(project)
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     wait_until(lambda: workunit_of(project, "k").file_delete_state is FileDeleteState.DONE)
     assert not any(path.is_file() for path in project.project.uploads.rglob("*"))
 
@@ -298,11 +300,11 @@ def test_an_idle_master_closes_at_once(project):
     assert all(thread.name != "pymw-boinc" for thread in threading.enumerate())
 
 
-def test_a_result_in_progress_is_not_sent_to_a_second_host(project, make_master, crowd):
+def test_a_result_in_progress_is_not_sent_to_a_second_host(project, make_master, running_hosts):
     """A host that loses replies has its results resent, and no other host receives them."""
     master = make_master()
     tasks = [master.submit_task(jobs.identity, (n,), key=f"k{n}") for n in range(30)]
-    crowd(master, project.host("ann", deaf=0.5), project.host("bob", forgets=0.3, away=0.3))
+    running_hosts(master, project.host("ann", deaf=0.5), project.host("bob", forgets=0.3, away=0.3))
     assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(30))
     for number in range(30):
         (result,) = results_of(project, f"k{number}")
@@ -310,18 +312,22 @@ def test_a_result_in_progress_is_not_sent_to_a_second_host(project, make_master,
 
 
 @pytest.mark.slow
-def test_two_masters_with_the_same_task_key_both_get_the_result(project, make_master, crowd):
+def test_two_masters_with_the_same_task_key_both_get_the_result(
+    project, make_master, running_hosts
+):
     host, one, other = project.host("ann"), make_master(), make_master()
     first = one.submit_task(jobs.identity, (5,), key="k")
     wait_until(lambda: "k" in project.store.workunits_by_key(["k"]))
     second = other.submit_task(jobs.identity, (5,), key="k")
     wait_until(lambda: other.status()["interface"]["tasks_in_flight"])
-    crowd(one, host)
+    running_hosts(one, host)
     assert [task.result(timeout=LONG_TIMEOUT) for task in (first, second)] == [5, 5]
     assert len(host.computed) == 1
 
 
-def test_tasks_are_retried_when_the_servers_disk_is_full(project, make_master, crowd, monkeypatch):
+def test_tasks_are_retried_when_the_servers_disk_is_full(
+    project, make_master, running_hosts, monkeypatch
+):
     monkeypatch.setattr("pymw_bridge.interfaces.boinc._RETRY_DELAY", 0.01)
     stage, failures = project.resources().stage, [OSError(errno.ENOSPC, "No space left on device")]
 
@@ -332,7 +338,7 @@ def test_tasks_are_retried_when_the_servers_disk_is_full(project, make_master, c
 
     master = make_master(resources={"stage": on_a_full_disk})
     tasks = [master.submit(jobs.identity, number) for number in range(3)]
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == [0, 1, 2]
 
 

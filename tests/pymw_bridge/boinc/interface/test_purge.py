@@ -15,7 +15,7 @@ DAY = 86_400.0
 
 
 @pytest.mark.slow
-def test_a_task_whose_workunit_was_purged_is_computed_again(make_project, crowd):
+def test_a_task_whose_workunit_was_purged_is_computed_again(make_project, running_hosts):
     clock = Clock()
     project = make_project(clock=clock, purge_delay=2 * DAY)
     host = project.host("ann")
@@ -27,7 +27,7 @@ def test_a_task_whose_workunit_was_purged_is_computed_again(make_project, crowd)
         return project.store.workunits_by_key(["k"]).get("k")
 
     def compute():
-        with a_master() as master, crowd(master, host):
+        with a_master() as master, running_hosts(master, host):
             assert (
                 master.submit_task(jobs.identity, (5,), key="k").result(timeout=LONG_TIMEOUT) == 5
             )

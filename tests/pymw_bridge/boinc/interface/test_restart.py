@@ -32,9 +32,9 @@ def work_without_a_master(project, host):
     other.leave()
 
 
-def run_once(master, crowd, host):
+def run_once(master, running_hosts, host):
     """Submit one task, wait for its result and stop the master."""
-    with crowd(master, host):
+    with running_hosts(master, host):
         assert master.submit_task(jobs.identity, (5,), key="k").result(timeout=LONG_TIMEOUT) == 5
     master.leave()
 
@@ -50,12 +50,14 @@ def left(project, make_master):
     return task
 
 
-def test_a_new_master_reattaches_to_a_workunit_in_progress(project, left, make_master, crowd):
+def test_a_new_master_reattaches_to_a_workunit_in_progress(
+    project, left, make_master, running_hosts
+):
     before = workunit_of(project, "k")
     assert before.error_mask == ErrorMask.NONE
     master = make_master()
     task = master.submit_task(jobs.identity, (5,), key="k")
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     assert task.result(timeout=LONG_TIMEOUT) == 5
     assert workunit_of(project, "k").id == before.id
 
@@ -67,22 +69,22 @@ def test_a_task_that_finished_between_masters_returns_at_once(project, left, mak
     assert task.result(timeout=LONG_TIMEOUT) == 5
 
 
-def test_a_delivered_result_is_not_computed_again(project, make_master, crowd):
+def test_a_delivered_result_is_not_computed_again(project, make_master, running_hosts):
     """The program may have crashed after receiving the result but before storing it."""
     host = project.host("ann")
     for _ in range(3):
-        run_once(make_master(), crowd, host)
+        run_once(make_master(), running_hosts, host)
     assert len(host.computed) == 1
 
 
 @pytest.mark.slow
 def test_a_task_that_failed_is_computed_again_when_resubmitted(
-    project, make_master, crowd, tmp_path
+    project, make_master, running_hosts, tmp_path
 ):
     (tmp_path / "attempts").mkdir()
     for expected in (0, 1):
         master = make_master()
-        crowd(master, project.host("ann"))
+        running_hosts(master, project.host("ann"))
         task = master.submit_task(jobs.fail_until, (str(tmp_path / "attempts"), 1), key="k")
         if expected:
             assert task.result(timeout=LONG_TIMEOUT) == 1
@@ -92,10 +94,10 @@ def test_a_task_that_failed_is_computed_again_when_resubmitted(
         master.leave()
 
 
-def test_a_result_whose_output_has_gone_is_computed_again(project, make_master, crowd):
+def test_a_result_whose_output_has_gone_is_computed_again(project, make_master, running_hosts):
     host = project.host("ann")
     for _ in range(2):
-        run_once(make_master(), crowd, host)
+        run_once(make_master(), running_hosts, host)
         for path in project.project.uploads.rglob("*_0"):
             path.unlink()
     assert len(host.computed) == 2
@@ -112,12 +114,12 @@ def test_a_task_without_a_key_is_cancelled_when_its_master_exits(project, make_m
     assert not host.jobs
 
 
-def test_journalled_tasks_are_not_computed_again_after_a_restart(project, crowd, tmp_path):
+def test_journalled_tasks_are_not_computed_again_after_a_restart(project, running_hosts, tmp_path):
     """A result counts as delivered only once the master has recorded it in its journal file."""
     host = project.host("ann")
     for _ in range(2):
         interface = BoincInterface(project=project.resources())
-        with Master(interface, journal=tmp_path / "journal") as master, crowd(master, host):
+        with Master(interface, journal=tmp_path / "journal") as master, running_hosts(master, host):
             tasks = [master.submit(jobs.identity, number) for number in range(5)]
             assert [task.result(timeout=LONG_TIMEOUT) for task in tasks] == list(range(5))
     assert len(host.computed) == 5

@@ -50,9 +50,11 @@ def results_of(project, key):
 
 
 @pytest.mark.slow
-def test_the_server_confirms_a_result_that_volunteers_agree_on(open_project, make_master, crowd):
+def test_the_server_confirms_a_result_that_volunteers_agree_on(
+    open_project, make_master, running_hosts
+):
     master = make_master(open_project)
-    crowd(master, open_project.host("ann"), open_project.host("bob"))
+    running_hosts(master, open_project.host("ann"), open_project.host("bob"))
     task = master.submit_task(IDENTITY, (7,), key="k")
     assert task.result(timeout=LONG_TIMEOUT) == 7
     results = results_of(open_project, "k")
@@ -66,7 +68,9 @@ def test_the_server_confirms_a_result_that_volunteers_agree_on(open_project, mak
 
 
 @pytest.mark.slow
-def test_a_wrong_result_is_detected_and_its_host_is_distrusted(open_project, make_master, crowd):
+def test_a_wrong_result_is_detected_and_its_host_is_distrusted(
+    open_project, make_master, running_hosts
+):
     caught = []
 
     def on_distrust(host, reason, workunits):
@@ -74,7 +78,7 @@ def test_a_wrong_result_is_detected_and_its_host_is_distrusted(open_project, mak
 
     master = make_master(open_project, resources={"on_distrust": on_distrust})
     liar = open_project.host("eve", lies=1.0)
-    crowd(master, liar, open_project.host("ann"))
+    running_hosts(master, liar, open_project.host("ann"))
     task = master.submit_task(IDENTITY, (7,), key="k")
     assert task.result(timeout=LONG_TIMEOUT) == 7
     wait_until(lambda: caught)
@@ -91,13 +95,13 @@ def test_the_server_takes_only_results_reserved_for_trusted_hosts(open_project, 
 
 @pytest.mark.slow
 def test_a_task_on_the_server_can_read_data_files_and_print(
-    make_project, make_master, crowd, tmp_path
+    make_project, make_master, running_hosts, tmp_path
 ):
     project = make_project(entries=ENTRIES, believe_all=False, quorum=1, replay_share=1.0)
     path = tmp_path / "data.txt"
     path.write_text("content")
     master = make_master(project)
-    crowd(master, project.host("ann"))
+    running_hosts(master, project.host("ann"))
     reading = master.submit_task(ENTRIES[3], ("data.txt",), data_files=[path])
     printing = master.submit_task(ENTRIES[1])
     assert reading.result(timeout=LONG_TIMEOUT) == ["content"]
@@ -106,7 +110,9 @@ def test_a_task_on_the_server_can_read_data_files_and_print(
 
 
 @pytest.mark.slow
-def test_the_server_loses_no_result_to_a_full_disk(open_project, make_master, crowd, monkeypatch):
+def test_the_server_loses_no_result_to_a_full_disk(
+    open_project, make_master, running_hosts, monkeypatch
+):
     write, left = (
         server_host.write_atomically,
         iter([OSError(errno.ENOSPC, "No space left on device")]),
@@ -120,7 +126,7 @@ def test_the_server_loses_no_result_to_a_full_disk(open_project, make_master, cr
     monkeypatch.setattr(server_host, "write_atomically", write_later)
     monkeypatch.setattr(boinc, "_RETRY_DELAY", 0.01)
     master = make_master(open_project)
-    crowd(master, open_project.host("ann"), open_project.host("bob"))
+    running_hosts(master, open_project.host("ann"), open_project.host("bob"))
     assert master.submit_task(IDENTITY, (7,), key="k").result(timeout=LONG_TIMEOUT) == 7
     assert master.status()["interface"]["server"]["computing"] == 0
 
@@ -132,11 +138,11 @@ def test_the_server_loses_no_result_to_a_full_disk(open_project, make_master, cr
     ids=["", "that computes what hosts leave"],
 )
 def test_a_task_fails_if_the_server_cannot_compute_it(
-    open_project, make_master, crowd, patience, kind, words
+    open_project, make_master, running_hosts, patience, kind, words
 ):
     """The hosts agree, but the server's own attempts fail, so the task fails."""
     master = make_master(open_project, patience=patience)
-    crowd(master, open_project.host("ann"), open_project.host("bob"))
+    running_hosts(master, open_project.host("ann"), open_project.host("bob"))
     task = master.submit_task(ENTRIES[2], key="k")
     with pytest.raises(kind) as caught:
         task.result(timeout=LONG_TIMEOUT)
@@ -147,11 +153,11 @@ def test_a_task_fails_if_the_server_cannot_compute_it(
 
 
 def test_a_result_left_in_progress_by_a_previous_server_is_restarted(
-    open_project, make_master, crowd
+    open_project, make_master, running_hosts
 ):
     master = make_master(open_project)
     hosts = [open_project.host("ann"), open_project.host("bob")]
-    with crowd(master, *hosts):
+    with running_hosts(master, *hosts):
         master.submit_task(IDENTITY, (7,), key="k")
         wait_until(lambda: any(r.for_trusted for r in results_of_or_empty(open_project, "k")))
         master.leave()
@@ -267,13 +273,13 @@ def test_a_non_json_value_raises_on_the_server():
 
 
 @pytest.mark.slow
-def test_the_server_stops_computing_with_its_master(open_project, make_master, crowd):
+def test_the_server_stops_computing_with_its_master(open_project, make_master, running_hosts):
     master = make_master(open_project)
     hosts = [
         open_project.host("ann", stands_in=jobs.null),
         open_project.host("bob", stands_in=jobs.null),
     ]
-    crowd(master, *hosts)
+    running_hosts(master, *hosts)
     master.submit_task(ENTRIES[4], key="k")
     wait_until(lambda: master.status()["interface"]["server"]["computing"])
     master.leave()

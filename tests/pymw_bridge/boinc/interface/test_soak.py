@@ -36,7 +36,7 @@ def flaky_hosts(project):
 
 
 @pytest.mark.slow
-def test_a_thousand_tasks_on_twenty_flaky_hosts_end_exactly_once(make_project, crowd):
+def test_a_thousand_tasks_on_twenty_flaky_hosts_end_exactly_once(make_project, running_hosts):
     clock = Clock()
     project = make_project(
         entries=(IDENTITY,), clock=clock, believe_all=False, quorum=2, trusted_wait=60.0
@@ -50,7 +50,7 @@ def test_a_thousand_tasks_on_twenty_flaky_hosts_end_exactly_once(make_project, c
         ]
         for task in tasks:
             task.add_done_callback(lambda done: ends.update([done.key]))
-        crowd(master, *flaky_hosts(project), tick=clock.tick)
+        running_hosts(master, *flaky_hosts(project), tick=clock.tick)
         assert [task.result(timeout=600) for task in tasks] == list(range(TASKS))
         status = master.status()
     assert ends == Counter({f"k{number}": 1 for number in range(TASKS)})

@@ -41,7 +41,9 @@ def results_of(project, key):
 
 
 @pytest.mark.parametrize("trouble", [{"aborts": 1.0}, {"fails": 1.0}], ids=["aborts", "fails"])
-def test_a_task_finishes_after_one_of_two_owners_fails_it(project, master, crowd, clock, trouble):
+def test_a_task_finishes_after_one_of_two_owners_fails_it(
+    project, master, running_hosts, clock, trouble
+):
     ann, bob = project.host("ann", entry=IDENTITY), project.host("bob", entry=IDENTITY, **trouble)
     for host in (ann, bob):
         host.step()
@@ -54,7 +56,7 @@ def test_a_task_finishes_after_one_of_two_owners_fails_it(project, master, crowd
             bob.aborts = bob.fails = 0.0
 
     wait_until(lambda: project.store.counts()["unsent"] == 2)
-    crowd(master, bob, ann, tick=tick)
+    running_hosts(master, bob, ann, tick=tick)
     assert task.result(timeout=LONG_TIMEOUT) == 5
     first, *others = results_of(project, "k")
     assert all(result.server_state is ServerState.OVER for result in (first, *others))

@@ -37,6 +37,6 @@ def make_master(url, tmp_path):
 
 
 @pytest.fixture
-def crowd(project):
-    """Provide `crowd(master)`, a context manager that runs fake volunteers during its block."""
+def running_hosts(project):
+    """Provide `running_hosts(master)`, a context manager that runs fake volunteers."""
     return lambda master: VolunteerLoop(project, master._adapter.interface.poll_now)

@@ -46,11 +46,11 @@ def poll_now(master):
 @pytest.mark.slow
 @pytest.mark.parametrize("what", ["lose", "drop", "crash"])
 def test_each_task_is_computed_once_despite_lost_messages_and_crashes(
-    project, make_master, crowd, what
+    project, make_master, running_hosts, what
 ):
     master = make_master()
     getattr(project, what).extend(OPERATIONS)
-    with crowd(master):
+    with running_hosts(master):
         assert results(submit(master, 5)) == list(range(5))
     assert len(project.jobs) == 5
 
@@ -67,20 +67,20 @@ def test_a_job_that_ends_in_the_same_second_as_the_last_poll_is_detected(project
         assert task.result(timeout=LONG_TIMEOUT) == number
 
 
-def test_php_warnings_in_replies_are_ignored(project, make_master, crowd):
+def test_php_warnings_in_replies_are_ignored(project, make_master, running_hosts):
     project.noisy = True
     master = make_master()
-    with crowd(master):
+    with running_hosts(master):
         assert results(submit(master, 2)) == [0, 1]
 
 
-def test_tasks_wait_while_the_project_is_in_maintenance(project, make_master, crowd):
+def test_tasks_wait_while_the_project_is_in_maintenance(project, make_master, running_hosts):
     project.maintenance = True
     master = make_master()
     tasks = submit(master, 2)
     wait_until(lambda: "maintenance" in master.status()["interface"]["trouble"])
     project.maintenance = False
-    with crowd(master):
+    with running_hosts(master):
         poll_now(master)
         assert results(tasks) == [0, 1]
 
@@ -104,26 +104,30 @@ def test_results_arrive_although_new_tasks_are_refused(project, make_master):
     assert refused.result(timeout=LONG_TIMEOUT) == 1
 
 
-def test_a_task_with_an_oversized_file_waits_until_the_limit_is_raised(project, make_master, crowd):
+def test_a_task_with_an_oversized_file_waits_until_the_limit_is_raised(
+    project, make_master, running_hosts
+):
     project.max_file_bytes = 4
     master = make_master()
     task = submit(master, 1)[0]
     wait_until(lambda: "raise upload_max_filesize" in master.status()["interface"]["trouble"])
     project.max_file_bytes = 1000
-    with crowd(master):
+    with running_hosts(master):
         poll_now(master)
         assert task.result(timeout=LONG_TIMEOUT) == 0
 
 
 @pytest.mark.slow
-def test_an_output_deleted_too_early_fails_the_task_with_a_hint(project, make_master, crowd):
+def test_an_output_deleted_too_early_fails_the_task_with_a_hint(
+    project, make_master, running_hosts
+):
     project.deletes_early = True
     master = make_master()
-    with crowd(master), pytest.raises(WorkunitFailed, match="delete_delay_hours"):
+    with running_hosts(master), pytest.raises(WorkunitFailed, match="delete_delay_hours"):
         submit(master, 1)[0].result(timeout=LONG_TIMEOUT)
 
 
-def test_a_new_master_reattaches_to_jobs_in_progress(project, make_master, crowd):
+def test_a_new_master_reattaches_to_jobs_in_progress(project, make_master, running_hosts):
     master = make_master()
     tasks = submit(master, 3)
     wait_until(lambda: len(project.jobs) == 3)
@@ -152,31 +156,35 @@ def half_made(project, make_master):
     return batch
 
 
-def test_a_new_master_waits_for_a_submission_in_progress(project, half_made, make_master, crowd):
+def test_a_new_master_waits_for_a_submission_in_progress(
+    project, half_made, make_master, running_hosts
+):
     master = make_master()
     tasks = submit(master, 2)
     wait_until(lambda: "still processing jobs" in master.status()["interface"]["trouble"])
     half_made.state = 1
-    with crowd(master):
+    with running_hosts(master):
         poll_now(master)
         assert results(tasks) == [0, 1]
     assert len(project.jobs) == 2
 
 
-def test_an_interrupted_submission_is_repeated(project, half_made, make_master, crowd, monkeypatch):
+def test_an_interrupted_submission_is_repeated(
+    project, half_made, make_master, running_hosts, monkeypatch
+):
     monkeypatch.setattr(reconcile, "_SUBMISSION_TIMEOUT", 0.0)
     master = make_master()
-    with crowd(master):
+    with running_hosts(master):
         assert results(submit(master, 2)) == [0, 1]
     assert half_made.state in (3, 4)
     assert len(project.jobs) == 4
 
 
 @pytest.mark.slow
-def test_a_delivered_result_is_not_computed_again(project, make_master, crowd):
+def test_a_delivered_result_is_not_computed_again(project, make_master, running_hosts):
     for _ in range(3):
         master = make_master()
-        with crowd(master):
+        with running_hosts(master):
             assert results(submit(master, 3)) == [0, 1, 2]
         master.shutdown()
         assert {batch.state for batch in project.batches.values()} == {4}
@@ -185,12 +193,12 @@ def test_a_delivered_result_is_not_computed_again(project, make_master, crowd):
 
 @pytest.mark.slow
 def test_a_task_that_failed_is_computed_again_when_resubmitted(
-    project, make_master, crowd, tmp_path
+    project, make_master, running_hosts, tmp_path
 ):
     (tmp_path / "attempts").mkdir()
     arguments = (str(tmp_path / "attempts"), 2)
     master = make_master()
-    with crowd(master):
+    with running_hosts(master):
         with pytest.raises(TaskError, match="attempt 0"):
             master.submit_task(jobs.fail_until, arguments, key="k").result(timeout=LONG_TIMEOUT)
         master.shutdown()
@@ -200,20 +208,22 @@ def test_a_task_that_failed_is_computed_again_when_resubmitted(
 
 
 def test_journalled_tasks_are_not_computed_again_after_a_restart(
-    project, make_master, crowd, tmp_path
+    project, make_master, running_hosts, tmp_path
 ):
     for _ in range(2):
         master = make_master(journal=tmp_path / "journal")
-        with crowd(master):
+        with running_hosts(master):
             assert results([master.submit(jobs.identity, n) for n in range(3)]) == [0, 1, 2]
         master.shutdown()
     assert len(project.jobs) == 3
 
 
-def test_two_masters_on_one_account_share_tasks_with_the_same_key(project, make_master, crowd):
+def test_two_masters_on_one_account_share_tasks_with_the_same_key(
+    project, make_master, running_hosts
+):
     masters = [make_master(), make_master()]
     tasks = [submit(master, 4) for master in masters]
-    with crowd(masters[0]):
+    with running_hosts(masters[0]):
         assert [results(each) for each in tasks] == [[0, 1, 2, 3]] * 2
     assert len(project.jobs) == 4
 
@@ -387,9 +397,9 @@ def test_outputs_that_disagree_are_not_accepted(project, make_master):
     assert task.result(timeout=LONG_TIMEOUT) == 0
 
 
-def test_an_output_that_reports_a_fault_is_never_accepted(project, make_master, crowd):
+def test_an_output_that_reports_a_fault_is_never_accepted(project, make_master, running_hosts):
     master = make_master(quorum=2, examine=lambda task, output: Finding("digest", faults=True))
-    with crowd(master), pytest.raises(WorkunitFailed, match="not trusted to report faults"):
+    with running_hosts(master), pytest.raises(WorkunitFailed, match="not trusted to report faults"):
         submit(master, 1)[0].result(timeout=LONG_TIMEOUT)
     assert len(project.jobs) == 1
 
@@ -401,13 +411,13 @@ def test_a_task_that_no_host_may_compute_is_not_submitted(project, make_master):
     assert not project.jobs
 
 
-def test_terms_may_name_another_app(project, make_master, crowd):
+def test_terms_may_name_another_app(project, make_master, running_hosts):
     project.apps = ("pymw", "other")
     apps = ["", "other"]
     master = make_master(
         terms=lambda tasks: [Terms(app_name=apps[task.call.args[0]]) for task in tasks]
     )
-    with crowd(master):
+    with running_hosts(master):
         assert results(submit(master, 2)) == [0, 1]
     made = {job.batch for job in project.jobs.values()}
     assert sorted(project.batches[batch].app for batch in made) == ["other", "pymw"]
@@ -427,23 +437,23 @@ def test_one_poll_covers_many_tasks(project, make_master):
     assert project.asked.count("query_batch2") == 1
 
 
-def test_a_shared_file_is_uploaded_once(project, make_master, crowd, tmp_path):
+def test_a_shared_file_is_uploaded_once(project, make_master, running_hosts, tmp_path):
     names = [f"{number}.txt" for number in range(25)]
     files = [tmp_path / name for name in names]
     for file in files:
         file.write_text(file.name)
     master = make_master()
-    with crowd(master):
+    with running_hosts(master):
         tasks = [master.submit_task(jobs.read_files, names, data_files=files) for _ in range(3)]
         assert results(tasks) == [names] * 3
     assert project.asked.count("upload_files") == 2  # 20 files, then the rest and the image
 
 
 @pytest.mark.slow
-def test_an_oversized_task_fails_without_affecting_others(project, make_master, crowd):
+def test_an_oversized_task_fails_without_affecting_others(project, make_master, running_hosts):
     project.max_request_bytes = 100_000
     master = make_master()
-    with crowd(master):
+    with running_hosts(master):
         tasks = [master.submit(jobs.identity, "x" * size) for size in (10, 20, 200_000, 30)]
         with pytest.raises(WorkunitFailed, match="can't parse request message"):
             tasks.pop(2).result(timeout=LONG_TIMEOUT)

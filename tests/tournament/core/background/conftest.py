@@ -20,7 +20,7 @@ def django_db_setup(django_db_setup: None, django_db_blocker: Any) -> None:
 
 
 @pytest.fixture
-def chores(db: None, monkeypatch: pytest.MonkeyPatch) -> Chores:
+def fake_queue(db: None, monkeypatch: pytest.MonkeyPatch) -> Chores:
     monkeypatch.setattr(work, "_kinds", {})
     return Chores(monkeypatch)
 

@@ -31,26 +31,26 @@ def end_back_off() -> None:
     Chore.objects.filter(rests_until__isnull=False).update(rests_until=timezone.now())
 
 
-def test_a_full_disk_costs_no_attempt_and_the_work_resumes(chores: Chores):
+def test_a_full_disk_costs_no_attempt_and_the_work_resumes(fake_queue: Chores):
     chore = Chore.objects.create()
-    chores.set_runner(runner_raising(DISK_FULL))
+    fake_queue.set_runner(runner_raising(DISK_FULL))
     for _ in range(work.MAX_ATTEMPTS + 1):
         work.run("chores", chore.pk)
         end_back_off()
     chore.refresh_from_db()
     assert (chore.state, chore.attempt, chore.error) == ("queued", 0, "The disk is full.")
-    chores.set_runner(work.finish)
+    fake_queue.set_runner(work.finish)
     assert work.sweep() == 1
-    work.run("chores", chores.woken.pop())
+    work.run("chores", fake_queue.woken.pop())
     chore.refresh_from_db()
     assert (chore.state, chore.error, chore.rests_until) == ("done", "", None)
 
 
-def test_a_back_off_pauses_all_work_of_the_same_kind(chores: Chores):
+def test_a_back_off_pauses_all_work_of_the_same_kind(fake_queue: Chores):
     first, second = Chore.objects.create(), Chore.objects.create()
-    chores.set_runner(runner_raising(DISK_FULL))
+    fake_queue.set_runner(runner_raising(DISK_FULL))
     work.run("chores", first.pk)
-    chores.set_runner(work.finish)
+    fake_queue.set_runner(work.finish)
     work.run("chores", second.pk)
     assert work.sweep(everything=True) == 0
     assert set(Chore.objects.values_list("state", flat=True)) == {WorkState.QUEUED}
@@ -58,8 +58,8 @@ def test_a_back_off_pauses_all_work_of_the_same_kind(chores: Chores):
     assert work.sweep() == 2
 
 
-def test_setting_the_clock_back_extends_no_back_off_or_lease(chores: Chores, time_machine):
-    chores.set_runner(work.finish)
+def test_setting_the_clock_back_extends_no_back_off_or_lease(fake_queue: Chores, time_machine):
+    fake_queue.set_runner(work.finish)
     work.claim(Chore, Chore.objects.create().pk)
     work.back_off(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
     assert work.sweep() == 0
@@ -72,20 +72,20 @@ def test_a_transient_cause_is_recognised_anywhere_in_a_message():
     assert transient_cause_in_text(text) == "Too many files are open."
 
 
-def test_the_backlog_lists_waiting_and_failed_work(chores: Chores):
-    chores.set_runner(work.finish)
+def test_the_backlog_lists_waiting_and_failed_work(fake_queue: Chores):
+    fake_queue.set_runner(work.finish)
     assert backlogs() == []
     work.back_off(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
     work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", permanent=True)
     assert backlogs() == [Backlog("chores", "chores", 1, 1, "The disk is full.")]
 
 
-def test_all_failed_work_can_be_retried_at_once(chores: Chores):
-    chores.set_runner(work.finish)
+def test_all_failed_work_can_be_retried_at_once(fake_queue: Chores):
+    fake_queue.set_runner(work.finish)
     for _ in range(3):
         work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", permanent=True)
     assert work.retry_all("chores") == 3
-    assert len(chores.woken) == 3
+    assert len(fake_queue.woken) == 3
     assert set(Chore.objects.values_list("state", "attempt")) == {("queued", 0)}
 
 

@@ -89,11 +89,11 @@ def test_a_worker_that_lost_its_lease_cannot_store_its_result():
     assert Chore.objects.get().note == "quick"
 
 
-def test_a_runner_error_requeues_the_row_and_the_third_fails_it(chores: Chores):
+def test_a_runner_error_requeues_the_row_and_the_third_fails_it(fake_queue: Chores):
     def breaks(row: Chore) -> None:
         raise OSError("no more disk")
 
-    chores.set_runner(breaks)
+    fake_queue.set_runner(breaks)
     chore = Chore.objects.create()
     states = []
     for _ in range(work.MAX_FAILURES):
@@ -104,56 +104,56 @@ def test_a_runner_error_requeues_the_row_and_the_third_fails_it(chores: Chores):
     assert chore.error == "OSError: no more disk"
 
 
-def test_a_runner_that_forgets_to_finish_its_row_is_an_error(chores: Chores):
-    chores.set_runner(lambda row: None)
+def test_a_runner_that_forgets_to_finish_its_row_is_an_error(fake_queue: Chores):
+    fake_queue.set_runner(lambda row: None)
     chore = Chore.objects.create()
     work.run("chores", chore.pk)
     chore.refresh_from_db()
     assert "did not finish its row" in chore.error
 
 
-def test_a_failed_row_can_be_retried(chores: Chores):
+def test_a_failed_row_can_be_retried(fake_queue: Chores):
     row = work.claim(Chore, Chore.objects.create().pk)
     work.fail(row, "broken", permanent=True)
     assert work.retry(row)
-    chores.set_runner(work.finish)
+    fake_queue.set_runner(work.finish)
     work.run("chores", row.pk)
     assert Chore.objects.get().state == WorkState.DONE
 
 
-def test_a_duplicate_wake_up_runs_the_work_once(chores: Chores):
+def test_a_duplicate_wake_up_runs_the_work_once(fake_queue: Chores):
     runs = []
 
     def count(row: Chore) -> None:
         runs.append(row.pk)
         work.finish(row)
 
-    chores.set_runner(count)
+    fake_queue.set_runner(count)
     chore = Chore.objects.create()
     work.run("chores", chore.pk)
     work.run("chores", chore.pk)
     assert runs == [chore.pk]
 
 
-def test_the_sweeper_wakes_only_abandoned_and_queued_rows(chores: Chores):
-    chores.set_runner(work.finish)
+def test_the_sweeper_wakes_only_abandoned_and_queued_rows(fake_queue: Chores):
+    fake_queue.set_runner(work.finish)
     waiting, lost, running, done = (Chore.objects.create() for _ in range(4))
     abandon(lost)
     work.claim(Chore, running.pk)
     work.finish(work.claim(Chore, done.pk))
     assert work.sweep() == 2
-    assert sorted(chores.woken) == [waiting.pk, lost.pk]
+    assert sorted(fake_queue.woken) == [waiting.pk, lost.pk]
 
 
-def test_a_sweep_is_capped_unless_it_is_a_full_sweep(chores: Chores):
-    chores.set_runner(work.finish)
+def test_a_sweep_is_capped_unless_it_is_a_full_sweep(fake_queue: Chores):
+    fake_queue.set_runner(work.finish)
     Chore.objects.bulk_create([Chore() for _ in range(work.WAKEUPS_PER_SWEEP + 5)])
     assert work.sweep() == work.WAKEUPS_PER_SWEEP
     assert work.sweep(everything=True) == work.WAKEUPS_PER_SWEEP + 5
 
 
-def test_a_row_that_kills_every_worker_finally_fails(chores: Chores):
-    chores.set_runner(work.finish)
+def test_a_row_that_kills_every_worker_finally_fails(fake_queue: Chores):
+    fake_queue.set_runner(work.finish)
     chore = Chore.objects.create()
     abandon(chore, attempt=work.MAX_ATTEMPTS)
     assert work.sweep() == 0

@@ -9,7 +9,7 @@ from tests.tournament.volunteers.busy_project import make_busy_project
 
 
 @pytest.fixture
-def scene(ada, bob, eve, settings):
+def project_data(ada, bob, eve, settings):
     """A BOINC project with volunteers, hosts and jobs in many states, on a site that sends jobs to
     volunteers.
     """
@@ -18,9 +18,9 @@ def scene(ada, bob, eve, settings):
 
 
 @pytest.fixture
-def address():
+def url_for():
     """A function that returns the path for a URL name in the `volunteers` namespace, as in
-    `address("host", 3)`.
+    `url_for("host", 3)`.
     """
     return lambda name, *args: reverse(f"volunteers:{name}", args=args)
 

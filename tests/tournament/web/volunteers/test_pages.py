@@ -28,19 +28,37 @@ PAGES = ["start", "everybody", "hosts", "people", "all_hosts", "queue", "results
 
 @pytest.mark.parametrize("name", PAGES)
 @pytest.mark.parametrize("who", ["ada", "bob", "vic", ""])
-def test_every_page_is_well_formed(name, who, scene, address, anonymous, client_of, ada, bob, vic):
+def test_every_page_is_well_formed(
+    name, who, project_data, url_for, anonymous, client_of, ada, bob, vic
+):
     people = {"ada": ada, "bob": bob, "vic": vic}
-    response = (client_of(people[who]) if who else anonymous).get(address(name))
+    response = (client_of(people[who]) if who else anonymous).get(url_for(name))
     if response.status_code == 200:
         assert HtmlChecker(response.content.decode()).faults == []
     else:
         assert who != "ada"
 
 
-def test_the_pages_of_hosts_and_jobs_are_well_formed(scene, client_of, ada, address, text_of):
-    hosts = [address("host", one.pk) for one in (scene.lab, scene.laptop, scene.forger)]
-    jobs = [scene.running, scene.waiting, scene.provisional, scene.faulty, scene.done, scene.lost]
-    for path in [*hosts, address("host", scene.server.pk), *(j.get_absolute_url() for j in jobs)]:
+def test_the_pages_of_hosts_and_jobs_are_well_formed(
+    project_data, client_of, ada, url_for, text_of
+):
+    hosts = [
+        url_for("host", one.pk)
+        for one in (project_data.lab, project_data.laptop, project_data.forger)
+    ]
+    jobs = [
+        project_data.running,
+        project_data.waiting,
+        project_data.provisional,
+        project_data.faulty,
+        project_data.done,
+        project_data.lost,
+    ]
+    for path in [
+        *hosts,
+        url_for("host", project_data.server.pk),
+        *(j.get_absolute_url() for j in jobs),
+    ]:
         assert HtmlChecker(text_of(client_of(ada), path)).faults == [], path
 
 
@@ -49,7 +67,7 @@ def test_the_pages_of_an_empty_project_are_well_formed(path, db, client_of, bob,
     assert HtmlChecker(text_of(client_of(bob), path)).faults == []
 
 
-def add_more_rows(scene):
+def add_more_rows(project_data):
     """Add more rows of every kind that the volunteer pages list."""
     tournament = make_tournament("Second cup", state=TournamentState.RUNNING)
     jobs = enter_teams(tournament, make_teams(5, prefix="Dayshift"))
@@ -57,12 +75,12 @@ def add_more_rows(scene):
         owner = get_or_create_user(f"helper{number}")
         make_volunteer(owner, credit=1.0 + number, shows_name=True)
         helper = make_host(owner, f"box-{number}", valid=number)
-        mine = make_host(scene.laptop.user, f"mine-{number}")
+        mine = make_host(project_data.laptop.user, f"mine-{number}")
         make_sent_result(make_workunit(job), mine)
         workunit = make_workunit(job)
-        make_returned_result(workunit, scene.laptop, ValidateState.INCONCLUSIVE)
+        make_returned_result(workunit, project_data.laptop, ValidateState.INCONCLUSIVE)
         make_failed_result(workunit, helper)
-        record(action="trust", sentence="Trusted.", actor=scene.ada.user, host=helper)
+        record(action="trust", sentence="Trusted.", actor=project_data.ada.user, host=helper)
 
 
 HOST_PAGES = ["host", "live_host"]
@@ -79,14 +97,14 @@ def queries(client, path):
 @pytest.mark.slow
 @pytest.mark.parametrize(("who", "name"), SEEN_BY)
 def test_the_query_count_does_not_grow_with_the_rows(
-    who, name, scene, address, client_of, ada, bob
+    who, name, project_data, url_for, client_of, ada, bob
 ):
     """The added hosts and keys belong to the student bob. The instructor ada can see all rows."""
-    path = address(name, *([scene.laptop.pk] if name in HOST_PAGES else []))
+    path = url_for(name, *([project_data.laptop.pk] if name in HOST_PAGES else []))
     client = client_of({"ada": ada, "bob": bob}[who])
     client.get(path)
     few = queries(client, path)
-    add_more_rows(scene)
+    add_more_rows(project_data)
     many = queries(client, path)
     assert len(many) == len(few) <= 20, many
 
@@ -94,16 +112,16 @@ def test_the_query_count_does_not_grow_with_the_rows(
 @pytest.mark.parametrize("who", ["ada", "bob", ""])
 @pytest.mark.parametrize("kept", [True, False])
 def test_the_query_count_of_a_job_page_does_not_grow_with_the_hosts(
-    kept, who, scene, client_of, anonymous, ada, bob
+    kept, who, project_data, client_of, anonymous, ada, bob
 ):
     client = client_of({"ada": ada, "bob": bob}[who]) if who else anonymous
-    job, path = scene.done, scene.done.get_absolute_url()
-    job.hosts = [scene.lab.pk]
+    job, path = project_data.done, project_data.done.get_absolute_url()
+    job.hosts = [project_data.lab.pk]
     job.former = {"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []}
-    job.former["hosts"] = [scene.lab.pk]
+    job.former["hosts"] = [project_data.lab.pk]
     job.save()
     if not kept:
-        purge_workunits(scene.agreed)
+        purge_workunits(project_data.agreed)
     client.get(path)
     few = queries(client, path)
     for number in range(10):
@@ -112,6 +130,6 @@ def test_the_query_count_of_a_job_page_does_not_grow_with_the_hosts(
         job.hosts.append(host.pk)
         job.former["hosts"].append(host.pk)
         if kept:
-            make_returned_result(scene.agreed, host)
+            make_returned_result(project_data.agreed, host)
     job.save()
     assert len(queries(client, path)) == len(few) <= 20

@@ -133,7 +133,7 @@ def test_a_site_without_volunteer_computing_shows_a_notice(client_of, vic, setti
 
 
 def test_volunteers_are_named_publicly_only_if_they_opt_in(
-    scene, anonymous, client_of, eve, text_of
+    project_data, anonymous, client_of, eve, text_of
 ):
     page = text_of(anonymous, "/volunteer/everybody/")
     assert ">bob" in page
@@ -145,14 +145,16 @@ def test_volunteers_are_named_publicly_only_if_they_opt_in(
     assert ">eve" not in text_of(anonymous, "/volunteer/everybody/")
 
 
-def test_a_volunteer_with_credit_sees_their_rank(scene, client_of, bob, vic, text_of):
+def test_a_volunteer_with_credit_sees_their_rank(project_data, client_of, bob, vic, text_of):
     expected = '<dt>Rank</dt><dd><a href="/volunteer/everybody/">#2<'
     assert expected in text_of(client_of(bob), "/volunteer/")
     make_volunteer(vic)
     assert "<dt>Rank</dt>" not in text_of(client_of(vic), "/volunteer/")
 
 
-def test_the_front_page_counts_only_online_eligible_hosts(scene, anonymous, settings, text_of):
+def test_the_front_page_counts_only_online_eligible_hosts(
+    project_data, anonymous, settings, text_of
+):
     # Only the hosts `laptop` and `lab` count. The others are offline, distrusted or not approved.
     page = text_of(anonymous, "/")
     assert "online: 2 computers, 8 cores" in page
