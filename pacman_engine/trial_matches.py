@@ -1,9 +1,11 @@
 """Trial matches: full-length matches that follow a successful upload check.
 
-They find problems that appear only late in a match or on another layout. They produce warnings and
-never reject a team. The trial document records the layout, opponent, side and seed of each match,
-so the `play` command can reproduce it. A match is stopped once the team's moves have taken
+Trial matches find problems that appear only late in a match or on another layout. They produce
+warnings and never reject a team. A match is stopped once the team's moves have taken
 `MAX_TEAM_SECONDS`.
+
+A JSON document (see `new_trial`) records the layout, opponent, side and seed of each match, so that
+the `play` command can reproduce the match.
 """
 
 from __future__ import annotations
@@ -221,11 +223,13 @@ class _Game:
         return sum(sum(team.account.calls.values()) for team in self._own.values())
 
     def replay(self, record: MatchRecord) -> Replay:
-        """Return the match's replay, including the data needed for a re-run if it was played in the
-        sandbox.
+        """Return the match's replay.
 
-        A match that was stopped early cannot be re-run, because its agents were given a different
-        match length from the one recorded.
+        If the match was played to its full length in the sandbox, the replay includes the data
+        needed to run the agents again.
+
+        A match that was stopped early cannot be re-run. Its agents saw the full match length, but a
+        re-run would give them the shorter, recorded length.
         """
         if self._image is None or record.fuel is None or record.replay["length"] < LENGTH:
             return record.replay
@@ -257,10 +261,10 @@ class _Game:
         }
 
     def _fault(self, side: Side, fault: Document) -> Document:
-        """Return the fault with an added `own_move` key, the number of the agent's own move in
-        which it occurred.
+        """Return a copy of `fault`, the record of an agent's error, with an added `own_move` key.
 
-        The number starts at 1, and is None for a fault outside a move.
+        `own_move` is the number of the move that failed, counting only that agent's moves from 1.
+        It is None if the error did not occur during a move.
         """
         return {**fault, "own_move": own_move_number(fault, self._own[side].account.calls)}
 

@@ -86,11 +86,11 @@ def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str
 
 
 def own_move_number(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
-    """Return the number of the move in which a fault occurred, counting only that agent's moves
-    from 1.
+    """Return the number of the move in which an agent failed, counting only its own moves from 1.
 
-    Return None for a fault outside a move. `calls` contains the kinds of calls, such as "act", that
-    the team had received by then.
+    Return None if the fault occurred before the team's first move or after the end of the match.
+    `calls` contains the kinds of calls that the team has received, and includes "act" once the team
+    has been asked for a move.
     """
     in_a_move = "act" in calls and fault["kind"] != FaultKind.FINAL
     return fault["move"] // AGENTS + 1 if in_a_move else None

@@ -31,10 +31,12 @@ _UNLABELLED_VERSION = "1"
 class Version:
     """The sandbox settings for the runtime images of one engine version.
 
-    `protocol` is the version of the messages between the referee and the sandboxed guest. `memory`
-    is the guest's limit in bytes, and `metering` is the fuel cost of host functions. If
-    `reports_memory_faults` is true, a guest that dies from lack of memory gets a `memory` fault
-    instead of an `exit` fault.
+    - `protocol` is the version of the messages between the referee and the sandbox.
+    - `memory` is the sandbox's memory limit in bytes.
+    - `metering` sets how much fuel (wasmtime's instruction count) is charged for calls out of the
+      sandbox.
+    - If `reports_memory_faults` is true, a team whose sandbox dies from lack of memory gets a
+      `memory` fault instead of an `exit` fault.
     """
 
     protocol: int

@@ -1,7 +1,8 @@
 """Tasks that the site runs on machines with no access to its database or files.
 
-Arguments and results are plain JSON. Anyone who can reach the broker can submit these tasks, so
-they run agents only in the sandbox and read only the files sent with the task.
+Arguments and results are plain JSON. Anyone who can reach the task queue's message broker can
+submit these tasks. The tasks therefore run agents only in the sandbox, and read only the files sent
+with the task.
 """
 
 from __future__ import annotations

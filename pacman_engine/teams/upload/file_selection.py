@@ -164,8 +164,11 @@ def _prefix_length(
 ) -> int:
     """Return the length of the leading folder path to strip from the upload's file names.
 
-    Enclosing folders are stripped if the code never names them. The folder that encloses the whole
-    upload is always stripped. Imports that use its name still work (see `loader.root_package`).
+    If one top-level folder contains the whole upload, that folder is always stripped. Imports that
+    use its name still work (see `loader.root_package`).
+
+    Further folders that contain all the `kept` files are stripped too, stopping at the first folder
+    that the agent's code mentions.
     """
     whole = _common_folders(members)[:1]
     inner = takewhile(
@@ -180,8 +183,9 @@ def _common_folders(members: Sequence[Member]) -> list[str]:
 
 
 def _is_needed(references: FileReferences, member: Member) -> bool:
-    """Return True if the code mentions the file's name, or imports it in the case of a compiled
-    module.
+    """Return True if the agent's code mentions the file's name.
+
+    A compiled module also counts as needed if the code imports it.
     """
     stem = member.path.rpartition("/")[2].partition(".")[0]
     return references.mentions_file(member.path) or (

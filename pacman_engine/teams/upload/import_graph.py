@@ -100,8 +100,9 @@ class _Modules:
     def find(self, module: str, importer: str) -> list[str]:
         """Return the files that `module` may refer to when the file `importer` imports it.
 
-        The file closest to `importer` is preferred. If there is none, return every file that could
-        be found after a change to `sys.path`.
+        Return the first match in the importer's folder, the main file's folder or the top level. If
+        these have no match, return the matches in other folders, because the code may change
+        `sys.path`. Other folders are not searched for standard library names.
         """
         for folder in (posixpath.dirname(importer), self._home, ""):
             if path := self._files.get(posixpath.join(folder, module)):

@@ -28,8 +28,9 @@ _STAR_IMPORT = re.compile(rb"^from[ \t]+[\w.]+[ \t]+import[ \t]+\*", re.MULTILIN
 def main_file(files: Mapping[str, bytes]) -> str:
     """Return the main file of a stored archive that does not name one, or raise `ArchiveError`.
 
-    A top-level `myTeam.py` is preferred, then the only top-level candidate, then the only candidate
-    anywhere. Stored archives depend on this rule, so it must never change.
+    A top-level `myTeam.py` is preferred. The second choice is the only top-level file that defines
+    `createTeam`, and the third is the only such file in any folder. Stored archives depend on this
+    rule, so it must never change.
     """
     sources = {name: data for name, data in files.items() if name.endswith(".py")}
     for name in PREFERRED:
@@ -72,11 +73,10 @@ _MAX_LISTED = 5
 
 
 def choose_main_file(files: Mapping[str, bytes]) -> str:
-    """Return the main file of a new upload.
+    """Return the main file of a new upload, which is the file that defines `createTeam`.
 
-    Raises `ArchiveError`, with `choices`, if it is ambiguous.
-
-    `myTeam.py` is preferred over other names, and then shallower files over deeper ones.
+    `myTeam.py` is preferred over other names, and then shallower files over deeper ones. If several
+    files tie, raises an `ArchiveError` whose `choices` lists the possible main files.
     """
     sources = {name: _strip_bom(data) for name, data in files.items() if name.endswith(".py")}
     for name in PREFERRED:

@@ -34,9 +34,9 @@ def find_main_and_sources(
 ) -> tuple[str, dict[str, bytes]]:
     """Return `(main file path, Python sources by path)` for an upload that was rejected as a whole.
 
-    `main` is the main file that the student chose, if any. Re-raises `refusal` if dropping files
-    cannot resolve it. Raises an `ArchiveError` with `choices` if there are several possible main
-    files.
+    `main` is the main file that the student chose, if any. `refusal` is the error with which the
+    upload was rejected, and is raised again if dropping files cannot help. If there are several
+    possible main files, raises an `ArchiveError` that lists them in `choices`.
     """
     bombs = (
         m.fault
@@ -65,8 +65,9 @@ def selections(
 
     - all valid files;
     - the agent's folder;
-    - the files that the agent appears to use;
-    - the same, without files that merely share their extension with a file named in the code.
+    - the files that the code names, and all data files with an extension that appears in the code;
+    - the files that the code names, and the data files with an extension that the code uses to
+      build file names at run time.
     """
     home = _folder(main_path)
     code = _mentioned_sources(main_path, sources)
@@ -128,8 +129,13 @@ def _sources(members: Sequence[Member], limits: Limits) -> dict[str, bytes]:
 def _mentioned_sources(main_path: str, sources: Mapping[str, bytes]) -> set[str]:
     """Return the paths of the main file and of the Python files that it mentions, transitively.
 
-    A word matches a module of that name next to the mentioning file, next to the main file, at the
-    top level, or in a folder whose name is also mentioned.
+    A file mentions a module if the module's name appears as a word in the file's text. The module
+    must also be in one of these places:
+
+    - next to the mentioning file;
+    - next to the main file;
+    - at the top level;
+    - in a folder whose name also appears in the text.
     """
     by_name: dict[str, list[str]] = {}
     for path in sources:

@@ -42,8 +42,9 @@ class Limits:
 
 @dataclass(frozen=True)
 class Member:
-    """A file in an upload that has not been read yet. If `fault` is set, the file must
-    not be read.
+    """A file in an upload that has not been read yet.
+
+    If the file is unacceptable, `fault` is the error to raise, and `read` must not be called.
     """
 
     path: str

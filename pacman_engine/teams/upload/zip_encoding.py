@@ -50,8 +50,10 @@ def decode_names(infos: Sequence[ZipInfo]) -> list[str]:
 
 
 def _has_codec(page: str) -> bool:
-    """Return True if Python has the codec. In a browser, the runtime image has only
-    Western codecs.
+    """Return True if Python has a codec for the code page.
+
+    Codecs can be missing because this module also runs in browsers, on a WebAssembly build of
+    Python that has only Western codecs.
     """
     try:
         codecs.lookup(page)
@@ -82,8 +84,10 @@ def _bytes(info: ZipInfo) -> bytes:
 
 
 def _unicode_path(extra: bytes, raw: bytes) -> bytes:
-    """Return the name from the Unicode Path Extra Field if its checksum matches `raw`,
-    else `raw`.
+    """Return the UTF-8 file name from a zip entry's Unicode Path Extra Field.
+
+    `extra` contains the entry's extra fields, and `raw` is the undecoded name from its header.
+    Return `raw` if the field is missing or its checksum does not match `raw`.
     """
     while len(extra) >= 4:
         kind, size = struct.unpack_from("<HH", extra)

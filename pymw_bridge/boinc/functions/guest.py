@@ -47,7 +47,8 @@ _file_contents: dict[str, bytearray] = {}
 def prepare(machine: _Machine) -> None:
     """Keep a reference to the sandbox's virtual file system, `machine.files`.
 
-    Called once while the runtime image is built, before the virtual `machine` is installed.
+    Called once while the runtime image is built, before `machine.install()` patches the standard
+    library for the sandbox.
     """
     _files.append(machine.files)
 
@@ -55,7 +56,7 @@ def prepare(machine: _Machine) -> None:
 def rehearse(machine: _Machine) -> None:
     """Warm up the runtime image during its build by running a trivial function.
 
-    Called after the virtual `machine` has been installed.
+    Called after `machine.install()` has patched the standard library for the sandbox.
     """
     _run(_WARM_UP_SOURCE, "rehearse", [], {}, lambda share: None)
     del sys.modules[MODULE]

@@ -1,9 +1,11 @@
 """Entry point of the runtime image for functions that are sent as source code.
 
-The volunteer app runs a job in two guests (sandbox instances). The first guest can call additional
-functions of the app (see `world.wit`). It reads the task from the job's working directory, BOINC's
-"slot", and runs the function in the second guest. The `guest` module handles the second guest's
-requests.
+The BOINC app on a volunteer's computer runs each job in two sandbox instances:
+
+- The first instance reads the task from the job's working directory (BOINC's "slot") and starts the
+  second instance. The app provides the necessary calls, declared in `world.wit`, only to the first
+  instance.
+- The second instance runs the submitted function, using the `guest` module.
 """
 
 from __future__ import annotations
@@ -31,7 +33,8 @@ rehearse = guest.rehearse
 def prepare(machine: Any) -> None:
     """Keep a reference to the sandbox's virtual file system, `machine.files`.
 
-    Called once while the runtime image is built, before the virtual `machine` is installed.
+    Called once while the runtime image is built, before `machine.install()` patches the standard
+    library for the sandbox.
     """
     guest.prepare(machine)
     _files.append(machine.files)

@@ -21,8 +21,9 @@ _FINAL_STATES = ("DONE", "ERROR")
 class Batch:
     """A group of jobs that were submitted together.
 
-    `wanted` contains the names of the jobs that a local task is waiting for. `polled` is True if
-    the jobs' states are known up to the last poll, so that the next poll only needs the changes.
+    `wanted` contains the names of the jobs that a local task is waiting for. If `polled` is False,
+    the next poll of the server fetches the states of all the batch's jobs. Otherwise it fetches
+    only the changes since the previous poll.
     """
 
     id: int
@@ -37,12 +38,15 @@ class Batch:
 class Attempt:
     """One attempt at a task, which corresponds to one job on the server.
 
-    - `batch` is None if the job's batch has been retired.
+    The server sends copies of the job (BOINC results) to hosts. The master checks these copies
+    periodically, most recently at `checked_at`.
+
+    - `batch` is None if the job's batch has been retired (released for deletion).
     - `finished_earlier` is True if the job had finished before a local task requested it.
-    - `spent` is True if the job cannot provide an outcome to a new task with the same key.
+    - `spent` is True if the job's outcome cannot be reused when the same task is submitted again.
     - `broken` counts the server errors while downloading the output.
-    - `failed` is the number of failed copies at the last check (`checked_at`), provided that no
-      other copy was in progress.
+    - `failed` is the number of failed copies at the last check. It is 0 if a copy was in progress,
+      or if no copy was waiting to be sent.
     - `failed_since` is the time at which the current value of `failed` was first seen.
     - `computing` is True if a host had a copy at the last check, or if there has been no check yet.
     """
@@ -85,10 +89,10 @@ class Ledger:
         self._spent: dict[str, int] = {}
 
     def attempt(self, prefix: str, number: int = 0) -> Attempt:
-        """Create an attempt at the task whose job names start with `prefix`, without registering
-        the attempt.
+        """Create an attempt at a task, without adding the attempt to the ledger.
 
-        A `number` of 0 selects the task's next attempt number.
+        `prefix` identifies the task, and is the start of all its job names. A `number` of 0 selects
+        the task's next attempt number.
         """
         latest = self._latest.get(prefix)
         last = latest.number if latest is not None else self._spent.get(prefix, 0)

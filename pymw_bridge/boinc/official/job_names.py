@@ -42,7 +42,8 @@ def parse_job(name: str) -> tuple[str, int] | None:
 def batch_name() -> str:
     """Return a new random batch name.
 
-    The server accepts duplicate names but then confuses the batches.
+    Names must be unique, because the server accepts a duplicate name but then confuses the two
+    batches.
     """
     return f"pymw_{secrets.token_hex(16)}"
 

@@ -54,10 +54,10 @@ class UnusableOutput(Exception):
 
 
 class InvalidOutput(Exception):
-    """The output reports something that untrusted hosts may not decide, such as a fault of a
-    submitted program.
+    """A job's output blames a submitted program for a failure.
 
-    Another attempt would not help.
+    Volunteer hosts are not trusted to report such failures, so the output is rejected. Another
+    attempt at the task would not help.
     """
 
 

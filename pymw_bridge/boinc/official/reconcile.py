@@ -51,10 +51,11 @@ class Reconciler:
         self._ledger.import_batch(known or Batch(info.id, info.name), states)
 
     def _abort_if_incomplete(self, info: BatchInfo) -> None:
-        """Abort a batch whose submission failed part-way, leaving jobs in a batch that never
-        started.
+        """Abort a batch whose submission failed part-way.
 
-        Raises ServerAway as long as the submission could still be in progress.
+        Such a batch contains jobs, but the server never marked it as in progress. A submission that
+        is still running looks the same, so this method raises ServerAway for the first
+        `_SUBMISSION_TIMEOUT` seconds after it sees the batch.
         """
         since = self._incomplete.setdefault(info.name, time.monotonic())
         if time.monotonic() - since < _SUBMISSION_TIMEOUT:

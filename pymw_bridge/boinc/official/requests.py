@@ -125,12 +125,12 @@ def _input_template(job: Job) -> list[str]:
 
 
 def _output_template(job: Job, batch: int) -> list[str]:
-    """Return the lines of a job's output template.
+    """Return the lines of a job's output template, the XML that describes its output file.
 
-    The batch ID is added to the output size limit, so that no two batches have the same template.
-    The server names a template file after its content and rewrites the file on every submission. If
-    batches shared a file, a BOINC result of an earlier job could be created from the momentarily
-    empty file, and would hang until its deadline.
+    The batch ID is added to the output size limit to make each batch's template unique. This avoids
+    a race on the server, which stores identical templates in one file and rewrites that file on
+    every submission. The file is briefly empty during the rewrite. If the server created a BOINC
+    result for an earlier batch at that moment, the result would hang until its deadline.
     """
     return [
         "<output_template>",

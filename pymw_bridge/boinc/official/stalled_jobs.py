@@ -1,9 +1,9 @@
 """Cancellation of stalled jobs, in which a copy (BOINC result) has failed and no host takes its
 replacement.
 
-A project gives each user at most one copy of a job. In a small project, every user may have had a
-copy before the job reaches its error limit, so the job would wait forever. The same users can still
-take a new job.
+The server replaces a job's failed copies until too many have failed, but gives each user at most
+one copy of the job. A small project can run out of users first, and the replacement then waits
+forever. Cancelling the job lets the task be retried as a new job, which the same users can take.
 
 A copy also waits when the queue is long or all hosts are busy. Such a job must be left alone,
 because cancelling it would discard its finished copies and its position in the queue.
@@ -65,8 +65,14 @@ class StalledJobCanceller:
         """Return the attempts in `waiting` whose replacement copy (BOINC result) the hosts have
         skipped.
 
-        A new copy joins the end of the queue. The copy counts as skipped once no older job is
-        unsent, and either a host has taken a newer job or all hosts are idle.
+        `started` contains the attempts whose jobs are in progress. `waiting` contains those with a
+        failed copy whose replacement has not been sent.
+
+        A replacement joins the end of the server's queue. It counts as skipped if both of these are
+        true:
+
+        - No job that was queued before the replacement is still unsent.
+        - A host has taken a job that was queued later, or all hosts are idle.
         """
         oldest_unsent = min((one.since for one in self._ledger.awaited("UNSENT")), default=math.inf)
         hosts_idle = not any(one.computing for one in started)

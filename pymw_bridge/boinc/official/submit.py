@@ -226,7 +226,8 @@ class BatchSubmitter:
     def _accept(self, plan: _Plan, requests: Sequence[JobRequest]) -> None:
         """Record that the server has accepted these jobs.
 
-        After a lost reply, their states may have changed already.
+        If the submission had to be sent more than once, the jobs may have started after an earlier
+        request. The next poll then fetches all their states instead of only the latest changes.
         """
         batch = Batch(plan.batch, plan.name, polled=plan.sent == 1)
         for request in requests:

@@ -1,6 +1,7 @@
-"""The master page and account RPCs that a BOINC client uses before its first scheduler RPC.
+"""The requests that a BOINC client makes before it first contacts a project's scheduler.
 
-The formats follow BOINC's web RPCs as used by clients 7.x and 8.x.
+These are the account RPCs and the download of the master page, the project's home page that lists
+its scheduler URLs. The formats follow BOINC's web RPCs as used by clients 7.x and 8.x.
 """
 
 from __future__ import annotations

@@ -59,8 +59,11 @@ class SentApp:
 class SentFile:
     """A file for the client to download. Its name is never reused for different content.
 
-    A file of an app version needs `signature`, and usually `executable`. An input file needs `md5`.
-    If `gzipped_urls` is set, clients use only those URLs and verify the decompressed file.
+    - A file that is part of an app needs a code `signature`, and usually has the `executable` flag
+      set.
+    - A job's input file needs an `md5` checksum.
+    - If `gzipped_urls` is set, clients download only from those URLs and verify the decompressed
+      file.
     """
 
     name: str
@@ -90,7 +93,7 @@ class ExpectedFile:
 class FileRef:
     """A reference to a file from an app version, workunit or result.
 
-    `open_name` is the file's logical name.
+    `open_name` is the name by which the app opens the file (BOINC's "logical name").
     """
 
     file_name: str
@@ -159,13 +162,13 @@ class SchedulerReply:
     - `hostid` must be set only if this RPC assigned the ID, because a client that receives an ID
       treats itself as a new host.
     - `master_url` must be the URL that users attach with, or "".
-    - `code_sign_key` is only for a client that has no key. Otherwise it must come with a signature
-      made by the key that the client has.
+    - `code_sign_key` is the public key for verifying app files. If the client already has a key,
+      the reply must include `code_sign_key_signature`, made with that old key.
     - `aborts` names jobs to abort even if they are running, and `aborts_if_not_started` names jobs
       to abort unless they have started. Both apply only to names in the request's `other_results`.
     - `project_preferences` is raw XML. "" sends an empty element, and None omits the element.
-    - `message_ack` acknowledges the client's trickle-up messages.
-    - `delete_files` names sticky files that the client may delete.
+    - `message_ack` acknowledges the client's trickle-up messages (messages from running apps).
+    - `delete_files` names sticky files (files kept between jobs) that the client may delete.
     - `no_apps_for` names processor types for which the project has no app. The client requests no
       work for them until a reply omits them.
     """

@@ -76,7 +76,8 @@ class HostInfo:
     def usable_ncpus(self) -> int:
         """The number of single-CPU jobs that can run in parallel, at least 1.
 
-        BOINC treats 0% as no limit.
+        The owner may limit BOINC to a percentage of the CPUs (`max_ncpus_pct`). BOINC treats 0% as
+        no limit.
         """
         if not 0 < self.max_ncpus_pct < 100:
             return max(1, self.p_ncpus)
@@ -324,9 +325,10 @@ def _in_progress(element: Element) -> InProgress:
 
 
 def _trickles(root: Element) -> Iterator[Trickle]:
-    """Yield the request's trickle-up messages, skipping malformed ones.
+    """Yield the request's trickle-up messages, which running apps send to the server.
 
-    Apps can write arbitrary content.
+    An app can write arbitrary content into a message, so malformed messages are skipped instead of
+    failing the request.
     """
     for message in root.all("msg_from_host"):
         head, _, rest = message.raw.partition("</time>")
