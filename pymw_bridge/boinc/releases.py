@@ -30,10 +30,10 @@ def next_number(numbers: Iterable[int]) -> int:
 def versions_of(
     worker: WorkerFolder, *, app_name: str, friendly_name: str, number: int, kind: str
 ) -> list[AppVersion]:
-    """Return one `AppVersion` for each platform of a signed build of the volunteer app.
+    """Return one `AppVersion` for each platform of `worker`, a signed build of the volunteer app.
 
-    Each file name starts with `kind` and is derived from the file's content, so a name is never
-    reused for different content. Raises OSError if a file cannot be read.
+    Each file's download name consists of the prefix `kind` and a hash of the file's content, so a
+    name is never reused for different content. Raises OSError if a file cannot be read.
     """
     return [
         AppVersion(

@@ -43,11 +43,13 @@ space limit.
 
 @dataclass(frozen=True, slots=True)
 class Device:
-    """A volunteer's registered device, identified by a valid account key, with details of its
-    owner.
+    """A volunteer's registered device, with details of its owner.
 
-    `admitted` is True if the owner's hosts may receive work. If `batches` is set, the hosts receive
-    only workunits from those batches.
+    A BOINC client identifies itself as this device by sending the device's account key.
+
+    - `admitted` is True if the owner's hosts may receive work.
+    - `batches` names groups of workunits (see `Workunit.batch`). Unless it is None, hosts that use
+      this device receive work only from those groups.
     """
 
     id: int
@@ -159,14 +161,16 @@ class InputFile:
 class Workunit:
     """A BOINC workunit: one task to be computed by hosts.
 
-    It ends with a canonical result or an error mask.
+    A workunit ends either with an accepted ("canonical") result or with error flags in
+    `error_mask`.
 
     - `key` is the task's idempotency key.
     - `excluded` lists the owners whose hosts must not compute the workunit.
-    - `needs_trusted` requires at least one of the agreeing hosts to be trusted.
+    - `needs_trusted` is True if an output is accepted only when a trusted host is among the hosts
+      that returned it.
     - `seconds_estimate` is the expected run time on one core.
     - `seconds_bound` is the run time on one core after which a client may abort the job.
-    - `files` is loaded only by the store methods that document it.
+    - `files` contains the input files. Only the store methods that document it load this field.
     """
 
     id: int
@@ -244,9 +248,10 @@ class Result:
 
     @property
     def abandoned(self) -> bool:
-        """True if the result was aborted or its upload was abandoned. Neither counts as a failure.
+        """True if the result was aborted, or the client stopped uploading its output.
 
-        Clients sometimes abandon the upload when the workunit was completed without their result.
+        Neither case counts as a failure. Clients sometimes stop an upload merely because other
+        hosts have already completed the workunit.
         """
         uploading = self.client_state is ClientState.FILES_UPLOADING and self.exit_status == 0
         return uploading or self.exit_status in _ABORTED_EXITS

@@ -63,11 +63,12 @@ class WorkunitDocument:
 
     - `function` is either the "module:name" of a trusted entry point or the name of a function in
       `source`.
-    - `source` is Python code that runs only in the WebAssembly sandbox.
-    - `files` maps each data file's logical name in BOINC's slot directory to its name in the task's
-      working directory.
-    - `image` is the SHA-256 of the runtime image, or "" if the task needs no image.
-    - `wasmtime` is the wasmtime version that must run the image.
+    - `source` is Python code that runs only in a WebAssembly sandbox.
+    - `files` maps each data file's name in the BOINC client's job folder (the "slot directory") to
+      its name in the task's working directory.
+    - `image` is the SHA-256 of the WebAssembly build of Python that the task needs, or "" if it
+      needs none.
+    - `wasmtime` is the version of the wasmtime runtime that must run that build.
     - `fuel` is the function's instruction budget. 0 selects the default.
     - `seed` is the hexadecimal seed for the function's random numbers.
     """

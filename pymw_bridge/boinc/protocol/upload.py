@@ -203,9 +203,10 @@ def write_size_query(name: str) -> bytes:
 
 
 def write_upload_header(upload: Upload) -> bytes:
-    """Return the header that a scripted client sends before a file's bytes.
+    """Return the header that a client sends before a file's bytes.
 
-    No closing tags follow the bytes.
+    Tests and benchmarks use this function to simulate a BOINC client. No closing tags follow the
+    file's bytes.
     """
     out = XmlWriter()
     _client_version(out)

@@ -39,11 +39,13 @@ class Selection:
 def versions_for(
     store: Store, platforms: Sequence[str], programs: Mapping[str, Sequence[str]]
 ) -> dict[str, AppVersion]:
-    """Return the app version that a host with these platforms should use, keyed by workunit app
-    name.
+    """Return a dict from each workunit app name to the app version that a host should run.
 
-    The most preferred platform wins, then the newest version. `programs` is
-    `ProjectSettings.programs`.
+    `platforms` lists the host's platforms, most preferred first. The newest version for the most
+    preferred available platform is chosen.
+
+    `programs` maps a workunit's app name to the apps that can compute the workunit, in order of
+    preference. An app that is not a key of `programs` computes its own workunits.
     """
     own: dict[str, AppVersion] = {}
     for version in store.app_versions(platforms[:_MAX_PLATFORMS]) if platforms else ():
@@ -90,12 +92,17 @@ def choose(
     fits: Callable[[Assignment], bool],
     random_for: Callable[[str], float],
 ) -> Selection:
-    """Choose results for a host from one page of the queue, until the host's work `allowance` is
-    used up.
+    """Choose results for a host from one page of the queue of unsent results.
 
-    The only side effect is on `allowance`. `tried_workunits` contains the IDs of the workunits that
-    the host's owner has already tried. `random_for` maps a result name to a random number, and
-    within a priority the lowest numbers are chosen first.
+    Results with a higher priority are chosen first.
+
+    - `tried_workunits` contains the IDs of workunits to skip because the host's owner has already
+      tried them.
+    - `allowance` is the amount of work that the host may still receive. Each chosen result is
+      deducted from it, which is the only side effect.
+    - `fits` returns True if a result may be sent to the host.
+    - `random_for` maps a result name to a random number. Among results of equal priority, the
+      lowest number is chosen first.
     """
     chosen = Selection()
     tried = set(tried_workunits)

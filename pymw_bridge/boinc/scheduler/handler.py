@@ -91,11 +91,13 @@ def handle(
 ) -> bytes:
     """Handle a scheduler RPC and return the reply body.
 
-    Invalid input or an unavailable database produces a reply, never an exception.
+    Send the reply as text/xml with HTTP status 200. Invalid input or an unavailable database
+    produces a reply, never an exception.
 
-    `ip` is the client's IP address. `outputs` is the project's `Uploads` object, and
-    `gzipped_nbytes` is the method of its `Downloads` object. Send the reply as text/xml with HTTP
-    status 200.
+    - `ip` is the client's IP address.
+    - `outputs` gives access to the output files that clients have uploaded (see `Uploads`).
+    - `gzipped_nbytes` returns the size of a downloadable file's compressed copy (see
+      `Downloads.gzipped_nbytes`).
     """
     reply = answer(
         store, settings, body, now=now, ip=ip, outputs=outputs, gzipped_nbytes=gzipped_nbytes
@@ -170,10 +172,11 @@ def _uploaded_outputs(
 
 
 def _busy_reply(settings: ProjectSettings) -> SchedulerReply:
-    """Return a "server busy" reply that schedules the client's next request after a random delay.
+    """Return a "server busy" reply that makes the client retry after a random delay.
 
-    The random delay keeps clients from returning all at once. The reply also sets `next_rpc_delay`,
-    so that even a client that has long been without work returns.
+    The delay is random so that clients do not all retry at once. It is sent both as the minimum
+    wait (`request_delay`) and as the time of a mandatory next request (`next_rpc_delay`). The
+    mandatory request brings back even a client that has been without work for a long time.
     """
     delay = _SHORT_DELAY * random.uniform(1, 2)  # noqa: S311 - only jitter
     return replace(_message_reply(settings, delay, _BUSY), next_rpc_delay=delay)
@@ -329,7 +332,12 @@ class _Call:
 
 
 def _with_key(reply: SchedulerReply, known: str, settings: ProjectSettings) -> SchedulerReply:
-    """Add the project's code-signing key to the reply if the client has no key or a former key."""
+    """Add the project's code-signing key to the reply if the client needs it.
+
+    `known` is the key that the client has, or "" if it has none. A client with one of the project's
+    earlier keys also receives that key's signature of the current key. A client with an
+    unrecognised key receives only a message asking its owner to attach again.
+    """
     if known == settings.public_key.strip():
         return reply
     introductions = {key.strip(): text for key, text in settings.key_signatures.items()}

@@ -88,11 +88,16 @@ def identify(
 def check_claim(
     named: Host | None, device: Device, request: SchedulerRequest, *, linked: bool
 ) -> Claim:
-    """Decide whether the host whose ID is in the request (`named`) is really the caller.
+    """Decide whether a request really comes from `named`, the host whose ID it contains.
 
-    `linked` is True if the ID belongs to a host that was merged into `named`. The request sequence
-    numbers are then not comparable. An equal sequence number means a repeated request, which is
+    The host must exist and belong to the device's owner.
+
+    Clients number their requests. A number below the host's stored number means that the client's
+    state was copied or restored from a backup. An equal number means a repeated request, which is
     accepted.
+
+    `linked` is True if the request contains the ID of another host that was merged into `named`.
+    The numbers then belong to different hosts and are not compared.
     """
     if named is None or named.owner != device.owner:
         return Claim.NONE
@@ -153,7 +158,8 @@ def _updated_host(
 ) -> Host:
     """Return a copy of the host with the details from the request.
 
-    A newly assigned ID resets `rpc_seqno` to 0.
+    `assigned` is True if the client is about to be given this host's ID. The host's request
+    counter, `rpc_seqno`, then restarts at 0.
     """
     info = request.host
     return replace(

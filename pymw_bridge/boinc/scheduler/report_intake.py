@@ -123,10 +123,16 @@ def _results_to_resend(
     changes: Changes,
     now: float,
 ) -> list[Assignment]:
-    """Return the assigned results that the client does not have and that must be sent again.
+    """Return the results that are assigned to the host but missing on its client, and must be
+    resent.
 
-    These results are switched to the current app version. A result is ended instead if the client
-    has detached or the workunit no longer needs it.
+    The returned results are switched to the current app version. All updates are recorded in
+    `changes`.
+
+    A missing result is marked as over instead of being resent in two cases:
+
+    - The client has detached from the project, which discards all its jobs.
+    - The workunit no longer needs the result.
     """
     missing = []
     for each in lost_results(assigned, request):

@@ -56,8 +56,12 @@ class ClientCommand(Enum):
 
 @dataclass(slots=True)
 class Changes:
-    """The result updates to save after one request, with their previous states and the host's
-    statistics.
+    """The updates that one scheduler request makes to results, collected for saving together.
+
+    - `results` maps each result's ID to the updated result.
+    - `was` maps each result's ID to its (server_state, outcome) before the update.
+    - `failures` counts the reported failures, and `elapsed` lists the run times of the reported
+      successes. Both are added to the host's track record.
     """
 
     results: dict[int, Result] = field(default_factory=dict)
@@ -95,8 +99,10 @@ class Changes:
 
 
 def may_be_reported(result: Result) -> bool:
-    """Return True if a report can still change the result: it is in progress, timed out or was
-    marked as detached.
+    """Return True if a client's report can still change the result.
+
+    A report can change a result that is in progress. It can also change a result that the server
+    gave up on, because the deadline passed or the client seemed to have left the project.
     """
     late = result.server_state is ServerState.OVER and result.outcome in _LATE_OUTCOMES
     return late or result.server_state is ServerState.IN_PROGRESS
@@ -111,11 +117,13 @@ def apply_report(
     ncpus: int,
     now: float,
 ) -> Result | None:
-    """Return a copy of the result updated from the client's report, or None if the report changes
-    nothing.
+    """Return a copy of the result updated from the client's report, or None if nothing changes.
 
-    `output` is the reported file, if a matching upload exists. A result that is already over stays
-    unchanged, except that a late success replaces a timeout or a detach.
+    `output` describes the output file named in the report. It is None if no matching file was
+    uploaded.
+
+    A result that is already over normally stays unchanged. However, a late success is accepted if
+    the result ended because its deadline passed or its client seemed to have left the project.
     """
     late = result.server_state is ServerState.OVER
     succeeded = report.success and output is not None
@@ -169,8 +177,13 @@ def apply_progress(
 def _fraction_done(remaining: float, estimate: float, since_sent: float) -> float:
     """Estimate the completed fraction of a job, from 0 to 1.
 
-    Until a job starts, the client reports the server's estimate as the remaining time. The client
-    does not report the start time, so the job may have been waiting for part of `since_sent`.
+    All arguments are in seconds. `remaining` is the time left according to the client, `estimate`
+    is the server's expected run time, and `since_sent` is the time since the job was sent.
+
+    The client does not report when a job starts, so `since_sent` may include waiting time and
+    overstate the progress. Until the job starts, the client reports `estimate` as the time left.
+    The fraction is therefore capped at `1 - remaining / estimate`, unless the job is running slower
+    than expected.
     """
     share = since_sent / max(since_sent + remaining, 1.0)
     if remaining > estimate * _ESTIMATE_MARGIN:
@@ -209,12 +222,14 @@ def lost_results(assigned: Iterable[Assignment], request: SchedulerRequest) -> l
 
 
 def mean_run_time(changes: Changes, *, known: bool) -> float | None:
-    """Return the host's mean run time for the reported successes, or None if there are no
-    successes.
+    """Return the mean run time of the successful results in `changes`, or None if there are none.
 
-    A host's first job is slow because it compiles the runtime image. If the host's speed is not
-    `known` yet, only a tenth of the time above the estimate counts. A tenth is also the weight of
-    each later result in the host's running average.
+    `known` is True if the host already has a running average of its run times. If it has none, the
+    value returned here starts that average.
+
+    A host's first job is unusually slow, because the host must compile the WebAssembly build of
+    Python. Unless `known` is True, only a tenth of any time beyond the expected run time is
+    therefore counted. This matches the weight of one tenth that later results have in the average.
     """
     elapsed, expected = average(changes.elapsed), average(changes.expected)
     if known or elapsed is None or not expected:

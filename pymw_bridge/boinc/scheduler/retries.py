@@ -1,17 +1,18 @@
-"""Rules for sending a workunit again to an owner who has already had it.
+"""Rules for sending a workunit again to a volunteer who has already had it.
 
-An owner never contributes two results to a workunit, but may try again after failing, aborting or
-missing a deadline. Without retries, a project with only two volunteers would wait for a third after
-every such loss.
+A volunteer never contributes two outputs to a workunit, but may try again after failing, aborting
+or missing a deadline. Without retries, a project with only two volunteers would need a third after
+every unsuccessful attempt.
 
-Retries do not help colluding volunteers to get both results of a workunit. Their best strategy is
-to hold one result and request work until the other result arrives, which is possible anyway.
-Aborting a result lets an honest host take it, and one dissenting result is enough to make the
-server compute the workunit.
+Retries do not help two colluding volunteers to become the only ones who compute a workunit. Their
+best strategy needs no retries: one keeps the job while the other requests work until the second
+copy arrives. Aborting a copy only lets an honest host take it. If that host's output disagrees with
+theirs, the server computes the workunit itself.
 
-Each retry doubles the wait, uses some of the daily quota, and uses one of the workunit's limited
-number of results. When those results are used up, hosts can no longer decide the workunit. For the
-same reasons, a volunteer who aborts every job cannot exhaust a workunit before others have had it.
+A workunit allows only a limited number of attempts, after which hosts can no longer complete it.
+Each retry uses one attempt, but also counts towards the host's daily quota and doubles the wait
+before the next retry. A volunteer who aborts every job therefore cannot use up the attempts before
+others have had the workunit.
 """
 
 from __future__ import annotations
@@ -32,9 +33,12 @@ def already_tried(
     """Return True if the host must not get a workunit because the host or its owner has already had
     it.
 
-    An owner who has returned an output, or has a result in progress, is always excluded. An owner
-    who has only lost results must wait `retake_delay` after the latest loss. The wait doubles with
-    each further loss.
+    `recipients` describes every earlier attempt at the workunit. An owner who has returned an
+    output, or has an attempt in progress, is always excluded.
+
+    If all the owner's attempts ended without an output, the owner is excluded only for
+    `settings.retake_delay` seconds after the latest attempt ended. This wait doubles with each
+    further unsuccessful attempt.
     """
     lost = [each.lost for each in recipients if host.owner == each.owner or host.id == each.host]
     if not lost or not all(lost):

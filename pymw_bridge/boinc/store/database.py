@@ -31,9 +31,11 @@ class StoreUnavailable(Exception):
 class Database(ABC):
     """Abstract base class for running the store's transactions and SQL statements.
 
-    Statements are written in SQLite's dialect. Tables are named after the classes in `rows`, and
-    columns after their fields. A foreign key of 0 may be stored as NULL. `IN ()` is a placeholder
-    for the values in `among`, which become the statement's last parameters.
+    Statements are written in SQLite's dialect. Tables are named after the dataclasses in
+    `boinc.rows`, and columns after their fields. A foreign key of 0 may be stored as NULL.
+
+    The methods `rows` and `change` accept a collection of values named `among`. The text `IN ()` in
+    the statement is expanded to match those values, which are passed after the other parameters.
     """
 
     integrity_error: type[Exception]
@@ -142,9 +144,11 @@ class Database(ABC):
     def _statements(
         self, sql: str, parameters: Sequence[Any], among: Collection[Any] | None
     ) -> Iterator[tuple[str, Sequence[Any]]]:
-        """Yield (SQL, parameters) pairs, splitting a long `among` list over several statements.
+        """Yield the (SQL, parameters) pairs that execute `sql` in this database's dialect.
 
-        Strings with lone surrogates are skipped, because they cannot be in a table.
+        `among` contains the values for the placeholder `IN ()` in `sql`. A large collection is
+        split over several statements. Strings in `among` that contain lone Unicode surrogates are
+        left out, because no table can contain them.
         """
         statement = self._translate(sql)
         if among is None:

@@ -103,11 +103,17 @@ class Hosts(StoreMixin):
         """Add result outcomes to a host's record atomically, without overwriting concurrent
         updates.
 
-        Valid results extend `consecutive_valid`, and any invalid result, error or miss resets it to
-        0. Each error or miss lowers `max_jobs_per_day` by one, to a minimum of 1, and each valid
-        result raises it by one. The upper limit is applied when the value is read. `elapsed` enters
-        the running average with a weight of one tenth. Both the host and its owner receive the
-        credit.
+        `valid`, `invalid`, `errors` and `missed` (deadlines) are numbers of results.
+
+        - Valid results extend the host's streak, `consecutive_valid`. Any other outcome resets the
+          streak to 0.
+        - Each error or missed deadline lowers the host's daily quota, `max_jobs_per_day`, by one,
+          to a minimum of 1.
+        - Each valid result raises the quota by one. The scheduler applies the project's maximum
+          when it reads the quota.
+        - `elapsed` is a run time in seconds. It enters the host's average run time with a weight of
+          one tenth.
+        - `credit` is added to both the host and its owner.
         """
         penalty = errors + missed
         streak, allowance = [invalid + penalty, valid], [valid, penalty, penalty, penalty]
@@ -128,9 +134,11 @@ class Hosts(StoreMixin):
         """Stop accepting a host's results, and revoke any trust that an instructor gave to the
         host.
 
-        No other host can be distrusted until the transaction ends, because `unconfirmed_without`
-        must account for colluding hosts that are caught at the same time. Raises ValueError if
-        `reason` is empty.
+        Other calls to this method wait until the current transaction ends. Otherwise two colluding
+        hosts could be distrusted at the same time, and `unconfirmed_without` would still count each
+        host as confirming the other's results.
+
+        Raises ValueError if `reason` is empty.
         """
         if not reason:
             raise ValueError("a reason is required to distrust a host")
@@ -163,12 +171,15 @@ class Hosts(StoreMixin):
         return {host.id: host for host in found}
 
     def unconfirmed_without(self, host_id: int) -> list[Workunit]:
-        """Return the workunits whose canonical result lacks enough confirmation without this host's
-        valid result.
+        """Return the workunits whose accepted output is not sufficiently confirmed without this
+        host.
 
-        Enough confirmation is either two other owners, or one trusted host of another owner
-        (including this server). Distrusted hosts do not count. Input files are not loaded, and
-        purged workunits cannot be found.
+        Only workunits for which the host returned a valid result are considered. Results from
+        distrusted hosts and from any host of the same owner are ignored. The remaining valid
+        results are sufficient if they come from two different owners, or if one comes from a
+        trusted host. This server counts as a trusted host.
+
+        Input files are not loaded. Workunits that were purged from the database cannot be found.
         """
         return self._tables.workunits.find(_UNCONFIRMED_WITHOUT, [host_id, host_id])
 

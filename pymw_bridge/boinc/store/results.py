@@ -114,11 +114,14 @@ class Results(StoreMixin):
     def save_results(
         self, results: Sequence[Result], *, was: Mapping[int, tuple[int, int]]
     ) -> set[int]:
-        """Save the results that nobody else has changed since they were read, and return their IDs.
+        """Save the results whose state has not changed since they were read, and return their IDs.
 
-        `was` maps each result's ID to the (server_state, outcome) that its row must still have. A
-        result that was already over keeps the validator's fields (`validate_state`, `digest`,
-        `faults`, `problem` and `credit`), unless the caller has changed them.
+        `was` maps each result's ID to the (server_state, outcome) that its row must still have.
+
+        A client may report late on a result that was already over. Such an update does not
+        overwrite the fields that the validator writes (`validate_state`, `digest`, `faults`,
+        `problem` and `credit`). These fields are saved only if the update gives at least one of
+        them a non-default value.
         """
         ordered = sorted(results, key=lambda result: result.id)
 
@@ -170,11 +173,15 @@ def _index_ranges(after: tuple[int, float, int] | None) -> Iterator[tuple[str, l
 
 
 def _is_late_report(result: Result, was: tuple[int, int]) -> bool:
-    """Return True if saving the result is a late report, which must not overwrite the validator's
-    fields.
+    """Return True if the update to `result` comes from a report that arrived after the result
+    ended.
 
-    A late report changes the state of a result that was already over, and has the initial values in
-    the validator's fields.
+    Such an update must not overwrite the fields that the validator writes. `was` is the result's
+    (server_state, outcome) before the update. A late report meets three conditions:
+
+    - The result was already over.
+    - The update changes the result's state or outcome.
+    - The validator's fields in `result` all have their initial values.
     """
     if was[0] != ServerState.OVER or was == (result.server_state, result.outcome):
         return False

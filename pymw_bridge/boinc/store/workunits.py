@@ -88,9 +88,10 @@ class Workunits(Results):
         """Make these workunits due immediately for the transitioner, which advances workunit
         states.
 
-        This method waits for the master's lock on each workunit, even if the workunit is already
-        due. Otherwise the master could act on data that it read earlier and miss a client's new
-        report.
+        If the master process has locked a workunit, this method waits for the lock, even if the
+        workunit is already due. The master may have read the workunit's results before a client's
+        new report was saved. Without the wait, the master could then mark the workunit as processed
+        and miss the report.
         """
         # The condition is not in the WHERE clause, because unchanged rows must be locked too.
         at_once = "CASE WHEN transition_time > ? THEN ? ELSE transition_time END"

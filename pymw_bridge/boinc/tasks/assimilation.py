@@ -22,15 +22,14 @@ _WORKUNITS_PER_STEP = 200
 
 
 class Assimilator:
-    """Completes the tasks whose workunits have ended, and cancels the workunits of tasks that are
-    no longer wanted.
+    """Completes the tasks whose workunits have ended, and cancels the workunits of unwanted tasks.
 
-    A workunit is marked as assimilated only after its task's result is final. If the master has a
-    journal, a result is final once it is written there. Until then, a restarted master can reattach
-    to the workunit.
+    A workunit is marked as assimilated (delivered) only after its task's result is final. If the
+    master records results in a journal on disk, a result is final once it is recorded. A master
+    that restarts before that point can still collect the outcome from the workunit.
 
-    An outcome that no local task is waiting for may belong to another program or to a later master,
-    so it is kept for `retention` seconds.
+    A workunit may end while no task in this process is waiting for it. Its outcome is kept for
+    `retention` seconds, because another program or a restarted master may need it.
     """
 
     def __init__(

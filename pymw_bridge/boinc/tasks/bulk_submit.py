@@ -123,11 +123,14 @@ class BulkSubmitter:
         self._bind([task for task, _ in made], stored, now)
 
     def _bind(self, tasks: Sequence[Task], workunits: Sequence[Workunit], now: float) -> None:
-        """Associate each task with its workunit.
+        """Associate each task with its workunit, unless the workunit's exclusions are out of date.
 
-        The list of owners who must not compute the workunit is checked again. An owner may have
-        gained a conflict of interest while the files were staged or while no master was running. In
-        that case the workunit is replaced in the next step.
+        A workunit lists the volunteers who must not compute it because of a conflict of interest.
+        New conflicts may have arisen while its input files were being prepared, or while no master
+        was running.
+
+        If the list is incomplete and the workunit has no accepted result yet, the workunit is
+        cancelled. Its task is requeued, and gets a new workunit in the next call to `submit_new`.
         """
         outdated: dict[Task, int] = {}
         terms = self._terms(tasks) if tasks else ()
