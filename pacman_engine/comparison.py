@@ -91,8 +91,8 @@ class Comparison:
     """Accumulates match results for a team's old and new versions, and decides which version is
     stronger.
 
-    Add the pairs of results in the order of `plan`. Adding them as they finish would favour short
-    matches.
+    `plan` is the schedule of match conditions. Both versions play each entry, which gives a pair of
+    results. Add the pairs in schedule order. Adding them as they finish would favour short matches.
     """
 
     def __init__(

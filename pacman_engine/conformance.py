@@ -164,9 +164,11 @@ def _compare_move(report: Report, where: str, old: State, new: State, move: Docu
 def _compare_observations(
     report: Report, where: str, state: State, number: int, observations: Document
 ) -> None:
-    """Compare the agents' observations with those in the recording.
+    """Compare the agents' observations before move `number` with those recorded from an original
+    engine.
 
-    The distance noise is seeded with `4 * number + agent`, as it was when the recording was made.
+    Observations include distances with random noise. The noise is seeded with
+    `4 * number + agent index`, as it was when the recording was made.
     """
     for key, recorded in observations.items():
         agent = int(key)

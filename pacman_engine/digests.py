@@ -1,6 +1,8 @@
-"""The two hashes of a match.
+"""The two SHA-256 hashes of a match.
 
-One covers its moves and result, and the evidence digest also covers how the match was computed.
+- `digest` covers the match's settings, moves and result.
+- `evidence_digest` also covers how the match was computed: the runtime, the teams' code and the
+  instruction counts.
 """
 
 from __future__ import annotations

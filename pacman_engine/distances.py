@@ -1,12 +1,14 @@
 """Shortest-path distances between all cells of a layout, computed on demand.
 
-The breadth-first search works on one large integer that has a *lane* of one or two bytes per cell.
-Each round adds 1 to the lanes of all cells not yet reached, so each lane ends up holding its cell's
-distance.
+The distances from one cell to all cells are packed into one large integer, which has a *lane* of
+one or two bytes per cell. Each round of a breadth-first search adds 1 to the lanes of all cells not
+yet reached. Each lane therefore ends up holding its cell's distance.
 
-If all neighbours of a cell have been searched, its distances are the minimum of theirs plus one.
-With the cells coloured like a chessboard, only one colour therefore needs a search. Each row of
-distances is cached for the life of the process.
+A cell needs no search if a search has already been run from each of its neighbours. Its distance to
+any other cell is one more than that of the closest neighbour. On a chessboard, all neighbours of a
+white cell are black, so searching from the black cells is enough.
+
+Computed distances are cached for the life of the process.
 """
 
 from __future__ import annotations
@@ -66,9 +68,10 @@ class MazeDistances(dict[Cell, Row]):
         return row
 
     def _by_neighbours(self, cell: Cell) -> int | None:
-        """Derive a cell's distances from those of its neighbours, packed into one large integer.
+        """Return the distances from `cell` to all cells, packed into one integer, without a search.
 
-        Returns None unless every neighbour has been searched and can reach all cells.
+        They are derived from the distances of the adjacent floor cells. Returns None unless a
+        breadth-first search has been run from each adjacent cell and reached the whole floor.
         """
         x, y = cell
         beside = ((x, y + 1), (x, y - 1), (x + 1, y), (x - 1, y))

@@ -1,9 +1,14 @@
 """The `evidence` section of a replay, with the data needed to re-run the match's agents.
 
-The evidence names the runtime, the team archives, their options and the time limits. It also
-contains the fuel record, if any, and the evidence digest, which must be equal on any two honest
-machines. The evidence is not covered by the replay's own digest. Only a re-run can prove that it is
-true.
+The section contains:
+
+- The runtime, the team archives' hashes, the teams' options and the time limits.
+- The fuel (WebAssembly instructions) used, if it was counted.
+- `evidence_digest`, a hash of the match and of how it was computed. Any two honest machines must
+  compute the same value.
+
+The replay's `digest` field does not cover this section. Only a re-run can prove that the evidence
+is true.
 """
 
 from __future__ import annotations
@@ -86,10 +91,10 @@ def evidence_schema_errors(evidence: object) -> Iterator[str]:
 
 
 def are_valid_options(options: Mapping[Any, Any]) -> bool:
-    """Return True if `options` are valid arguments for a team's `createTeam`.
+    """Return True if `options` are valid keyword arguments for a team's `createTeam` function.
 
-    Keys must be identifiers, values must be strings or the number 1, and the JSON must be within
-    the size limit.
+    Keys must be identifiers. Each value must be a string or the number 1, which stands for an
+    option given without a value. As JSON, the options must not exceed `MAX_OPTIONS_LENGTH` bytes.
     """
     named = all(isinstance(name, str) and name.isidentifier() for name in options)
     plain = all(

@@ -42,11 +42,14 @@ def fuel_to_seconds(fuel: int) -> float:
 
 
 def fuel_document(startup: Sequence[int], moves: Sequence[int], starter: int) -> FuelDoc:
-    """Return the fuel record of a match: start-up fuel, fuel per move, and a summary per team.
+    """Return the record of the fuel (WebAssembly instructions) used in a match.
 
-    In a team's summary, `total` includes start-up and moves. `largest` is the fuel of its most
-    expensive move, and `largest_move` is that move's number, or -1 if the team never moved. The
-    earliest move wins a tie.
+    The record has the fuel per start-up, the fuel per move and a summary per team. `starter` is the
+    index of the agent that moved first. A team's summary includes these keys:
+
+    - `total`: its fuel for start-up and all moves.
+    - `largest`: the fuel of its most expensive move. The earliest move wins a tie.
+    - `largest_move`: the number of that move, or -1 if the team never moved.
     """
     used = {
         str(side): _team_usage(side, startup, list(_moves_of(side, moves, starter)))

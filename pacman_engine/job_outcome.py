@@ -44,16 +44,19 @@ def job_outcome(matches: Sequence[MatchDoc]) -> JobOutcome:
 
 
 def representative(matches: Sequence[MatchDoc], outcome: Mapping[str, Any]) -> int:
-    """Return the number of the match that represents a job.
+    """Return the number of the match that best represents a job's outcome.
 
-    That match has the same winner as the job.
-
-    Completed matches are preferred to forfeits, then larger score differences, then earlier
+    The candidates are the matches won by the job's winner, or the drawn matches if the job is
+    drawn. Completed matches are preferred to forfeits, then larger score differences, then earlier
     matches.
 
-    A job of three matches always has such a match. Its winner has won at least one match, even if
-    the total score broke a tie. If the job is drawn, both teams have equally many wins, so a match
-    was drawn. If a job of another size has no such match, all its matches are candidates.
+    A job of three matches always has a candidate:
+
+    - The job's winner has won at least one match, because three draws would be a drawn job.
+    - In a drawn job, both teams have equally many wins. Three is odd, so at least one match is a
+      draw.
+
+    If a job of another size has no candidate, all its matches are considered.
     """
     fitting = [match for match in matches if match_winner(match) == outcome["winner"]]
     return int(min(fitting or matches, key=_rank)["number"])

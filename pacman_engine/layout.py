@@ -99,8 +99,8 @@ class Layout:
     def stored(cls, text: str, name: str = "") -> Layout:
         """Parse the layout of a stored replay or job spec, treating unknown characters as floor.
 
-        The earliest replays and specs were read this way, and their meaning must never change. All
-        other checks are those of `parse`.
+        The earliest replays and specs may contain unknown characters, which counted as floor, and
+        their meaning must never change. Otherwise the layout is validated as in `parse`.
         """
         return cls._checked(name, _rows(text))
 

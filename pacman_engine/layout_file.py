@@ -61,9 +61,10 @@ def _decode(data: bytes) -> str:
 
 
 def _guess_encoding(data: bytes) -> str:
-    """Guess the encoding of a file without a byte-order mark.
+    """Guess the encoding of a layout file that has no byte-order mark.
 
-    In a UTF-16 layout, every second byte is zero.
+    Layouts consist of ASCII characters, and UTF-16 pads each of those with a zero byte. A zero in
+    the first two bytes therefore indicates UTF-16.
     """
     if data[1:2] == b"\0":
         return "utf-16-le"

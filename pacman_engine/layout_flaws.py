@@ -120,9 +120,10 @@ def _food_by_half(layout: Layout) -> tuple[int, int]:
 
 
 def _reachable_cells(layout: Layout, start: Cell) -> int:
-    """Return the bitboard of the cells reachable from `start`.
+    """Return the cells reachable from `start`, as an integer with one bit per cell.
 
-    The outer wall keeps bit shifts from wrapping to the next column.
+    The search steps to adjacent cells by shifting that integer. A shift cannot wrap from one column
+    into the next, because every layout is enclosed by a wall.
     """
     seen, grown = 0, layout.bit(*start)
     while grown != seen:

@@ -16,10 +16,11 @@ _WHOLE_STREAM_KEYS = ("stdout", "stderr", "truncated")
 
 
 def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
-    """Return a log in the form stored in job results.
+    """Return a team's match log in the form stored in job results, with only one copy of its
+    output.
 
-    The output is kept per call if `by_call` is true, and otherwise as whole streams, as in the
-    older result format.
+    If `by_call` is true, the result keeps `calls`, which has the output of each call to an agent.
+    Otherwise it keeps the whole match's `stdout` and `stderr`, as the older result format requires.
     """
     left_out = _WHOLE_STREAM_KEYS if by_call else ("calls",)
     return {name: value for name, value in log.items() if name not in left_out}

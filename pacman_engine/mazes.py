@@ -244,8 +244,10 @@ def _dots_per_side(half: Grid) -> int:
 
 
 def _away_from(half: Grid, starts: tuple[Spot, Spot], wanted: int) -> list[Spot]:
-    """Return the floor cells at least `SAFE_DISTANCE` from the starts, or all free floor cells if
-    there are too few.
+    """Return the cells on which `wanted` food dots and up to two capsules may be placed.
+
+    These are the floor cells at least `SAFE_DISTANCE` steps from both start cells. If the items
+    would not fit on those, all floor cells except the start cells are returned.
     """
     to_start = _distances_from(half, list(starts))
     free = [spot for spot in _floor(half) if spot not in starts]

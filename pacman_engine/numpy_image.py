@@ -99,8 +99,8 @@ def build(progress: Progress | None = None) -> Image:
 
     Call this in a dedicated process, because it permanently lowers the process's priority. The
     build takes minutes and downloads the tools that it needs. An interrupted build is resumed. If
-    several processes of one user call this, one builds and the others wait. Other processes can
-    follow the progress with `standing`.
+    several processes of one user call this, one builds and the others wait. Any process can get the
+    build's status by calling `standing()`.
 
     Raises `ImageError` with the reason if this machine cannot build the image.
     """

@@ -49,12 +49,13 @@ def practise(
 ) -> Document:
     """Play a practice match with live updates, and return its playback, logs and warnings.
 
-    The match is the same as that of the `play` command with the same seed. If `opponent` is None,
-    the team plays against itself. `match` has `board` (the layout name), `layout` (its text),
-    `seed`, the team's `side` and the name of the `opponent`.
+    The `play` command produces the same match from the same seed. If the `opponent` argument is
+    None, the team plays against itself. `match` has the keys `board` (the layout's name), `layout`
+    (its text), `seed`, `side` (the team's colour) and `opponent` (a display name).
 
-    During the match, `show` receives dicts with `film` (the playback), `notes` (debug logs by side)
-    and `replay`. The returned dict also has the team's `fault` and `warnings`.
+    During the match, `show` is called with dicts that have the keys `film` (the playback document),
+    `notes` (debug logs by side) and `replay`. The returned dict has those three keys, plus `fault`
+    (the error by which the team forfeited, if any) and `warnings`.
     """
     side, messages = Side(match["side"]), list(team.notes)
     own = [side] if opponent else list(Side)
@@ -109,9 +110,10 @@ def play_without_updates(
 
 
 def spec_of(match: Mapping[str, Any], image: Image | None) -> MatchSpec:
-    """Return the `MatchSpec` for a match that is not part of a job.
+    """Return the `MatchSpec` for a standalone match, such as a practice match.
 
-    The keys `rules` and `length` are optional.
+    `match` must have the keys `board` (the layout's name), `layout` (its text) and `seed`. It may
+    also have `rules` (the rule set's name) and `length` (the maximum number of moves).
     """
     return MatchSpec(
         layout=Layout.stored(match["layout"], match["board"]),

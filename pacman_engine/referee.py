@@ -91,10 +91,10 @@ class MatchRecord:
 
 
 def random_key(seed: str, side: Side) -> str:
-    """Return the seed for a team's `random` module.
+    """Return the seed for a team's `random` module, which is a one-way hash of the match seed.
 
-    It is a one-way hash of the match seed, so the team cannot predict the noise in its distance
-    readings.
+    The team must not learn the match seed itself, because that seed determines the noise in the
+    distances that its agents observe.
     """
     return blake2b(f"{seed}:{side}".encode(), digest_size=16, person=b"pacman-agents").hexdigest()
 
@@ -112,10 +112,15 @@ def play_match(
 ) -> MatchRecord:
     """Play a match and return its record. Both teams are always closed afterwards.
 
-    If `cut(moves)` returns True, the match ends early and the replay's length is the number of
-    moves played. At least one move is played. `watch` receives the true state before the first move
-    and after every move, outside the teams' time. At the same points, `follow` receives a function
-    that returns the record so far.
+    The callbacks are optional:
+
+    - `cut` is called before every move except the first, with the number of moves played. If it
+      returns True, the match ends and that number becomes the replay's length.
+    - `progress` receives the completed fraction of the match.
+    - `watch` receives the full game state before the first move and after every move. Its run time
+      is not charged to the teams.
+    - `follow` is called at the same points as `watch`, with a function that returns the record so
+      far.
 
     Raises `HostFault` or `BackendUnavailable` if this machine cannot play the match.
     """

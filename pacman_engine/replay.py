@@ -116,9 +116,10 @@ def build_replay(
 
 
 def actions_md5(replay: Mapping[str, Any]) -> str:
-    """Return the MD5 hex digest of the moves, each written as agent index plus action letter.
+    """Return the MD5 hex digest of a replay's moves.
 
-    Stop and South are both written as `S`.
+    Each move is written as the agent's index and the action's initial, such as `0N`. The hash
+    therefore does not distinguish Stop from South.
     """
     text = "".join(
         f"{(replay['starter'] + n) % AGENTS}{'S' if letter == '-' else letter}"
@@ -340,10 +341,14 @@ def _check_end(end: End, state: State, moves: int, replay: Mapping[str, Any]) ->
 
 
 def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, Any]) -> None:
-    """Raise `ReplayError` if a recorded fault could not have happened.
+    """Raise `ReplayError` if a recorded fault (a forfeit) could not have happened.
 
-    The fault must follow the last move and occur on its agent's turn. Its kind must be possible in
-    that phase of the match.
+    `moves` is the number of moves played, and `state` is the state after them. A fault ends the
+    match, so it must be recorded after the last move. In addition:
+
+    - A fault during start-up requires that no move was played.
+    - A `FINAL` fault requires that the game had ended.
+    - Any other fault requires an unfinished game in which it was the faulty agent's turn.
     """
     ended = state.over or moves == replay["length"]
     if fault.kind is FaultKind.FINAL:

@@ -112,8 +112,10 @@ def first_difference(recorded: Replay, played: Replay) -> str | None:
 
 
 def _differences(recorded: Replay, played: Replay) -> Iterator[str]:
-    """Yield the differences between a replay and its re-run in match order: start-up fuel, each
-    move and its fuel, then the ending.
+    """Yield a message for each difference between a replay and its re-run, earliest first.
+
+    The fuel (WebAssembly instructions) used for start-up is compared first, then each move and its
+    fuel, and finally the match's ending.
     """
     one, other = (replay["evidence"]["fuel"] for replay in (recorded, played))
     for agent in range(AGENTS if one and other else 0):

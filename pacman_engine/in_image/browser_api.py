@@ -81,11 +81,15 @@ def _check(request: Document, slot: RequestIO) -> Document:
 
 
 def _compare(request: Document, slot: RequestIO) -> Document:
-    """Continue a comparison of two team versions with a few more pairs of matches, sending an
-    update before each pair.
+    """Play a few more matches to compare a team's old and new versions, and return the results so
+    far.
 
-    The request's `pairs` are the results so far. Its `versions` describe the files `old` and `new`.
-    The opponents are in the files `opponent-0`, `opponent-1` and so on.
+    Matches are played in pairs, one match per version. The web page gets an update before each
+    pair.
+
+    `request["pairs"]` has the results of earlier requests. `request["versions"]` has the `name` and
+    `main` values with which to load the uploaded files `old` and `new`. The opponents are in the
+    files `opponent-0`, `opponent-1` and so on.
     """
     plan = Plan(request["opponents"], len(request["layouts"]), request["seed"])
     before = ((Result(*old), Result(*new)) for old, new in request["pairs"])

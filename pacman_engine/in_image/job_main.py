@@ -113,7 +113,8 @@ def _play_workunit(document: WorkunitDocument) -> bytes:
 def _read(name: str) -> bytes:
     """Return the content of one of the task's input files. Raises `OSError` if it cannot be read.
 
-    The host function returns "ok", a newline and the content, or "no".
+    `file_read` is implemented outside the sandbox. On success it returns "ok", a newline and the
+    content. On failure it returns "no".
     """
     word, _, content = wit_world.file_read(name).partition("\n")
     if word != "ok":

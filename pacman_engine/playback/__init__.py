@@ -1,8 +1,8 @@
 """Converts replays into frame-by-frame documents, so that viewers need not implement the rules.
 
 Start with `document.build_playback`, then `debug_log.build_debug_log` for a team's private data.
-Frame n is the state after n moves. An agent call whose `move` is n was made while the game was in
-frame n.
+Frame n is the state after n moves. Match logs number the calls to an agent in the same way, so a
+call logged with `move` = n belongs to frame n.
 """
 
 from __future__ import annotations

@@ -1,12 +1,13 @@
 """A team's debug log, the JSON document with the private match details shown in the viewer.
 
-The debug log must be kept as private as the match log that it is built from. Its main keys are:
+It is built from the output that the team produced during the match, and must be kept as private as
+that output. Its main keys are:
 
-- `agents`: an entry for each of the team's agents. `turns` lists the frames in which the agent
-  moved, and `seconds` the time for each turn (None if unknown). `told` has the agent's noisy
-  distance readings for each enemy.
+- `agents`: an entry for each of the team's agents. In an entry, `turns` lists the frames in which
+  the agent moved. `seconds` has the time for each turn (None if unknown). `told` has the noisy
+  distances to each enemy that the agent observed.
 - `seen`: for each enemy, whether the team could see it in each frame, run-length encoded.
-- `calls`: the agent calls that printed or drew something.
+- `calls`: the calls to the team's code that printed or drew something.
 """
 
 from __future__ import annotations
@@ -138,11 +139,14 @@ def _shorten(text: str) -> tuple[str, bool]:
 
 
 def _drawing(text: str, layout: Layout) -> dict[str, Any]:
-    """Convert an agent's debug drawing to a dict with the optional keys `cleared`, `coloured` and
-    `maybe`.
+    """Convert an agent's debug drawing commands to a dict for the viewer.
 
-    `coloured` maps colours to cell numbers. `maybe` has a flat list for each agent, in which each
-    cell number is followed by the probability that the agent is there, in ten-thousandths.
+    Cell (x, y) is written as the number `x * height + y`. All keys are optional:
+
+    - `cleared`: True if the agent erased the earlier colours.
+    - `coloured`: a mapping from each colour to its cells.
+    - `maybe`: for each of the four agents, a flat list `[cell, probability, cell, probability, …]`
+      that estimates its position. Probabilities are in ten-thousandths.
     """
     drawing, found = read_drawing(text), dict[str, Any]()
     if drawing.cleared:

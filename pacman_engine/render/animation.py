@@ -125,7 +125,8 @@ class _Animation:
     def _add_packed(self, changed: list[Change]) -> None:
         """Add a frame in which only one cell, or two adjacent cells, have changed.
 
-        The compressed pixels are cached, because they do not depend on where the cells are.
+        The same change produces the same pixels anywhere on the board, so the compressed pixels are
+        cached and reused.
         """
         first, last = changed[0], changed[-1]
         is_upright = first.cell[0] == last.cell[0]

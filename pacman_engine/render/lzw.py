@@ -22,8 +22,9 @@ def compress(pixels: bytes, bits: int) -> bytes:
 class _Encoder:
     """Incremental encoder for one LZW stream.
 
-    Within a run of one colour, the table's strings are that colour repeated 1, 2, 3, … times.
-    `_chains` stores their codes, so that a run costs one step per code instead of one per pixel.
+    LZW builds a table that assigns a code to each pixel sequence it has seen. A run of one colour
+    adds sequences of 2, 3, 4, … pixels of that colour. `_chains` lists those codes for each colour,
+    so that a later run costs one step per code instead of one per pixel.
     """
 
     def __init__(self, bits: int) -> None:
@@ -69,8 +70,11 @@ class _Encoder:
         return count - known
 
     def _emit_prefix(self, pixel: int) -> None:
-        """Emit the current prefix, add the prefix plus `pixel` to the code table, and make `pixel`
-        the new prefix.
+        """Write the code of the pixel sequence matched so far, and start a new sequence with
+        `pixel`.
+
+        The old sequence followed by `pixel` is added to the code table. If the table is full, it is
+        reset instead.
         """
         prefix = self._prefix
         self._emit(prefix)
@@ -110,8 +114,11 @@ class _Encoder:
         return bytes(self._out)
 
     def _grow_for_end(self) -> None:
-        """Widen the end code if necessary, because the decoder adds one more table entry after the
-        last data code.
+        """Increase the code width by one bit if the decoder will expect that for the end-of-stream
+        code.
+
+        The decoder adds a table entry after reading the last data code. If the table then outgrows
+        the current width, the decoder reads the next code with one more bit.
         """
         if self._next < MAX_CODES and self._next == 1 << self._width:
             self._width += 1

@@ -1,8 +1,10 @@
 """Procedural drawing of the agents, food and capsules in a floor cell.
 
-An `Appearance` describes everything visible in a cell, and `draw_cell` turns it into pixels. That
-function is pure, so equal cells are drawn only once and frames can be compared without rendering
-them. Red shapes are round and blue shapes are square, so that the teams differ in more than colour.
+An `Appearance` describes everything visible in a cell, and `draw_cell` turns it into pixels. Equal
+appearances always give equal pixels. Each appearance is therefore drawn only once, and frames can
+be compared by their appearances without being rendered.
+
+Red shapes are round and blue shapes are square, so that the teams differ in more than colour.
 
 Cells are drawn at `SUPERSAMPLING` times their size and scaled down, which smooths the edges.
 Lengths are fractions of the cell size, with (0, 0) at the centre and y pointing down.
