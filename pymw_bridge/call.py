@@ -68,7 +68,8 @@ class Call:
 class _Target:
     """A submitted function or script, resolved to the form in which it is sent to a worker.
 
-    `first` holds arguments to prepend, such as a method's `self`.
+    `first` holds positional arguments that are passed before the task's own, such as a method's
+    `self`.
     """
 
     label: str

@@ -46,9 +46,12 @@ class Executor:
     """Worker-side component that requests tasks from remote masters and runs them on this machine.
 
     Many threads call `work` at once, one for each notification that a master has tasks waiting.
-    `pymw` is the local master that executes the tasks. `entries` maps each "module:name" that
-    remote masters may request to the function that is actually called. All other functions arrive
-    as source code and run in the sandbox. Only tests override `compute`.
+
+    - `pymw` is the local master that executes the tasks.
+    - `entries` maps each "module:name" that remote masters may request to the function that is
+      actually called. All other functions arrive as source code and run in the sandbox.
+    - `compute` is the "module:name" of the function that runs each received task. Only tests
+      override it.
     """
 
     def __init__(

@@ -2,21 +2,23 @@
 
 The worker sends requests and the master replies. The broker may lose or duplicate any message. A
 worker therefore repeats a request until it gets a reply, and a repeated request gets the same
-reply. `attempt` is an ID that the worker chooses for one run of a task.
+reply. A message's `attempt` field is an ID that the worker chooses for one run of a task.
 
 The requests are:
 
-- `work` asks for a task and contains `host`, the machine's name. The reply has `document`, `files`
-  and `timeout`, or is empty if no task is waiting.
-- `piece` asks for a chunk of a file, by `sha256` and `offset`. The reply has `data`, or is empty if
-  the file is gone.
+- `work` asks for a task and contains `host`, the machine's name. The reply has `document` (the
+  function call to run), `files` (the SHA-256 of each data file) and `timeout` (in seconds). The
+  reply is empty if no task is waiting.
+- `piece` asks for a chunk of a file, by `sha256` and `offset`. The reply has the chunk as `data`,
+  or is empty if the file is gone.
 - `beat` is a heartbeat with the task's `progress`. The reply has `wanted`, which is false if the
   worker should stop.
-- `part` sends the `data` of a large result, starting at `offset`. The reply has `wanted`.
+- `part` sends a chunk of a large result as `data`, with its `offset`. The reply is the same as for
+  `beat`.
 - `end` sends the `result` (see `pack_output`), or its last chunk. The reply is empty.
 - `back` returns the task because the worker is shutting down. Request and reply are empty.
 
-Brokers limit the size of a message. A task document that is larger than `CHUNK_SIZE` is therefore
+Brokers limit the size of a message. A `document` that is larger than `CHUNK_SIZE` is therefore
 replaced by its `sha256`, and the worker fetches it like a file.
 
 The master sends two messages on its own initiative: `stop` cancels an attempt, and `gone` announces

@@ -125,8 +125,10 @@ class TaskServer:
         return {name: names.count(name) for name in sorted(set(names))}
 
     def add(self, tasks: Iterable[Task]) -> None:
-        """Queue the tasks for workers. Tasks that have already been cancelled are
-        released instead.
+        """Queue the tasks for workers.
+
+        A task that has already been cancelled is not queued, but handed back to the master
+        immediately.
         """
         for task in tasks:
             try:
@@ -179,9 +181,12 @@ class TaskServer:
         """Requeue the tasks of workers that have stopped responding, and return those workers'
         queue names.
 
-        A worker is lost after `LEASE` seconds without a message. Only the period from `since` to
-        `until` counts, during which the broker connection is known to have worked. A task that has
-        lost `_MAX_LOST_WORKERS` workers fails instead of being requeued.
+        A worker is considered lost after `LEASE` seconds without a message. `since` and `until`
+        delimit the period in which the broker connection is known to have worked. Silence outside
+        that period is not counted, because a broker outage may have caused it.
+
+        A task fails instead of being requeued once `_MAX_LOST_WORKERS` workers have been lost while
+        running it.
         """
         latest = min(time.monotonic(), until + _MAX_MESSAGE_GAP) - LEASE
         with self._lock:

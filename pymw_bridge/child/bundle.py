@@ -51,11 +51,13 @@ class Bundle:
 
     @classmethod
     def load(cls, target: str) -> Bundle:
-        """Load the source code bundle that `target` names, ready to run one task.
+        """Load a bundle (source code that the master has sent), ready to run one task.
 
-        `target` is a file path, optionally followed by two NUL-separated fields. If the first field
-        is not empty, the bundle is loaded afresh instead of taken from the cache. The second field
-        is a statement that seeds the bundle's random number generators.
+        `target` is either the path of the bundle's file, or three NUL-separated fields:
+
+        - the path;
+        - a flag that, if not empty, bypasses the cache of loaded bundles;
+        - a Python statement that seeds the bundle's random number generators.
         """
         if "\0" not in target:
             return cls._cached(target)

@@ -1,4 +1,7 @@
-"""Converts an exception to text of limited length. This module is also part of a runtime image."""
+"""Converts an exception to text of limited length.
+
+This module runs both in local worker processes and inside the WebAssembly sandbox.
+"""
 
 from __future__ import annotations
 

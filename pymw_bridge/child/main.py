@@ -1,8 +1,15 @@
 """The main loop of a local worker process, which runs the tasks that its master sends.
 
-It is started with `python -I -c` and the arguments `inbox outbox lifeline out_pipe err_pipe tails
-directory`. All arguments but the last are inherited file descriptors. The first message on the
-inbox is the configuration.
+The process is started with `python -I -c` and these arguments, in order:
+
+- `inbox` delivers the master's messages. The first message is the configuration.
+- `outbox` carries the worker's replies.
+- `lifeline` is a pipe that closes when the master exits.
+- `out_pipe` and `err_pipe` are pipes from which the worker reads its own stdout and stderr.
+- `tails` is a memory-mapped file that holds the most recent part of that output.
+- `directory` is the path of the workers' temporary directory.
+
+All arguments but the last are inherited file descriptors.
 """
 
 from __future__ import annotations

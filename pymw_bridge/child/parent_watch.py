@@ -16,11 +16,14 @@ _POLL_INTERVAL_MS = 1000
 
 
 def start_watchdog(lifeline: int, capture: Capture, pipes: tuple[int, int], directory: str) -> None:
-    """Start a thread that watches the master and copies output from `pipes` into `capture`.
+    """Start a thread that kills this worker and its descendants when the master exits.
 
-    `lifeline` is the read end of a pipe whose only writer is the master, so the pipe closes however
-    the master exits. The thread also checks the parent PID, in case a fork of the master keeps the
-    write end open. When the master is gone, the thread deletes `directory` on its behalf.
+    The thread then also deletes `directory`, the workers' temporary directory. Until the master
+    exits, the thread copies the worker's stdout and stderr from `pipes` into the `capture` buffers.
+
+    `lifeline` is the read end of a pipe whose only writer is the master, so the pipe closes no
+    matter how the master exits. The thread also checks the parent PID, in case a fork of the master
+    keeps the write end open.
     """
     start_new_thread(_watch, (lifeline, capture, pipes, directory, os.getppid()))
 

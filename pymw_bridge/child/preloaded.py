@@ -1,7 +1,9 @@
-"""Preloads PyMW in the fork server, so that tasks that import PyMW start quickly.
+"""Preloads PyMW in the fork server (the process from which workers are forked), so that tasks that
+import PyMW start quickly.
 
-Importing the package takes ten times as long as forking a worker. Most tasks do not need PyMW, so
-the fork server loads it only after a worker has imported it.
+Importing PyMW takes ten times as long as forking a worker. Most tasks do not need PyMW, so the fork
+server waits until one worker reports that a task imported it. Workers that are forked after that
+inherit the loaded modules.
 """
 
 from __future__ import annotations

@@ -42,9 +42,10 @@ class _Snapshot:
 class Monitor:
     """Tracks the progress of workunits, a limited number per call, and detects stalled tasks.
 
-    Only one thread may update the monitor, but any thread may call `stalled`. If `patience` is set,
-    a workunit that has stalled for that many seconds gets an extra result for the server or a
-    trusted host.
+    Only one thread may update the monitor, but any thread may call `stalled`.
+
+    If `patience` is set, a workunit that has stalled for that many seconds is also offered to the
+    server and to trusted hosts.
     """
 
     def __init__(self, store: Store, tasks: OpenTasks, patience: float | None = None) -> None:
@@ -89,9 +90,12 @@ class Monitor:
             self._seen = {n: seen for n, seen in self._seen.items() if n in open_ids}
 
     def _renew(self, over: Mapping[int, Task]) -> None:
-        """Requeue the tasks whose workunit another program has replaced or already assimilated.
+        """Requeue the tasks whose workunit another program has replaced, or whose outcome another
+        program has already collected.
 
-        This happens when two programs submit tasks with the same key.
+        This happens when two programs submit tasks with the same `Task.key`, because those tasks
+        share a workunit. `over` maps the IDs of workunits whose results have all ended to their
+        tasks.
         """
         keyed = {task.key: number for number, task in over.items() if task.key}
         latest = self._store.workunits_by_key(keyed) if keyed else {}

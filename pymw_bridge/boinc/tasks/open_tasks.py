@@ -25,8 +25,10 @@ class OpenTasks:
     wanted).
 
     The `work_available` event is set whenever the PyMW interface's background thread has work to
-    do. `rescue` is called for tasks that hosts may not compute or have failed to compute. Without
-    `rescue`, those tasks fail.
+    do.
+
+    The optional callback `rescue` takes over a task that no host is allowed to compute, or that the
+    hosts have failed to compute. Without the callback, the task fails.
     """
 
     def __init__(self, rescue: Callable[[Task], None] | None = None) -> None:
@@ -76,8 +78,11 @@ class OpenTasks:
     def bind(self, task: Task, workunit: _HasId) -> None:
         """Record that this workunit computes the task.
 
-        If another task with the same key had marked the workunit for cancellation, the mark is
-        removed. If this task is no longer wanted, the workunit is marked for cancellation instead.
+        Tasks with the same `Task.key` share a workunit, so the workunit may be marked for
+        cancellation because an earlier task was dropped. That mark is removed.
+
+        If `task` itself has been dropped and no other task uses the workunit, the workunit is
+        marked for cancellation.
         """
         with self._lock:
             if task in self._workunit_of:

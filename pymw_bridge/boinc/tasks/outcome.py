@@ -80,8 +80,9 @@ class TaskOutcome:
 def when_final(task: Task, callback: Callable[[], None]) -> None:
     """Call `callback` once a completed task's outcome is final.
 
-    If the master has a journal, the outcome is final once it is written there. The callback is
-    never called if this master stops and leaves the task for a later master to finish.
+    If the master stores outcomes on disk (in its journal), the outcome is final once it has been
+    stored. The callback is never called if this master stops and leaves the task for a later master
+    to finish.
     """
     if task.state is TaskState.STORING:
         task.add_done_callback(lambda _: callback())

@@ -125,12 +125,13 @@ class Packer:
         return self._function_image() if source else terms.image
 
     def document(self, task: Task, terms: Terms, seed_text: str) -> WorkunitDocument:
-        """Build the task's `WorkunitDocument`.
+        """Build the `WorkunitDocument` that describes the task's function call to a remote worker.
 
-        Data files get the logical names `in_1`, `in_2` and so on.
+        The worker opens the task's data files under the BOINC logical names `in_1`, `in_2` and so
+        on.
 
-        A function that is sent as source code derives its random seed from `seed_text`. A built-in
-        entry point takes its seed from its arguments.
+        A function that is sent as source code derives its random seed from `seed_text`. A function
+        that is built into the worker takes its seed from its arguments.
         """
         function, source = self._function_and_source(task.call)
         image = self.image(task, terms)
@@ -171,7 +172,8 @@ class Packer:
     def _function_and_source(self, call: Call) -> tuple[str, str]:
         """Return the (function name, source code) pair for a call, from a cache if possible.
 
-        Inspecting a function can cost more than a thousand calls to it.
+        The pair is cached because collecting a function's source code can take over a thousand
+        times as long as calling the function.
         """
         if call.shipment is not None or not isinstance(call.executable, FunctionType):
             return function_and_source(call, self._entries)

@@ -1,7 +1,7 @@
 """Lets the server act as one of its own BOINC hosts.
 
-The server computes the results that need a trusted host, and the tasks that no other host may
-compute.
+The server computes workunits that need a result from a trusted host. It also runs tasks that no
+other host is allowed to compute.
 """
 
 from __future__ import annotations
@@ -37,15 +37,17 @@ _MIN_PROGRESS_STEP = 0.01  # smaller progress increases are not saved
 
 
 class ServerHost:
-    """Computes the BOINC results that need a trusted host on the server, at most `max_running` at a
-    time.
+    """A BOINC host that runs on the server and computes the results that need a trusted host.
 
-    It also runs any number of tasks passed to `run`, at a lower priority. Results that an earlier
-    server process left in progress are computed again.
+    It computes at most `max_running` results at a time. Results that an earlier server process left
+    in progress are computed again.
+
+    PyMW tasks can also be passed directly to `run`. They have a lower priority and do not count
+    towards `max_running`.
 
     - `interface` creates the PyMW interface that does the computing. It is called on first use.
-    - `locate` returns the path of an input file, and `output` returns the path for a result's
-      output.
+    - `locate` returns the path of an input file.
+    - `output` returns the path for a result's output.
     - `on_work` is called, from any thread, when `step` has work to do.
     """
 
@@ -111,10 +113,10 @@ class ServerHost:
         return {"computing": len(self._running), "at_once": self._max_running}
 
     def close(self) -> None:
-        """Stop computing and return unfinished results to the queue.
+        """Stop computing, and mark the unfinished BOINC results as unsent again.
 
-        Another program that uses the same project may already be acting as the server, and can take
-        them over.
+        This lets another program that is already acting as the same project's server compute those
+        results.
         """
         if self._master is not None:
             self._master.leave()

@@ -18,12 +18,15 @@ __all__ = ["compute"]
 
 
 def compute(document: bytes, image: str, *, progress: Callable[[float], None]) -> ResultDocument:
-    """Run a serialised `WorkunitDocument` whose data files are in the current directory.
+    """Run the function call that a serialised `WorkunitDocument` describes, and return its result.
 
-    `image` is the path of the runtime image. A function that was sent as source code runs in the
-    sandbox. A built-in entry point is called directly, and its exceptions propagate as a failure of
-    this machine instead of becoming a result. A return value that is not plain JSON raises
-    TypeError.
+    The call's data files must be in the current directory.
+
+    - A function that was sent as source code runs in the sandbox, using the runtime image at the
+      path `image`.
+    - A function that is built into the worker is called directly. Its exceptions propagate, so they
+      count as a failure of this machine and not as the workunit's result. Raises TypeError if its
+      return value is not plain JSON.
     """
     task = WorkunitDocument.load(document)
     if not task.source:

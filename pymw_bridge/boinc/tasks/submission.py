@@ -33,8 +33,8 @@ _MAX_PRIORITY = 1 << 30
 class Submitter(Packer):
     """Builds workunits from tasks, and makes their input files available for download.
 
-    Workunits belong to the app `app_name` unless their `Terms` name another app. `Packer` documents
-    `entries` and `function_image`.
+    A workunit belongs to the BOINC app `app_name`, unless the task's `Terms` name another app. See
+    the base class, `Packer`, for the `entries` and `function_image` parameters.
     """
 
     def __init__(

@@ -18,15 +18,15 @@ class Terms:
     Durations are in seconds.
 
     - `priority` overrides the task's own priority unless it is None.
-    - `seconds_bound` applies only if the task has no timeout.
+    - `seconds_bound` is the time limit for a task that has no timeout of its own.
     - `private` restricts the task's files to the hosts that compute it.
-    - `image` is the runtime image for the worker's built-in entry points. Functions that are sent
-      as source code have their own image.
+    - `image` is the runtime image for functions that are built into the worker. Functions that are
+      sent as source code have their own image.
     - `wasmtime` is the wasmtime version that runs the image.
     - `fuel` is a function's instruction budget. 0 selects the default.
-    - `app_name` overrides the submitter's app unless it is "".
+    - `app_name` is the BOINC app that runs the task. "" selects the default app.
 
-    `Workunit` documents the remaining fields.
+    See `Workunit` for the remaining fields.
     """
 
     reach: Reach = Reach.VOLUNTEERS

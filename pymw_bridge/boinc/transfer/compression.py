@@ -23,7 +23,8 @@ _LEVEL = 6  # the highest level takes four times as long and saves only 1%
 def compress(path: Path) -> None:
     """Create the gzipped copy of an immutable file, unless the copy exists or the file is small.
 
-    Each process tries only once. If the copy cannot be written, the original file is served.
+    If the copy cannot be written, the original file is served. Calls are cached by path, so a
+    process does not retry a file after a failure.
     """
     copy = _gzip_path(path)
     try:

@@ -202,8 +202,8 @@ class _Body:
         """Discard a limited amount of the remaining body, so that a client that is still sending
         can read the reply.
 
-        Nothing is read from a request that was rejected before its header, such as one with an
-        invalid token.
+        Do nothing if the request was rejected before any of its body was read, for example because
+        its token was invalid.
         """
         limit = self._taken + _MAX_DRAINED_BYTES
         with suppress(_Refusal):

@@ -71,14 +71,17 @@ class Daemon:
     Use one instance per project, from one thread. Web processes may use the store concurrently.
 
     - `outputs` returns the path of a result's output.
-    - `admitted` returns those of the given owners whose hosts may take part. By default, all may.
+    - `admitted` takes owner IDs and returns those whose hosts may take part. By default, all may.
     - `delete` is called with every output and input file of a finished workunit, possibly more than
       once. It must tolerate missing files and keep input files that other workunits need. By
       default, only outputs are deleted.
     - `on_distrust(host, reason, workunits)` is called when a host is caught returning a false
-      result. The workunits are those that lack confirmation without the host, or whose canonical
-      result was overturned. The callback runs inside the transaction that distrusts the host. That
-      transaction may be retried, but writes to the same database take effect exactly once.
+      result. `workunits` lists the workunits that are unconfirmed once this host's results are
+      ignored. It also includes any workunit whose accepted result has just been overturned.
+
+    `on_distrust` runs inside the transaction that marks the host as distrusted. If that transaction
+    is retried, the callback runs again. Its writes to the store's database still take effect only
+    once, because the failed attempt is rolled back.
     """
 
     def __init__(

@@ -117,12 +117,14 @@ class Examiner:
     def examine(
         self, workunits: Sequence[Workunit], results: Mapping[int, Sequence[Result]]
     ) -> dict[int, Finding | None]:
-        """Check all unchecked results and return their findings by result ID.
+        """Check the output files of all unchecked results, and return the findings by result ID.
 
-        None means that the check must be retried.
+        A value of None means that the output checker (`Judge`) crashed, and the check must be
+        retried.
 
-        An output that repeatedly crashes the judge is rejected. This happens sooner if the judge
-        succeeds on other outputs.
+        An output is rejected after `_MAX_TRIES` crashes if the checker has succeeded on other
+        outputs in the meantime. Otherwise the checker itself may be broken, so the higher limit
+        `_MAX_TRIES_WITHOUT_SUCCESS` applies.
         """
         jobs = [
             (workunit, result, self._outputs(result))

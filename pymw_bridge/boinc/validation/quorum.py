@@ -1,8 +1,11 @@
-"""The quorum rules that choose a workunit's canonical result, as a pure function.
+"""The quorum rules that choose a workunit's canonical (accepted) result, as a pure function.
 
-Accounts are free, so the number of agreeing hosts proves nothing. The rules count distinct owners,
-the owners' track records, and hosts that an instructor trusts. Workunits are deterministic, so if
-two digests differ, at least one of them is false.
+Anyone can register many hosts at no cost, so the number of agreeing hosts proves nothing. The rules
+therefore consider the number of distinct owners, the owners' track records, and whether an
+instructor trusts a host.
+
+Results are compared by the digests (hashes) of their outputs. Workunits are deterministic, so if
+two digests differ, at least one of the results is false.
 """
 
 from __future__ import annotations
@@ -60,8 +63,9 @@ class QuorumContext:
 class Decision:
     """The verdict on a workunit, with the IDs of its valid, invalid and discounted results.
 
-    - `canonical` is one of the IDs in `valid`, or 0.
-    - `discounted` results come from hosts that do not count, for this workunit or in general.
+    - `canonical` is the ID of the valid result that is accepted as the workunit's answer, or 0.
+    - `discounted` results do not count towards the quorum. Either their host is unknown or
+      distrusted, or their owner is barred from the project or from this workunit.
     - `confirmed` is True if the valid results come from at least two owners or from the server.
     - `refuted` is True if the server or a trusted host contradicts the invalid results.
     """
@@ -106,10 +110,15 @@ def decide(
 ) -> Decision:
     """Compare the output digests of a workunit's results, and decide which results are valid.
 
-    If a canonical result exists, later results are compared with it. A mismatch requests a result
-    from the server, unless the server or a quorum that includes a trusted host backs the canonical
-    result. The server's result can replace the canonical result. The decision depends only on the
-    arguments, and not on the order of the results.
+    If the workunit already has a canonical (accepted) result, later results are compared with it.
+    After a mismatch, the decision asks the server to compute the workunit, and the server's result
+    can replace the canonical result. The server is not asked if the canonical result already has
+    the support of either:
+
+    - the server itself;
+    - a quorum that includes a trusted host.
+
+    The decision depends only on the arguments, and not on the order of the results.
     """
     examined = [result for result in results if is_viable(result) and result.digest]
     # An owner may have gained a conflict of interest after the result was sent.
@@ -226,10 +235,14 @@ def _is_enough_without_trust(
 def _missing_result_verdict(
     workunit: Workunit, groups: list[_Group], settings: ProjectSettings
 ) -> Verdict:
-    """Return the verdict that requests another result, either from any host or from a trusted host.
+    """Return the verdict for an undecided workunit: request another result from any host, or from a
+    trusted host.
 
-    A workunit that is restricted to trusted hosts always requests a trusted result, so that the
-    server can confirm it if there are few such hosts.
+    Return `Verdict.NONE` if there are no results to compare.
+
+    For a workunit that only trusted hosts may compute, the verdict is `TRUSTED_NEEDED`. That
+    verdict also lets the server supply the result, which matters if there are too few trusted
+    hosts.
     """
     if not groups:
         return Verdict.NONE

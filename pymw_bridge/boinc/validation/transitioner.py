@@ -102,8 +102,10 @@ def cancelled(workunit: Workunit, *, now: float) -> Workunit:
 
 
 def assimilated(workunit: Workunit, *, now: float) -> Workunit:
-    """Return a copy of the workunit that is marked as assimilated and is due for the
-    transitioner.
+    """Return a copy of the workunit that is marked as assimilated, which means that the master has
+    collected its outcome.
+
+    The copy's next state transition is scheduled for `now`.
     """
     return replace(workunit, assimilate_state=AssimilateState.DONE, transition_time=now)
 
@@ -184,8 +186,10 @@ def _expire(workunit: Workunit, results: list[Result], now: float) -> tuple[Host
 
 
 def _advance(workunit: Workunit, results: list[Result], now: float) -> tuple[Result, ...]:
-    """Return the new results that an unfinished workunit needs, or set its error mask if it cannot
-    succeed.
+    """Return the new results that an unfinished workunit needs.
+
+    If the workunit cannot succeed, record the reasons in `workunit.error_mask` and return no
+    results.
     """
     trusted = _waits_for_trusted(workunit, results)
     needed = _needed(workunit, results, trusted)

@@ -1,7 +1,8 @@
 """Pure functions for host reputation: reliability, spot checks and credit.
 
-The names and rules are BOINC's: `consecutive_valid`, adaptive replication, and cobblestones as the
-unit of credit.
+The rules follow BOINC's adaptive replication: the more consecutive valid results a trusted host has
+returned, the less often a second host checks its results. Credit is measured in cobblestones,
+BOINC's unit of computing work.
 """
 
 from __future__ import annotations
@@ -70,11 +71,11 @@ def skips_replication(host: Host, result_name: str, settings: ProjectSettings) -
 
 
 def credit(workunit: Workunit, result: Result) -> float:
-    """Return the BOINC credit for a valid result, which is the same for every host that computed
-    the workunit.
+    """Return the BOINC credit for a valid result.
 
-    If the workunit has no estimate, the credit is based on the result's CPU time, up to the
-    workunit's time limit.
+    The credit is based on the workunit's estimated running time, so every host that computed the
+    workunit earns the same amount. If there is no estimate, the result's CPU time is used, capped
+    at the workunit's time limit.
     """
     claimed = min(max(result.cpu_time, 0.0), workunit.seconds_bound)
     return (workunit.seconds_estimate or claimed) * _CREDIT_PER_DAY / _DAY
