@@ -1,11 +1,12 @@
-"""Validation of an untrusted job result against its spec.
+"""Validation of an untrusted job result against its spec, the JSON document that defines the job.
 
 The inputs of each match must equal those in the spec. The moves are re-simulated, and every value
-derived from them must match. The fuel record must fit the moves and the time limits.
+derived from them must match. The recorded fuel (WebAssembly instruction counts) must be consistent
+with the moves and the time limits.
 
-This cannot show that the teams really chose these moves, used this fuel or caused these faults.
-That needs a result from a second host. Data that affects no score, such as seconds, printed output
-and messages, is not verified either.
+These checks cannot show that the teams really chose the recorded moves, used the recorded fuel or
+caused the recorded faults. Only a result from a second computer can confirm that. Data that affects
+no score, such as seconds, printed output and messages, is not verified either.
 """
 
 from __future__ import annotations

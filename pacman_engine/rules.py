@@ -1,8 +1,8 @@
 """The game rules: legal actions and the effect of a move, for the two rule sets.
 
 All rules were derived from the behaviour of the original Pacman engines, which fall into two
-families. The `classic` rule set reproduces one family, including its quirks, and `modern`
-reproduces the other. `tests/data/golden/README.md` lists their members under the names A and F.
+families. The `classic` rule set reproduces family A, including its quirks, and `modern` reproduces
+family F. `tests/data/golden/README.md` lists the engines in each family.
 """
 
 from __future__ import annotations
@@ -47,14 +47,14 @@ class UnknownRules(ValueError):
 class Rules:
     """A rule set, with the parameters that a course can change.
 
-    These flags distinguish the two rule sets:
+    These flags distinguish the rule sets `classic` and `modern`:
 
-    - `credits_own_food` (classic): an agent that has just brought food home eats on that cell if
-      agent 3 is a Pacman.
-    - `middle_capsule_is_red` (classic): a capsule in column `width / 2` counts as red's, so neither
-      team can eat it.
-    - `keeps_all_added` (modern): `food_added` lists the food dropped by every agent eaten in a
-      move, not only by the last.
+    - `credits_own_food` (classic): an agent that has just brought food home also eats any food on
+      its current cell, but only if agent 3 is a Pacman. This is a quirk of the original engine.
+    - `middle_capsule_is_red` (classic): a capsule in column `width / 2` belongs to red but lies in
+      blue's half. Neither team can eat it: red owns it, and blue's agents are ghosts in that half.
+    - `keeps_all_added` (modern): `State.food_added` lists the food dropped by every agent eaten in
+      a move, not only by the last.
     - `registers_team` (modern): agents receive the indices of their team before the game.
     """
 
@@ -142,7 +142,8 @@ _ENEMIES = (1, 3), (0, 2)
 def _bring_home(state: State, agent: int) -> bool:
     """Score the food that an agent has carried home.
 
-    Return True if the agent may also eat on its current cell.
+    Return True if the agent may also eat on its current cell. A quirk of the classic rules allows
+    that whenever agent 3 is a Pacman.
     """
     me = state.agents[agent]
     state.agents[agent] = me._replace(carrying=0, returned=me.returned + me.carrying)
@@ -182,8 +183,9 @@ def _eat(state: State, agent: int) -> None:
 
 
 def _credit_food(state: State, agent: int) -> None:
-    """Give the eaten food to the first agent of `agent`'s team that stands on the same cell as
-    `agent`.
+    """Add the food that `agent` has just eaten to the amount that it or its teammate carries.
+
+    If both agents stand on the same cell, the agent with the lower index gets the food.
     """
     cell = state.agents[agent].cell
     for mate in (agent % 2, agent % 2 + 2):
@@ -228,11 +230,14 @@ def _respawn(state: State, agent: int) -> None:
 
 
 def _drop_food(state: State, victim: int) -> None:
-    """Drop an eaten agent's food around its cell, using an 8-connected breadth-first search.
+    """Drop the food that the eaten agent `victim` carried onto nearby free cells in the same half
+    of the layout.
 
-    The search passes through walls and beyond the border, as in the original engine, because the
-    order of the cells depends on that. It ends when all food is placed or the half has no free cell
-    left. In the second case the original engine loops forever.
+    The cells are chosen by a breadth-first search that includes diagonal steps. The search passes
+    through walls and beyond the border, so that it visits cells in the same order as the original
+    engine.
+
+    Food for which no free cell is left is lost. The original engine loops forever in that case.
     """
     old = state.agents[victim]
     if old.carrying == 0:

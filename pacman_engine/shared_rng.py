@@ -1,8 +1,8 @@
 """Plays a game in this process, drawing random numbers in the same order as the original engine.
 
-Use this mode only for tests and for comparisons with the original engine. Both teams run without a
-sandbox and share the global `random` module, and an agent's own `observationFunction` receives the
-true state.
+Use this module only for tests and for comparisons with the original engine. Both teams run without
+a sandbox and share the global `random` module. An agent that overrides `observationFunction`
+receives the full game state, including opponents that should be hidden.
 """
 
 from __future__ import annotations
@@ -33,9 +33,16 @@ Options = Sequence[Mapping[str, Any]]
 class SharedRngGame:
     """A game that uses the global random number generator in the same order as the original engine.
 
-    The order is `random.seed(seed)`, loading red's file and then blue's, both `createTeam` calls,
-    the layout, `random.seed(seed + "/game")`, the choice of the first agent, `registerInitialState`
-    for agents 0 to 3, and the moves.
+    The order is:
+
+    - Call `random.seed(seed)`.
+    - Load red's file, then blue's.
+    - Call each team's `createTeam`.
+    - Call `random.seed(seed + "/game")`. The original engine loads the layout just before this
+      step.
+    - Pick the agent that moves first.
+    - Call `registerInitialState` for agents 0 to 3.
+    - Play the moves.
     """
 
     def __init__(self, rules: Rules, layout: Layout, seed: str, length: int) -> None:
@@ -55,10 +62,17 @@ class SharedRngGame:
         options: Options = ({}, {}),
         contexts: tuple[TeamContext, TeamContext] = (nullcontext, nullcontext),
     ) -> float:
-        """Load both teams, play the game, and return the next `random.random()` value after it.
+        """Load both teams, play the game, and return one more `random.random()` value.
 
-        `red` and `blue` each execute a team's file and return its module. An agent's fault ends the
-        game. Exceptions from loading or from `createTeam` propagate.
+        Comparing that value between two engines shows whether both left the generator in the same
+        state.
+
+        - `red` and `blue` are functions that execute a team's file and return its module.
+        - `options` holds each team's keyword arguments for `createTeam`.
+        - `contexts` holds a context manager factory for each team, used around every call into its
+          code.
+
+        An agent's fault ends the game. Exceptions from loading or from `createTeam` propagate.
         """
         self._contexts = contexts
         random.seed(self.seed)

@@ -1,9 +1,12 @@
-"""Sequential probability ratio test (SPRT) for whether a team is better, worse or equal.
+"""Sequential probability ratio test (SPRT) for whether a team is better than, worse than or equal
+to its opponent.
 
-Each pair of matches scores 0, 1/4, 1/2, 3/4 or 1, with a mean of 1/2 for equally strong teams.
-`counts` holds the number of pairs with each score. The test uses the exact generalised likelihood
-ratio. The popular approximation is designed for tens of thousands of games and would decide far too
-early.
+Matches are played in pairs. The team's score for a pair is 0, 1/4, 1/2, 3/4 or 1, with a mean of
+1/2 if both teams are equally strong. The functions take `counts`, the number of pairs with each of
+these five scores.
+
+The likelihood of each hypothesis is maximised exactly. SPRT tools often approximate this step, but
+their approximation is designed for tens of thousands of games and would decide far too early.
 """
 
 from __future__ import annotations
@@ -38,9 +41,11 @@ class Verdict(StrEnum):
 
 
 def verdict_of(counts: Sequence[int]) -> Verdict | None:
-    """Return the verdict of the test, or None if more pairs are needed.
+    """Return whether a team is better than, worse than or equal to its opponent, or None if more
+    matches are needed.
 
-    Stop sampling at the first verdict.
+    `counts[i]` is the number of pairs of matches in which the team scored `SCORES[i]`. Stop playing
+    at the first verdict, because the test's error rates assume that.
     """
     better, worse = (
         log_likelihood_ratio(counts, EQUAL, EQUAL + way)
@@ -72,10 +77,11 @@ def _log_likelihood(counts: Sequence[int], mean: float) -> float:
 
 
 def estimate(counts: Sequence[int]) -> tuple[float, float]:
-    """Return the mean score and the half-width of its 95% confidence interval.
+    """Return a team's mean score and the half-width of its 95% confidence interval.
 
-    The variance includes two imaginary pairs of matches, one with the lowest score and one with the
-    highest. A few identical results therefore do not give a zero-width interval.
+    `counts[i]` is the number of pairs of matches in which the team scored `SCORES[i]`. The variance
+    is computed with two extra pairs, scoring 0 and 1, so that a few identical results do not give a
+    zero-width interval.
     """
     pairs = sum(counts)
     if not pairs:

@@ -55,10 +55,13 @@ This is faster than calling the class, which matters on every move.
 class State:
     """The state of a game. Treat it as immutable outside `pacman_engine.rules`.
 
-    `food` is a bitboard, `capsules` is in the layout's order, and `score` is from red's point of
-    view. `timeleft` is the number of remaining moves and may be negative in simulations. `over` is
-    True only in the state right after a team has brought enough food home to win. `food_eaten`,
-    `food_added`, `capsule_eaten`, `score_change` and `agent_moved` describe only the last move.
+    - `food` is a bitboard, an integer with one bit per cell.
+    - `capsules` lists the remaining capsules in the same order as `Layout.capsules`.
+    - `score` is positive when red leads.
+    - `timeleft` is the number of remaining moves. It may be negative in simulations.
+    - `over` is True only in the state right after a team has brought enough food home to win.
+    - `food_eaten`, `food_added`, `capsule_eaten`, `score_change` and `agent_moved` describe only
+      the last move.
     """
 
     __slots__ = (

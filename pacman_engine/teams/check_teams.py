@@ -52,12 +52,12 @@ class IdleTeam:
 class TimeUsage:
     """The time that a team has used while its upload is checked, in seconds.
 
-    - `startup` maps each agent to its start-up time. Loading and `createTeam` count for the first
-      agent.
+    - `startup` maps each agent's index to its start-up time. The time for importing the team's code
+      and for `createTeam` is charged to the first of the team's two agents.
     - `moves` lists `(agent, seconds)` for each move, in order.
     - `calls` maps the name of each `Team` method to the total time spent in it.
     - `tolerated` lists the imports that failed but were tolerated because no code uses them.
-    - `final_fault` is an error from the agent's `final` method after a shortened match. The error
+    - `final_fault` is an error from an agent's `final` method after a shortened match. The error
       might not occur in a full match.
     """
 
@@ -78,9 +78,11 @@ class TimeUsage:
 
 
 class RecordingTeam:
-    """A `Team` wrapper that records the duration and faults of each call in `account`.
+    """A `Team` wrapper that records each call's duration and fault in the `TimeUsage` object
+    `account`.
 
-    `reached(call, account)` is called after `load` and after `create` have finished.
+    `reached` is a progress callback. After `load` and after `create`, it is called with that
+    method's name and `account`.
     """
 
     def __init__(
@@ -182,7 +184,8 @@ class RecordingTeam:
 class RecordingOpener:
     """A team factory that records how much time its teams use.
 
-    Each team is wrapped in a `RecordingTeam`, which adds its times to `account`.
+    Each team is wrapped in a `RecordingTeam`. The times of all teams are collected in the factory's
+    `account` attribute, a `TimeUsage`.
     """
 
     def __init__(

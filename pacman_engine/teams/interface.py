@@ -59,8 +59,13 @@ class TeamFault(Exception):
     - `missing` lists all required modules that are unavailable, if a failed import caused the
       fault.
 
-    The referee's process adds context for hints: the submission's `files`, its `main` file, and the
-    `python` version that ran it (None in the sandbox).
+    The referee's process sets three more attributes, which are used to choose advice for the
+    student:
+
+    - `files` maps each path in the submission to the file's contents.
+    - `main` is the path of the submission's main file.
+    - `python` is the Python version that ran the team, or None if the team ran in the WebAssembly
+      sandbox.
     """
 
     def __init__(
@@ -120,8 +125,10 @@ class TeamSetup:
 class CallOutput(TypedDict):
     """The text that a team printed and the debug drawings that it made during one call.
 
-    `call` is the name of a `Team` method, and `move` is the number of moves made before the call.
-    Parse `drawn` with `debug_draw.read_drawing`. `truncated` is True if some output was dropped.
+    - `call` is the name of the `Team` method that was called.
+    - `move` is the number of moves made before the call.
+    - `drawn` holds the drawings, encoded as text. Parse it with `debug_draw.read_drawing`.
+    - `truncated` is True if some output was dropped.
     """
 
     call: str

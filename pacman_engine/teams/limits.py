@@ -12,10 +12,12 @@ MAX_SECONDS = 36_000.0
 class TimeLimits:
     """Time limits for each agent, in seconds.
 
-    - `startup` limits an agent's start-up. Loading and `createTeam` count for the first agent.
+    - `startup` limits an agent's start-up. The time for importing the team's code and for
+      `createTeam` is charged to the first of the team's two agents.
     - `move` limits a single move. A slower move forfeits the match immediately.
-    - A move slower than `warning` earns a warning. Warning number `warnings` forfeits the match.
-    - `total` limits the sum of an agent's moves.
+    - `warning` is the duration above which a move earns a warning.
+    - `warnings` is a count: an agent forfeits the match when it has earned this many warnings.
+    - `total` limits the total time of an agent's moves.
     - `final` limits each call of the agent's `final` method.
     """
 

@@ -1,9 +1,11 @@
 """Readable versions of the messages that the referee records when an agent forfeits a match.
 
-Such a message is part of the result on which volunteers' computers must agree, and those computers
-may run different releases. The recorded wording therefore cannot change, and is translated here for
-display. The sandbox's messages on an agent's stderr are translated in the same way. Messages of the
-agent's own exceptions are shown as they are.
+The recorded wording must never change. It is part of the match result, and volunteers' computers
+must produce identical results even if they run different releases. This module therefore rewords
+the messages only for display.
+
+It also rewords the messages that the sandbox writes to an agent's stderr. Messages of the agent's
+own exceptions are shown unchanged.
 """
 
 from __future__ import annotations

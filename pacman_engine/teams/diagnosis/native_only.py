@@ -14,11 +14,16 @@ from pacman_engine.teams.upload.archive import TeamArchive
 
 
 def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
-    """Return the missing packages that a team could import outside the WebAssembly sandbox.
+    """Return the names of the packages that a team failed to import but that native Python could
+    provide.
 
-    Such a team can play only in tournaments that use native Python. Return [] if the fault has any
-    other cause. Every missing package must be in the standard library, installed on this machine,
-    or in `COMMON_PACKAGES`. None of them may be one of the team's own files.
+    A team that needs these packages can play only in tournaments that use native Python instead of
+    the WebAssembly sandbox. Return [] unless all of the following are true:
+
+    - `fault` is a `ModuleNotFoundError`.
+    - Every missing package is in the standard library, installed on this machine, or in
+      `COMMON_PACKAGES`.
+    - No missing package has the name of a Python file or folder in `archive`.
     """
     if fault is None or fault.error != "ModuleNotFoundError" or not fault.module:
         return []
@@ -45,7 +50,7 @@ def imports(archive: TeamArchive, package: str) -> bool:
 def may_use(archive: TeamArchive, package: str) -> bool:
     """Return True if any file in the archive mentions `package` or is binary.
 
-    A binary file counts because it may contain data that needs the package.
+    A binary file counts because loading it may import the package, as with pickled data.
     """
     files = archive.files.values()
     return any(package.encode() in data or b"\0" in data for data in files)

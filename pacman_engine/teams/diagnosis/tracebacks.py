@@ -69,10 +69,11 @@ def _described(error: BaseException, folder: str) -> dict[str, Any]:
 
 
 def _with_student_module_names(text: str, line: str) -> str:
-    """Replace internal module paths in `text` with the names that students know, such as `util`.
+    """Replace the engine's module paths in `text` with the names that students import, such as
+    `util`.
 
-    The name used in the student's source `line` is preferred, followed by any name that has been
-    imported.
+    A module can have several such names. Prefer a name that appears in `line`, the student's line
+    of code that failed. Otherwise use a name that is in `sys.modules`, or leave the path unchanged.
     """
 
     def name(found: re.Match[str]) -> str:
@@ -99,11 +100,15 @@ def _text(error: BaseException) -> str:
 
 
 def _is_disguised_memory_error(error: BaseException) -> bool:
-    """Return True if an exception of another type was really caused by running out of memory.
+    """Return True if `error` is not a `MemoryError` but was caused by running out of memory.
 
-    If string concatenation runs out of memory, Python raises a `TypeError` that reads the type name
-    of the freed string, so the name is arbitrary. Other functions fail with "without setting an
-    exception".
+    Two of the cases are not obvious:
+
+    - When string concatenation runs out of memory, Python may raise a `TypeError` about unsupported
+      operand types. The first type name in the message is read from freed memory, so it names no
+      existing class.
+    - Some built-in functions raise a `SystemError` whose message contains "without setting an
+      exception".
     """
     if isinstance(error, OSError):
         return error.errno == errno.ENOMEM

@@ -1,10 +1,12 @@
 """An `__import__` replacement that makes a team's imports work as they do on the student's
 computer.
 
-A team's file may have the same name as a standard library or agent API module. The standard module
-normally wins, because the library and the game must not be affected by an upload. But if the team's
-code uses a name that only its own file defines, the team's imports resolve to that file. Relative
-imports such as `from .plans import x` also work in files outside a package.
+A team's file may have the same name as a module of the standard library or the agent API. The
+existing module normally takes precedence, so that an upload cannot change how the standard library
+or the game engine behaves. The exception is when the team's code uses a function or other name that
+only the team's file defines. Imports in the team's code then resolve to the team's file.
+
+Relative imports such as `from .plans import x` also work in files outside a package.
 """
 
 from __future__ import annotations

@@ -1,8 +1,10 @@
 """Static analysis of which parts of a team's code can run during a match.
 
-A function is unreachable if no reachable code mentions its name. There are two exceptions: the game
-calls agents' methods by name, and libraries call the methods of classes that derive from theirs.
-Code that computes names, as in `getattr(self, "on_" + event)`, is assumed to call every function.
+A function is unreachable if no reachable code mentions its name, with these exceptions:
+
+- The game engine calls certain methods of an agent, such as `chooseAction`.
+- A library may call any method of a class that inherits from one of the library's classes.
+- Code that computes names, as in `getattr(self, "on_" + event)`, is assumed to call every function.
 """
 
 from __future__ import annotations

@@ -45,10 +45,12 @@ class RequiredImports:
         return None
 
     def _use_of_star_import(self, source: Source) -> int:
-        """Return the first line that reads a name which may come from an `import *`, or 0.
+        """Return the number of the first line in `source` that reads a name of unknown origin, or
+        0.
 
-        These are the names that are not defined in the file, built in, or exported by a known
-        module.
+        Such a name may come from an `import *` of a missing module. A name's origin is known if the
+        name is built in, defined in the file, or exported by an available module that the file
+        imports with `*`.
         """
         known = source.sets | set(dir(builtins)) | {"__file__", "__path__"}
         for each in source.imports:
@@ -130,10 +132,11 @@ class RequiredImports:
         return [file for path in paths for file in self._files_at(path, each.file)]
 
     def _files_at(self, path: str, importer: str) -> Iterator[str]:
-        """Yield the team's file for module `path` that is closest to the importing file,
-        `importer`.
+        """Yield the team's files to which an import of the module `path` (`dir/name`) may refer.
 
-        If there is no such file, yield every file that might match.
+        Look in the folder of the importing file `importer`, then in the main file's folder, then in
+        the team's root, and yield only the first match. If there is none, yield every file whose
+        module path differs from `path` only by extra or missing leading folders.
         """
         for folder in (os.path.dirname(importer), os.path.dirname(self._main), ""):
             file = self._modules.get(f"{folder}/{path}".lstrip("/"))

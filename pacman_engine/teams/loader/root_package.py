@@ -1,8 +1,8 @@
 """Support for imports that use the name of the folder from which an upload was zipped.
 
-A stored archive has that folder's contents but not its name, yet files may import each other
-through it. If `from team.plans import Plan` finds no `team` and `plans.py` exists, the folder is
-assumed to have been called `team`.
+The folder's name is lost when the upload is stored, but the team's files may still use that name as
+a package. For example, if `from team.plans import Plan` finds no package `team` and the upload
+contains `plans.py`, the folder is assumed to have been called `team`.
 """
 
 from __future__ import annotations
@@ -48,10 +48,11 @@ class RootPackageFinder:
 
 
 def _is_root_name(top: str, name: str) -> bool:
-    """Return True if the team imports from package `name` and everything imported exists in `top`.
+    """Return True if the team's files use `name` as the package name of their root directory `top`.
 
-    If no source file imports from the package, data files are searched too, because pickles refer
-    to classes by module path.
+    The Python files must contain at least one import of the form `name.x`, and every such `x` must
+    be importable from `top`. If there is no such import, the other files are searched for `name.x`
+    instead, because pickles refer to classes by module path.
     """
     word = re.compile(rb"\b%s\b" % re.escape(name.encode()))
     wanted = {part for code in sources(top) if word.search(code) for part in _imported(name, code)}

@@ -57,8 +57,12 @@ def _link_top_level_paths(top: str, here: str, link: Link) -> None:
 
 
 def _link_longer_paths(top: str, here: str, link: Link) -> None:
-    """Create symlinks so that Windows paths, and paths with extra leading folders, find their
-    files.
+    """Create symlinks so that file paths written for the student's computer work from the folder
+    `here`.
+
+    The paths are taken from string literals in the team's code. A path may use Windows backslashes,
+    or start with folders that the upload lacks. For example, `project/weights.json` is linked to
+    the team's `weights.json`.
     """
     filenames = {os.fsencode(name) for _, _, names in os.walk(top) for name in names}
     named = {found for source in sources(top) for found in _PATH.findall(source)}
@@ -99,8 +103,9 @@ def _find_library_first() -> None:
 
 
 class LibraryFinder:
-    """A finder that searches the original `sys.path` first, so an upload cannot replace the
-    library.
+    """An import finder that searches `sys.path` as it was before the team's folders were added.
+
+    This prevents a team's file from shadowing a standard library module or an installed package.
     """
 
     def __init__(self, path: list[str]) -> None:

@@ -9,9 +9,9 @@ from typing import Any, NoReturn
 class StubModule(ModuleType):
     """A placeholder for an unavailable module or one of its attributes.
 
-    It supports the uses that appear around unreachable code: importing names from it, annotations
-    and subclassing. Any other use raises the `ModuleNotFoundError` that the import would have
-    raised.
+    Code can import names from the placeholder, use it in annotations and subclass it. These
+    operations run at import time even if the team never really uses the module. Any other use, such
+    as a call, raises the `ModuleNotFoundError` that the import would have raised.
     """
 
     def __init__(self, name: str) -> None:

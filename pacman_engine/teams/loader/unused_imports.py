@@ -95,10 +95,11 @@ class UnusedImportFinder(Loader):
         """Do nothing, because a stub has no code to run."""
 
     def _is_unused(self, names: list[str]) -> bool:
-        """Return True if the team imports a module under any of `names` but never uses it.
+        """Return True if the team imports at least one of the module names in `names` and uses none
+        of them.
 
-        Return False if an import is guarded by `try`, because the team then handles the failure
-        itself. Tolerated imports are recorded in `tolerated`.
+        The unused imports are then appended to `self.tolerated`. Return False if one of the imports
+        is guarded by `try`, because the team then handles the failure itself.
         """
         try:
             found = [

@@ -20,9 +20,10 @@ _NON_MOVE_CALLS = 6
 class OutputByCall:
     """Collector that assigns a team's output to the call during which it was produced.
 
-    Half of `CAPACITY` is available from the start, and the other half is released in equal parts
-    with each call. Each stream of a call may use at most a quarter of the available space, so one
-    very noisy call leaves space for later calls.
+    At most `CAPACITY` characters are stored per match. Half of this budget is available from the
+    start, and each call adds an equal share of the other half. A call's stdout, stderr and debug
+    drawings may each use at most a quarter of the available budget, so one very noisy call leaves
+    space for later calls.
     """
 
     def __init__(self, length: int) -> None:

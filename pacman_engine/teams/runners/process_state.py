@@ -14,8 +14,9 @@ from types import ModuleType
 class ProcessState:
     """The working directory, import path, import hooks and modules of one team in a shared process.
 
-    Two identical teams share one instance, so their helper modules are loaded only once, as in the
-    Berkeley contest's single folder. The agent API's import hook must already be installed.
+    If both teams have identical files, they share one instance, so their helper modules are loaded
+    only once. This matches the original Berkeley engine, which loads both teams from one folder.
+    Install the agent API's import hook before creating an instance.
     """
 
     def __init__(self, folder: Path) -> None:

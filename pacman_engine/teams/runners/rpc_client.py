@@ -252,7 +252,10 @@ def setup_message(setup: TeamSetup, main: str) -> dict[str, Any]:
 
 
 def call_fault(call: str, kind: FaultKind, message: str, seconds: float) -> TeamFault:
-    """Return a `TeamFault` for a call. A fault in the `final` call always has the kind `FINAL`."""
+    """Return a `TeamFault` for a failed call of the `Team` method named `call`.
+
+    If `call` is "final", `kind` is ignored and `FaultKind.FINAL` is used.
+    """
     return TeamFault(FaultKind.FINAL if call == "final" else kind, message, seconds=seconds)
 
 

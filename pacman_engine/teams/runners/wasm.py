@@ -51,8 +51,10 @@ class WasmTeam(RpcTeam):
             raise HostFault(f"The sandbox could not be started: {error}") from error
 
     def _start_guest(self, image: Image) -> Guest:
-        """Start a sandbox from the runtime `image`, with the settings of the engine version that
-        built it.
+        """Start a sandbox from the runtime image `image`.
+
+        The memory limit and the method of counting instructions are those of the engine version
+        that built the image.
         """
         version = VERSIONS.get(version_of(image))
         if version is None:

@@ -1,7 +1,8 @@
 """Retrieval of the files that a team wrote during a match, just before the team is closed.
 
-These files are deleted after a match, whereas students are used to them persisting on their own
-computer.
+Everything that a team writes is deleted after the match. Students may not expect this, because the
+files persist on their own computers. This module lets callers warn the student or copy the files
+first.
 """
 
 from __future__ import annotations

@@ -14,8 +14,10 @@ MAX_FILES = 200
 
 
 def changed_files(top: str, known: Mapping[str, str]) -> list[str]:
-    """Return the relative paths of the files under `top` whose SHA-256 differs from that in
-    `known`.
+    """Return the relative paths of up to `MAX_FILES` new or changed files under the directory
+    `top`.
+
+    `known` maps the relative path of each original file to its SHA-256 digest.
     """
     found = []
     for folder, folders, names in os.walk(top):
