@@ -20,9 +20,13 @@ if TYPE_CHECKING:
 def perform(code: Code, body: bytes, report: Report) -> tuple[Any, ...]:
     """Run a task and return `("ok", pickled value)` or `("error", type, message, traceback)`.
 
-    `code` is a `(kind, target)` pair that identifies the function to call. `body` is the pickled
-    `(args, kwargs)`, or `(callable, args, kwargs)` if the kind is "pickle". Every exception from
-    the task, including `SystemExit`, becomes an "error" result.
+    - `code`: a `(kind, target)` pair that identifies the code to run, such as
+      `("ref", "module:name")`.
+    - `body`: the pickled `(args, kwargs)`. If `kind` is "pickle", the pickled tuple is
+      `(callable, args, kwargs)` instead.
+    - `report`: the callback that receives the task's progress.
+
+    Every exception from the task, including `SystemExit`, becomes an "error" result.
     """
     try:
         return ("ok", _dispatch(code, body, report))

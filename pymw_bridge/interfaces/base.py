@@ -15,10 +15,10 @@ Assigning tasks to workers:
   master request the available workers again immediately.
 - `returns_at_once`: True if `execute_task` never blocks. The master then calls `execute_task` in
   the scheduler's own thread.
-- `free_slots() -> int`, `execute_batch(tasks)`: if both exist, the master skips matching and passes
-  up to `free_slots()` tasks at a time, by priority. `execute_batch` must not block. Use
-  `task.give_back()` to return a task that has not started, including a task that was cancelled
-  before it arrived.
+- `free_slots() -> int`, `execute_batch(tasks)`: if both exist, the master does not choose a worker
+  for each task. It passes up to `free_slots()` tasks at a time to `execute_batch`, in order of
+  priority. `execute_batch` must not block. Call `task.give_back()` to return an unstarted task to
+  the master. Do the same for a task that is already cancelled when it arrives.
 - `attach(wake)`: called once. Call `wake()` to make the master's scheduler run again.
 - `advance(waiting) -> bool`: called when no task can be dispatched, so that a simulator can advance
   virtual time. `waiting` is True if tasks are queued. Return True if anything happened.
@@ -30,8 +30,9 @@ Validating, stopping and resuming tasks:
 - `kill_task(task) -> bool`: stop an attempt after a timeout or cancellation. Return True if the
   attempt was stopped, the task's output is set, and `task_finished` will not be called.
 - `own_deadlines`: True if the interface enforces `task.timeout` itself.
-- `durable`: True if tasks with keys keep running without the master, and a later master can
-  reattach by submitting the same key. `close` must not stop such tasks.
+- `durable`: True if a task that was submitted with a `key` (a unique name) keeps running without
+  the master. A later master can reattach to the task by submitting the same key. `close` must not
+  stop such tasks.
 - `stalled(task, patience) -> str`: if the task has made no progress for `patience` seconds and is
   unlikely to soon, return the reason. Otherwise return "". Used by `FallbackInterface`.
 

@@ -29,22 +29,25 @@ _NICE = 10  # Niceness of the processes in which the server computes results its
 class BoincInterface(RemoteInterface):
     """Sends tasks to a BOINC project's hosts as workunits, and completes them with the results.
 
-    - `project`: the folder of a standalone project, or the `Resources` of any other project. The
-      default is PYMW_BOINC_PROJECT, or `var/boinc` if that is not set.
+    - `project`: the folder of a project created by `python -m pymw_bridge.boinc serve`, or a
+      `Resources` object for any other project. The default is PYMW_BOINC_PROJECT, or `var/boinc` if
+      that is not set.
     - `terms`: a function that returns the BOINC settings (`Terms`) for each task in a batch. If it
       returns None for a task, no host may compute the task, which fails with `WorkunitFailed`.
-    - `workers`: how many results that require a trusted host the server computes at a time.
+    - `workers`: how many tasks the server itself computes at a time. The server does so when a task
+      needs a result from a trusted host.
     - `patience`: if set, the server acts as a trusted host for tasks that no volunteer picks up
       within this many seconds. It also computes tasks that no host may compute or that too many
       hosts have failed. Without `patience`, a task waits for hosts until it is cancelled.
 
     Arguments must be plain JSON. A function is sent as source code, with the parts of its module
     that it uses, and runs in the sandboxed interpreter. Functions that are built into the volunteer
-    app (`entries`) are sent by name. Scripts, methods and other callables are rejected.
-    `task.timeout` limits how long a host may compute the task.
+    app are sent by name. Scripts, methods and other callables are rejected. `task.timeout` limits
+    how long a host may compute the task.
 
-    The interface's background thread also runs the project's daemon. Task keys are shared by the
-    whole project, so a later master can reattach to an earlier master's workunits.
+    The interface's background thread also runs the project's BOINC daemon, which validates results.
+    A task's `key` (its unique name) applies to the whole project, so a later master can reattach to
+    a workunit by submitting the same key.
     """
 
     durable = True

@@ -29,16 +29,18 @@ class CeleryInterface(RemoteInterface):
 
     - `broker`: the broker's URL. The default is CELERY_BROKER_URL.
     - `program`: a one-word program name, which must match the workers' setting.
-    - `entries`: the functions installed on the workers, as "module:name". These must match too.
-    - `image_of`: returns the runtime image that a task for one of the `entries` needs on the
-      worker. It raises an exception if the task must not go to these workers.
-    - `function_image`: returns the runtime image for all other functions. By default, the image
-      comes from the current user's cache.
+    - `entries`: the functions installed on the workers, as "module:name". The list must match the
+      workers' setting.
+    - `image_of`: a function that takes a task for one of the `entries`, and returns the runtime
+      image (WebAssembly build of Python) that the task needs. The function raises an exception if
+      the task must not go to these workers.
+    - `function_image`: a function that returns the runtime image for all other tasks. By default,
+      the image comes from the current user's cache.
     - `workers`: ignored.
 
-    Other functions and data files are sent in the same way as by `BoincInterface`, so the machines
-    need to share only the broker. Tasks wait while the broker is unreachable. If a worker is lost,
-    its task goes to another worker.
+    Functions that are not in `entries` are sent as source code. Data files are sent too, so the
+    machines need to share only the broker. Tasks wait while the broker is unreachable. If a worker
+    is lost, its task goes to another worker.
     """
 
     _tasks: TaskServer

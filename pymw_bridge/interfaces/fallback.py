@@ -30,13 +30,13 @@ class FallbackInterface:
     A task is stuck if `first.stalled(task, patience)` reports it (see `interfaces.base`), or if it
     fails with `WorkunitFailed`. The task is then cancelled on the first interface, its progress is
     reset, and `task.moved` gives the reason. A late result from the first interface is ignored, and
-    retries stay on the second.
+    any retries of the task run on the second interface.
 
     Stalled tasks move only when the second interface has capacity, so the first interface still has
     the remaining tasks if it recovers.
 
     `first` and `second` are interface objects or names. An interface given by name is created with
-    `workers` workers. Both interfaces must accept each task.
+    `workers` workers. A task is rejected at submission if either interface cannot run it.
     """
 
     own_deadlines = True

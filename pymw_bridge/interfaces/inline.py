@@ -28,7 +28,7 @@ class InlineInterface:
     def check_task(self, task: Task) -> None:
         """Record the current values of the globals that the task's function uses.
 
-        Called at submission.
+        The master calls this method at submission, so the task sees the values from that moment.
         """
         if task.call.shipment is not None:
             task.call.shipment.take_snapshot()

@@ -42,16 +42,17 @@ class OfficialInterface(RemoteInterface):
     - `terms`: a function that returns the BOINC settings (`Terms`) for each task in a batch. The
       settings cannot choose hosts, because only the project does that.
     - `entries`: the functions that are built into the app, as "module:name".
-    - `function_image`: returns the runtime image for all other functions. By default, the image
-      comes from the current user's cache.
+    - `function_image`: returns the runtime image (WebAssembly build of Python) for functions that
+      are not in `entries`. By default, the image comes from the current user's cache.
     - `quorum`: how many hosts compute each task and must agree. The hosts belong to different users
       if the project sets `one_result_per_user_per_wu`.
     - `examine`: the function that inspects the outputs to decide whether they agree.
     - `workers`: ignored, because the number of hosts varies.
 
-    Tasks are sent or rejected by the same rules as in `BoincInterface`. Task keys are shared by the
-    whole account, so a later master can reattach to an earlier master's jobs. Tasks wait while the
-    project is unreachable. Use `FallbackInterface` to run them elsewhere.
+    Tasks are sent or rejected by the same rules as in `BoincInterface`. A task's `key` (its unique
+    name) applies to the whole account, so a later master can reattach to a job by submitting the
+    same key. Tasks wait while the project is unreachable. Use `FallbackInterface` to run waiting
+    tasks elsewhere.
     """
 
     durable = True
@@ -160,8 +161,8 @@ class OfficialInterface(RemoteInterface):
     def _finish(self) -> None:
         """Clean up on the BOINC server before shutdown.
 
-        Cancel the jobs of tasks that are no longer wanted, and retire the batches whose outcomes
-        have all been delivered.
+        Cancel the jobs of tasks that are no longer wanted. Allow the server to delete each batch of
+        jobs whose outcomes have all been delivered.
         """
         while (
             not self._global_backoff.reason

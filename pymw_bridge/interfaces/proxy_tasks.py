@@ -93,8 +93,8 @@ class ProxyTasks:
     def _create_proxy(self, task: Task, master: ProxyMaster) -> ProxyTask | None:
         """Submit a proxy for the task to `master`, and register the proxy.
 
-        Return None if the task was cancelled before the proxy was registered. `kill` could not find
-        the proxy then, so this method cancels it.
+        Return None if the task was cancelled before the proxy was registered. This method then
+        cancels the proxy itself, because `ProxyTasks.kill` only finds registered proxies.
         """
         proxy = _submit(task, master)
         # This proxy belongs to an earlier task with the same key that is being cancelled.
@@ -110,9 +110,10 @@ class ProxyTasks:
         return None
 
     def _follow(self, task: Task, proxy: ProxyTask) -> None:
-        """Forward the proxy's state to the task, now and when the proxy ends.
+        """Forward the proxy's state to the task that it runs for, now and when the proxy ends.
 
-        The proxy may already have started, ended or been detached from the task.
+        The proxy may already have started or ended. If its link to the task (`proxy.outer`) has
+        been cleared, its start and progress are not forwarded.
         """
         if proxy.outer is not None and proxy.state not in (TaskState.QUEUED, TaskState.SENT):
             task.task_started()

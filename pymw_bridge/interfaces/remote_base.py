@@ -77,9 +77,10 @@ class Backoff:
 class RemoteInterface:
     """Base class for interfaces that do their work in a single background thread.
 
-    The thread calls each of the `steps` in a loop. A step does a bounded amount of work and returns
-    a true value if there was any. A step that raises backs off for `min_delay` to `max_delay`
-    seconds, while the other steps continue. See `interfaces.base` for the public methods.
+    `steps` are functions that the thread calls in a loop. Each step does a bounded amount of work,
+    and returns a true value if it found work to do. A step that raises an exception is retried
+    after `min_delay` to `max_delay` seconds, while the other steps continue. See `interfaces.base`
+    for the public methods.
     """
 
     returns_at_once = True

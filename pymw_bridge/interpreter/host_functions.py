@@ -32,11 +32,14 @@ class Refused(Exception):
 class HostFunctions:
     """The clock, randomness and output functions that the host provides to one sandboxed guest.
 
-    `used()` returns the guest's total fuel (instruction count) over all calls. `charge(fuel)`
-    deducts fuel, at the rates in `metering`. `write(stream, data)` receives the guest's output.
+    The constructor takes three callbacks:
 
-    An exception in a host function terminates the guest and is stored in `failure`. `Refused` means
-    that the guest is at fault.
+    - `used()` returns the total fuel (instruction count) that the guest has used.
+    - `charge(fuel)` deducts fuel from the guest's budget. `metering` sets the price of each call.
+    - `write(stream, data)` receives the guest's output.
+
+    An exception in a host function terminates the guest and is stored in `self.failure`. If that
+    exception is `Refused`, the guest is at fault.
     """
 
     def __init__(
@@ -70,8 +73,9 @@ class HostFunctions:
     def _guarded(self, function: Callable[..., Any]) -> Callable[..., Any]:
         """Wrap a host function so that its exception is stored in `self.failure`.
 
-        wasmtime stores exceptions in one place for all guests in the process, and could raise one
-        guest's exception in another guest's thread.
+        The wrapper raises a generic error instead. The real exception must not reach wasmtime,
+        which stores exceptions in one place for the whole process. wasmtime could therefore raise
+        one guest's exception in another guest's thread.
         """
         from wasmtime import WasmtimeError
 

@@ -11,8 +11,8 @@ from pymw_bridge.interpreter import constants
 class Metering:
     """Prices, in fuel (instruction count), and size limits for calls from the sandbox to the host.
 
-    The defaults come from `constants`. Code that stores results must keep these values for as long
-    as it keeps the runtime images that produced the results.
+    The defaults come from `constants`. The values affect what sandboxed code computes. To reproduce
+    a stored result, an application must therefore keep these values as well as the runtime image.
     """
 
     host_call: int = constants.HOST_CALL

@@ -1,4 +1,4 @@
-"""The interfaces of the legacy PyMW API, under their original module names.
+"""The legacy PyMW API's interfaces (backends that run tasks), under their original module names.
 
 Most are thin wrappers around `pymw_bridge.interfaces`. Start with `get_interface`.
 """
@@ -28,9 +28,10 @@ _LEGACY_CLASSES = {
 
 
 def get_interface(name: Any, **options: Any) -> Any:
-    """Create an interface from its name or from parsed options, like `pymw_bridge.get_interface`.
+    """Create an interface (a backend that runs tasks), like `pymw_bridge.get_interface`.
 
-    If parsed options select `boinc` or `grid_simulator`, the interface also has its legacy PyMW
+    `name` is either the interface's name or the command-line options from `parse_options`. If
+    command-line options select `boinc` or `grid_simulator`, the interface also has its legacy PyMW
     methods.
     """
     kind = None if isinstance(name, str) else _LEGACY_CLASSES.get(name.interface)

@@ -63,11 +63,16 @@ class GridSimulatorInterface(SimulatorInterface):
     def generate_workers(
         self, n: int, speed_func: Callable[..., float], avail_func: Callable[..., float | Trace]
     ) -> None:
-        """Add `n` workers whose speed and availability come from the given functions.
+        """Add `n` simulated workers.
 
-        `avail_func` may return `(seconds, fraction available)` pairs, separate lists of seconds and
-        fractions, or a single constant fraction. Both functions are called without arguments, or
-        with the worker's number if they require an argument.
+        `speed_func` returns a worker's speed. `avail_func` returns its availability in one of these
+        forms:
+
+        - A sequence of `(seconds, fraction available)` pairs.
+        - A list of seconds and a list of fractions.
+        - A single constant fraction.
+
+        A function that requires an argument receives the worker's number.
         """
         for _ in range(n):
             number = len(self._free_at)
@@ -157,9 +162,10 @@ class GridSimulatorInterface(SimulatorInterface):
 
 
 def _normalise_trace(available: Any) -> Any:
-    """Convert a worker's availability to `(seconds, fraction)` pairs.
+    """Convert a worker's availability to `(seconds, fraction available)` pairs.
 
-    Two lists of two items each are ambiguous. They are read as two pairs if the values allow it.
+    `[[a, b], [c, d]]` could be two pairs, or a list of seconds and a list of fractions. It is read
+    as two pairs if `b <= 1` or `c > 1`.
     """
     if isinstance(available, int | float):
         return ((3600.0, available),)
@@ -197,7 +203,11 @@ def _cost(task: Task, worker: VirtualHost) -> float:
 
 
 def _submitted_arguments(task: Task) -> tuple[Any, ...]:
-    """Return the submitted arguments, without a method's `self` or a partial's bound arguments."""
+    """Return the positional arguments that the program passed when it submitted the task.
+
+    `task.call.args` may also start with a method's `self` or with the arguments of a
+    `functools.partial`. Those extra arguments are left out.
+    """
     function, arguments = task.executable, task.call.args
     if task.call.content[0] == "pickle":
         return arguments

@@ -37,11 +37,12 @@ class Alarms:
     def at(
         self, when: int, action: Callable[[], None], *, quiet: bool = False, of_agent: bool = False
     ) -> Alarm:
-        """Schedule `action` for the time `when` and return the alarm.
+        """Schedule `action` for the time `when` (in nanoseconds) and return the alarm.
 
-        A `quiet` alarm does not interrupt running code, and fires when the queue is next polled.
-        `of_agent` marks an alarm that belongs to the agent's main thread rather than to a thread
-        that the agent started.
+        - `quiet`: the alarm does not interrupt running code. It fires when the scheduler next
+          checks for due alarms.
+        - `of_agent`: the alarm belongs to the sandboxed program's main thread. The scheduler may
+          briefly postpone other alarms, but never this kind.
         """
         alarm = Alarm(when, action, quiet, of_agent)
         self._sequence += 1

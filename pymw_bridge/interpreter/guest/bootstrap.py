@@ -151,8 +151,8 @@ class Machine:
 def _seed_cheaply() -> None:
     """Make the first `random.seed()` call read only 32 random bytes.
 
-    The runtime makes that call before the guest's first request. By default, `random` reads 2,500
-    bytes one at a time, which takes two milliseconds.
+    `random` is seeded whenever a sandboxed guest starts, before it handles a request. By default,
+    seeding reads 2,500 bytes one at a time, which takes two milliseconds.
     """
     module: Any = random
     real = random.seed

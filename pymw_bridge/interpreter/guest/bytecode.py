@@ -1,6 +1,8 @@
 """Inspects an agent's bytecode to predict how it uses threads.
 
-The guest's scheduler needs these predictions before it can know how long a thread will run.
+The sandbox emulates threads as nested calls, so its scheduler cannot switch freely between them.
+The predictions tell the scheduler when to start a thread, and whether a waiting thread can safely
+be restarted later.
 """
 
 from __future__ import annotations
@@ -33,8 +35,8 @@ def is_image_code(filename: str) -> bool:
 def will_wait_with_timeout(frame: FrameType | None) -> bool:
     """Return True if any of the agent's functions on the call stack contains a wait with a timeout.
 
-    A thread that such a function starts should run during that wait, because only then is the
-    thread's time limit known.
+    An example is `thread.join(0.5)`. The scheduler then postpones the start of a new thread until
+    that wait, so that it can use the timeout as the thread's time limit.
     """
     while frame is not None:
         code = frame.f_code
@@ -73,9 +75,14 @@ def starts_with_wait(function: object) -> bool:
 def can_restart(frame: FrameType | None, bottom: CodeType) -> bool:
     """Return True if a waiting thread can be restarted without repeating any side effect.
 
-    This requires every agent function on the stack, from `frame` down to `bottom`, to be at its
-    first call with side effects. That call must not be in a `for` loop. It may be in a `while` loop
-    if the function keeps no state between iterations. Both of these threads can be restarted:
+    `frame` is the thread's innermost frame, and `bottom` is the code of the scheduler method that
+    started the thread. Each of the agent's functions between the two must meet these conditions:
+
+    - The call that it is executing is its first call with side effects.
+    - That call is not in a `for` loop.
+    - If that call is in a `while` loop, the function keeps no state between iterations.
+
+    Both of these threads can be restarted:
 
         def run(self):                        def work(self):
             time.sleep(0.9)                       while not self.stop.is_set():
@@ -93,9 +100,10 @@ def can_restart(frame: FrameType | None, bottom: CodeType) -> bool:
 
 @cache
 def _first_call(code: CodeType) -> tuple[int, str] | None:
-    """Return the bytecode offset and name of the first call that has side effects.
+    """Return the bytecode offset and name of the first call in `code` that has side effects.
 
-    Return None if the function cannot safely be restarted from that call.
+    Return None if it would be unsafe to abandon the function during that call and later run the
+    function again from the top.
     """
     steps = list(dis.get_instructions(code))
     kept = set(code.co_varnames[: code.co_argcount + code.co_kwonlyargcount])

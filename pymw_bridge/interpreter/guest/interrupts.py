@@ -18,10 +18,11 @@ _TOOL = 4  # A `sys.monitoring` tool ID that is not reserved for any kind of too
 
 
 def prepare(poll: Callable[[int], int]) -> Callable[[bool], None]:
-    """Register the monitoring callbacks and return a function that turns them on or off.
+    """Register `sys.monitoring` callbacks, and return a function that turns them on or off.
 
-    While they are on, `poll(events)` is called with the number of events since its last call. Its
-    return value is the number of events to skip before the next call.
+    The callbacks count events, which are jumps (such as loop iterations) and function calls. From
+    time to time they call `poll` with the number of events since the previous poll. `poll` returns
+    the number of events to skip before the next poll.
     """
     python: Any = sys
     monitoring = python.monitoring
@@ -71,8 +72,9 @@ def _make_callback(poll: Callable[[int], int], monitoring: Any) -> Callable[...,
 def _raise_next(error: BaseException, code: CodeType, monitoring: Any) -> None:
     """Raise `error` at the next bytecode instruction of `code`.
 
-    An error raised in a jump event is attributed to the instruction before the jump's target, which
-    can be outside the enclosing `try` block.
+    Raising directly from a `sys.monitoring` jump callback could bypass the enclosing `try` block.
+    Python would attribute the error to the instruction before the jump's target, which can be
+    outside that block.
     """
     instruction = monitoring.events.INSTRUCTION
 

@@ -120,8 +120,9 @@ def replace_everywhere(replacements: dict[int, Any]) -> None:
 
 
 def yielding(method: Callable[..., Any]) -> Callable[..., Any]:
-    """Wrap a method that reports other threads' progress, so that those threads get to
-    run first.
+    """Wrap a status method, such as `Future.done`, so that pending emulated threads run first.
+
+    Otherwise a loop that polls the method would never see those threads make progress.
     """
 
     def wrapper(self: Any, *arguments: Any, **options: Any) -> Any:

@@ -27,10 +27,10 @@ MODULES = [
 
 
 def modules() -> list[str]:
-    """Return the numpy modules to preload, or `[]` if the image does not include numpy.
+    """Return the numpy modules to preload, or `[]` if the runtime image does not include numpy.
 
-    Being importable is not enough, because the image builder also finds the packages of the host's
-    Python, which are not compiled for WebAssembly.
+    The test looks for numpy's folder in the image. A trial import could find the numpy of the build
+    machine's own Python, which is not compiled for WebAssembly.
     """
     if not os.path.isdir(f"{_IMAGE_ROOT}/numpy"):
         return []

@@ -1,8 +1,10 @@
 """The guest's main program, which sets up the sandbox and then handles the host's requests.
 
 The module-level code runs once, while the runtime image is built, and the resulting memory becomes
-the image. It imports all permitted modules and installs the emulated operating system. The modules
-`wit_world` and `guest_entry` (see `Recipe`) exist only inside an image.
+the image. That code imports all permitted modules and installs the emulated operating system.
+
+Two imported modules exist only inside an image. `wit_world` contains the functions that the host
+provides. `guest_entry` is the application's request handler, chosen by `Recipe.entry`.
 """
 
 from __future__ import annotations

@@ -1,13 +1,14 @@
 """Deterministic scheduler for the guest's emulated threads and timers, which share one stack.
 
-A thread runs as a nested call on top of the code that started it. If that code is about to wait
-with a timeout, the thread runs during that wait instead. Timers and alarms fire when code reads the
-clock, uses a lock, checks on another thread or waits. They also fire during long computations (see
-`interrupts`).
+Starting a thread normally runs it at once, like a function call. If the starting code is about to
+wait with a timeout, the thread runs during that wait instead. The timeout can then act as the
+thread's time limit. Timers and alarms fire when code reads the clock, uses a lock, checks on
+another thread or waits. They also fire during long computations (see `interrupts`).
 
-A nested thread finishes before the code below it continues, with three exceptions:
+A thread finishes before its caller continues, with three exceptions:
 
-- A waiting thread that can safely be restarted is unwound, and is restarted when its wait ends.
+- A waiting thread that can safely be restarted is removed from the stack by an exception. It runs
+  again from the beginning when its wait ends.
 - A thread with a time limit is terminated when the limit expires.
 - An exception from the agent's signal handler unwinds all threads and reaches the agent's main
   thread.
@@ -195,10 +196,14 @@ class Scheduler:
     # Running jobs.
 
     def start(self, job: Job) -> None:
-        """Start an emulated thread, either now or when the calling code next waits with a timeout.
+        """Start an emulated thread, or postpone its start.
 
-        In the second case, the timeout becomes the thread's time limit. If no such wait begins
-        within `START_DELAY`, the thread starts without a limit.
+        The start is postponed if the calling code is inside a `with lock:` block or is expected to
+        wait with a timeout. A thread whose first action is a wait is never postponed.
+
+        A postponed thread runs during the caller's next wait, whose timeout can become the thread's
+        time limit (see `wait`). If no wait begins within `START_DELAY`, the thread starts without a
+        limit.
         """
         job.began = self._last_fired = self.clock()
         if job.starts_with_wait or not (self.locked or will_wait_with_timeout(sys._getframe(1))):
@@ -240,11 +245,12 @@ class Scheduler:
         return None
 
     def begin(self, job: Job, *, alone: bool = False) -> None:
-        """Run an emulated thread as a nested call until it finishes, has to wait or reaches its
-        time limit.
+        """Run an emulated thread as a nested call until it finishes, has to wait or runs out of
+        time.
 
-        The available time is shared equally with the threads that have not started yet, unless
-        `alone` is true.
+        If the caller is in a wait that imposes a time limit, the remaining time is split equally
+        between this thread and all unstarted threads. If `alone` is true, this thread gets all of
+        the remaining time.
         """
         self._unschedule(job)
         saved = self.current, self.locked, self._next_limit
@@ -316,11 +322,15 @@ class Scheduler:
         wakes: bool = True,
         of: Job | None = None,
     ) -> bool:
-        """Run other jobs until `done()` is true or `seconds` have passed, and return `done()`.
+        """Run other emulated threads until `done()` is true or `seconds` have passed.
 
-        `wakes=False` means that other threads cannot end the wait. `of` is the job whose completion
-        is awaited. If `of` is given or the wait lasts at least `LONG_WAIT_SECONDS`, jobs that run
-        during the wait are terminated at the timeout.
+        Return `done()`.
+
+        - `wakes`: False if other threads cannot end the wait, as with `sleep`.
+        - `of`: the thread or thread pool call whose completion is awaited, if any.
+
+        Threads that run during the wait are terminated at the timeout if `of` is given. They are
+        also terminated if `seconds` is at least `LONG_WAIT_SECONDS`.
         """
         if done():
             return True
@@ -360,7 +370,8 @@ class Scheduler:
     def _deadline(self, seconds: float | None, wakes: bool) -> int | None:
         """Return the deadline of a wait that starts now, or None if the wait has no timeout.
 
-        Raises `Deferred` if the current job can instead be unwound and restarted after the wait.
+        If the current emulated thread can safely be restarted, raise `Deferred` to remove it from
+        the stack until the wait ends. `wakes` is True if other threads can end the wait early.
         """
         now, job = self.clock(), self.current
         length = None if seconds is None else round(seconds * SECOND)

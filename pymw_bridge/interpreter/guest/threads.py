@@ -149,7 +149,8 @@ def _is_alive(self: Any) -> bool:
 def _run_timer(self: Any) -> None:
     """Wait for the interval and then call the function. Replaces `threading.Timer.run`.
 
-    If the function is deferred and the timer is restarted, the timer does not wait again.
+    If the function blocks, the scheduler may restart the timer's thread from the beginning. The
+    restarted thread skips the interval.
     """
     if not self._sandbox_rang:
         self.finished.wait(max(1e-6, self.interval))

@@ -28,10 +28,10 @@ class TooSlow(Exception):
 
 
 class Stalled(Exception):
-    """A call exceeded its wall-clock limit, although the time charged to the process was within
-    limits.
+    """A call to a jailed process took too much wall-clock time, without using up its time limit.
 
-    Time spent waiting for a CPU may go uncharged. `seconds` is the wall-clock limit.
+    This can happen because time spent waiting for a CPU may not count towards the time limit.
+    `seconds` is the wall-clock time that was allowed.
     """
 
     def __init__(self, seconds: float) -> None:
@@ -46,10 +46,12 @@ class Closed(Exception):
 class Channel:
     """Sends requests to a jailed process, waits for its replies and collects its output.
 
-    The channel owns the file descriptors. While waiting, it calls `watch` about every half second
-    and lets exceptions from `watch` propagate. `stopwatch` measures the time that is charged to the
-    process. `wall_cap(seconds)` returns the wall-clock limit for a call with that time limit, which
-    applies regardless of the stopwatch.
+    The channel owns the file descriptors that it is given.
+
+    - `watch`: called about every half second during a wait. Its exceptions propagate.
+    - `stopwatch`: measures the time that counts towards a call's time limit.
+    - `wall_cap`: takes a call's time limit, and returns the maximum wall-clock seconds for that
+      call. This maximum applies regardless of the stopwatch.
     """
 
     def __init__(

@@ -35,12 +35,12 @@ class JailClient:
     optional folder of packages that the process may import in addition to the standard library.
     `outputs` receives the process's output.
 
-    `layers` are the isolation layers. All of them are active before any untrusted code runs, or
-    else `NotIsolated` is raised.
+    `layers` names the isolation mechanisms to use, such as namespaces and seccomp. All of them are
+    active before any untrusted code runs, or else `NotIsolated` is raised.
 
-    If `exclude_cpu_wait` is true, waiting for a CPU does not count towards a call's time limit. A
-    call that is within its limit still raises `Stalled` once its wall-clock time exceeds ten times
-    the limit plus a minute.
+    If `exclude_cpu_wait` is true, waiting for a CPU does not count towards a call's time limit.
+    Wall-clock time is capped separately, at ten times the time limit plus a minute. A call that
+    exceeds this cap raises `Stalled`.
     """
 
     def __init__(
