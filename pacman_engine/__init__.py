@@ -1,8 +1,8 @@
 """The engine for Pacman capture the flag: layouts, rules, referee, replays and command line.
 
 Start with `state` and `rules` for the game itself, `referee` for playing one match, and `job` for
-the three matches of a pairing. `teams` loads and sandboxes students' code, which uses the API in
-`agent_api`. Only dedicated modules perform I/O.
+playing a series of three matches between two teams. `teams` loads and sandboxes students' code,
+which uses the API in `agent_api`. I/O is kept in separate modules from the game logic.
 """
 
 ENGINE_VERSION = "3"

@@ -1,15 +1,17 @@
-"""The automatic check of an uploaded team, which loads the team and plays a few moves and two short
-matches.
+"""The automatic check of an uploaded team.
 
-The check uses the time limits of a real match, as measured by the backend that runs the agents. It
-therefore never rejects a team that could play. A first verdict is reported within five seconds of
-wall-clock time, whatever the agent does. If the team needs longer to start, that verdict is
-"undecided" and the check continues. The team then plays against itself and against the baseline
-team. Each match is cut off after 100 moves or 20 seconds.
+The check loads the team and plays a few moves. The team then plays one match against itself and one
+against the built-in baseline team. Each match is cut off after 100 moves or 20 seconds.
 
-Running out of wall-clock time shortens the check but never rejects a team. A team is also not
-rejected for a fault at the end of a match that was cut off, or for a fault on only some of the
-layouts.
+A first verdict is reported within five seconds of wall-clock time, whatever the agent does. If the
+team needs longer to start, that verdict is "undecided" and the check continues.
+
+The check must never reject a team that could play a real match. It therefore applies the same time
+limits as a real match, and measures time in the same way. None of the following rejects a team:
+
+- The check runs out of wall-clock time. This only shortens the check.
+- The team fails only in the end-of-game call after a match that was cut off.
+- The team fails on some layouts but not on all.
 """
 
 from __future__ import annotations
@@ -97,12 +99,15 @@ def check_agent(
     layout and moves on to others only if it fails. It is rejected only if it fails on every layout
     tried.
 
-    `image` is the sandbox's runtime image and defaults to the current image. If `native` is true, a
-    team that imports a module missing from the sandbox is checked again with the `native` backend.
+    `image` is the WebAssembly build of Python that the sandbox runs. It defaults to the build for
+    this version of the engine. If `native` is true, a team that imports a module missing from the
+    image is checked again outside WebAssembly, with the `native` backend.
 
     `on_step` receives the report after every change. It is called in the caller's thread, and an
-    exception from it aborts the check. Raises `BackendUnavailable` or `HostFault`, without a
-    verdict, if this machine cannot run the team.
+    exception from it aborts the check.
+
+    Raises `BackendUnavailable` or `HostFault`, without a verdict, if this machine cannot run the
+    team.
     """
     require_backend(backend)
     changes: SimpleQueue[Report | None] = SimpleQueue()
@@ -122,9 +127,11 @@ def check_in_turn(
     layouts: Iterable[Layout],
     on_step: OnStep,
 ) -> Report:
-    """Check a team in the sandbox without starting a thread, and return the report.
+    """Check an uploaded team in the sandbox without starting a thread, and return the report.
 
-    This is `check_agent` for environments that have no threads. The verdict is never "undecided".
+    This is `check_agent` for environments that have no threads. `baseline` is the team to play
+    against. There is no deadline for a first verdict, so the interim verdict "undecided" is never
+    reported.
     """
     reporter = Reporter("wasm", on_step, archive.main)
     _Check(
@@ -136,8 +143,8 @@ def check_in_turn(
 class _Supervisor:
     """Runs a check in a background thread and enforces its wall-clock deadlines.
 
-    The thread is needed because a call into the sandbox cannot be interrupted before it runs out of
-    fuel.
+    The thread is needed because a call into the sandbox cannot be interrupted. The call blocks
+    until it finishes or uses up its instruction budget (fuel).
     """
 
     def __init__(
@@ -259,10 +266,11 @@ class _Check:
     def _try_layouts(self) -> TimeUsage:
         """Run the check on one layout after another until the team passes.
 
-        Stop early if the fault cannot depend on the layout, or once the failed attempts exceed
-        `MAX_FAILING_SECONDS`. If the team never passes, the report shows the failure on the first
-        layout. Return the team's time usage in the last step that was played on the reported
-        layout.
+        Stop early after a fault that cannot depend on the layout, or once the team has spent more
+        than `MAX_FAILING_SECONDS` on failed attempts.
+
+        The report shows the successful attempt, or the first attempt if all of them failed. Return
+        the team's time usage in the last step of that attempt.
         """
         failures: list[tuple[Report, TimeUsage]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
@@ -415,8 +423,8 @@ class _Steps:
     def reached(self, call: str, account: TimeUsage) -> None:
         """Mark the check's current step as passed, and start the next step.
 
-        `call` is the call that the team has just completed, "load" or "create". `account` is the
-        team's time usage so far.
+        `call` is "load" if the team's module has just been imported, or "create" if its agents have
+        just been created. `account` is the team's time usage so far.
         """
         self.account = account
         self.passed()

@@ -27,8 +27,8 @@ class Reporter:
     - `main`: the team's main file.
     - `board`: the name of the layout on which the check was played.
     - `lacks`: the modules that the team needs and the sandbox does not have.
-    - `layout_fault`: the fault on the first layout. It is set if the team failed on every real
-      layout tried and passed only on a layout without inner walls.
+    - `layout_fault`: the team's fault on the first layout tried. It is set only if the team failed
+      until the check fell back on its last resort, a layout without inner walls, and passed there.
     """
 
     def __init__(self, backend: str, changed: Callable[[Report], None], main: str = "") -> None:

@@ -25,9 +25,13 @@ _MAX_LISTED_MOVES = 8  # a warning lists at most this many slow moves
 def summarise_times(account: TimeUsage, limits: TimeLimits, length: int) -> dict[str, Any] | None:
     """Return the timing section of a check report, or None if the team has not moved yet.
 
-    `startup` has the seconds per agent, and `moves` lists `[agent, seconds]` in order of play.
-    `largest` and `median` are move times. `projected` estimates the seconds that the slower agent
-    would need for a match of `length` moves, based on its mean move time.
+    All times are in seconds. The main keys are:
+
+    - `startup`: the time that each agent took to start, by agent index.
+    - `moves`: an `[agent index, time]` pair for each move, in order of play.
+    - `largest` and `median`: the longest and the median time of a move.
+    - `projected`: the total time that the slower of the team's two agents would need for a match of
+      `length` moves, estimated from its mean time per move.
     """
     if not account.moves:
         return None

@@ -46,8 +46,8 @@ class AgentAdapter:
     def observe(self, state: GameState) -> GameState:
         """Return the state after applying the agent's `observationFunction`, if it has one.
 
-        The default `observationFunction` is skipped if the referee has already hidden the
-        out-of-sight opponents in the state.
+        The default implementation of that method only produces the agent's limited view of the
+        state. It is therefore skipped if the referee has already produced that view.
         """
         with using_style(self.spelling):
             return self._observed(state)

@@ -129,11 +129,12 @@ def apply_move_in_place(state: GameState, agent: int, action: str) -> None:
 
 
 def _arrive(state: GameState, agent: AgentState, index: int) -> bool:
-    """Update the agent's Pacman flag and score any food that it has carried home.
+    """Update the agent's `isPacman` flag after a step, and score any food that it has carried home.
 
-    Return True if the agent may eat on this move. If the rule set has `credits_own_food`, an agent
-    that has just scored may eat whenever the agent with index 3 is a Pacman. This reproduces a
-    quirk of the Berkeley contest.
+    Return True if the agent may eat on its new cell, which normally means that it is a Pacman.
+
+    The rule option `credits_own_food` reproduces a quirk of the Berkeley contest. With that option,
+    an agent that has just scored may eat if the agent with index 3 is a Pacman.
     """
     red = state.isOnRedTeam(index)
     agent.isPacman = red != state.isRed(agent.configuration)
@@ -181,8 +182,8 @@ def _scatter(state: GameState, victim: AgentState) -> list[Cell]:
     """Drop an eaten Pacman's food on nearby free cells, and return those cells in breadth-first
     order.
 
-    If the rule set has `keeps_all_added`, the list starts with the cells on which food was already
-    dropped during this move.
+    Several Pacmen can be eaten in one move. If the rule option `keeps_all_added` is set, the
+    returned list starts with the cells on which the earlier victims dropped their food.
     """
     free = _free_cells(state, victim)
     before = list(state.data._foodAdded or []) if state.data.rules.keeps_all_added else []

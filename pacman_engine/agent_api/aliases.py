@@ -29,10 +29,11 @@ def add_snake_names(namespace: MutableMapping[str, Any]) -> None:
 class SnakeCaseAliases:
     """Base class that gives agent API classes both camelCase and snake_case names.
 
-    In the API's own classes, each camelCase method, property or slot gets a snake_case alias. If a
-    student's subclass overrides a method under one name, calls to the other name are forwarded to
-    the override. Forwarding applies only if the override is in the team's naming style. Otherwise
-    the override is treated as an unrelated method.
+    In the API's own classes, each camelCase method, property or slot gets a snake_case alias.
+
+    Each student team uses one of the two naming styles. If a student's subclass overrides a method
+    in that style, calls by either name reach the override. A method that the student names in the
+    other style is treated as unrelated.
     """
 
     __slots__ = ()
@@ -78,12 +79,12 @@ def _alias_for(value: Any, snake: str) -> Any:
 
 
 def bridge_overrides(cls: type[SnakeCaseAliases]) -> None:
-    """Make each method that a student's class overrides callable by its camelCase and snake_case
+    """Make the overrides in a student's class callable by both their camelCase and snake_case
     names.
 
-    A forwarding method is added under the name that the student did not use. It calls the override
-    only if the override is in the team's naming style, or if that style is unknown. Otherwise it
-    calls the inherited method.
+    For each override, a forwarding method is added under the name that the student did not use. The
+    forwarding method normally calls the override. If the team is known to use one naming style and
+    the override is named in the other, the inherited method is called instead.
     """
     for name in [name for name in vars(cls) if name in cls._partners]:
         partner, value = cls._partners[name], vars(cls)[name]

@@ -137,8 +137,8 @@ class Layout(SnakeCaseAliases):
         return self._core if walls == self._core.walls else _with_walls(self._core, walls)
 
     def walls_exposed(self) -> bool:
-        """Return True if the columns of the wall grid have been accessed and may have been
-        modified.
+        """Return True if agent code may have modified `walls`, because it has accessed that grid's
+        column lists (as in `walls[x]`).
         """
         return self._walls is not None and self._walls.exposed
 

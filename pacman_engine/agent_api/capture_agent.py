@@ -43,9 +43,11 @@ class Agent(SnakeCaseAliases):
 def naming_style_of(agent: Agent) -> Spelling:
     """Return the naming style (camelCase or snake_case) of the agent's own methods.
 
-    This is normally the style recorded when the team was loaded. The opposite style is returned if
-    the class implements `chooseAction` or `getAction` only in that style. If no style was recorded,
-    it is inferred from the methods that the class overrides.
+    This is normally the style that was recorded when the agent's team was loaded. There are two
+    exceptions:
+
+    - If the class implements `chooseAction` or `getAction` in just one style, that style is used.
+    - If no style was recorded, the style is inferred from the methods that the class overrides.
     """
     declared = agent._spelling or active_style()
     key = type(agent), declared
@@ -133,7 +135,8 @@ class CaptureAgent(Agent):
     def observation_history(self) -> Any:
         """The snake_case alias of `observationHistory`.
 
-        A team that uses camelCase names may assign its own, unrelated value to this attribute.
+        If an agent written in camelCase assigns to `observation_history`, the value is stored
+        separately and `observationHistory` is left unchanged.
         """
         return vars(self).get("_other_history", self.observationHistory)
 

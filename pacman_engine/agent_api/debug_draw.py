@@ -1,13 +1,15 @@
 """Encoding of agents' debug drawings as short text commands, since matches have no window.
 
-Each command is passed to the `note` callback. There are three commands:
+Each command is passed to this module's `note` callback, which is set by the code that runs the
+team. There are three commands:
 
 - `clear;` removes all cell colours.
 - `cells ff8000 3.4 3.5;` gives a hex colour and the `x.y` cells to paint.
-- `distributions |1kl/3A||;` has one `|`-separated field per agent.
+- `distributions |1kl/3A||;` gives a probability distribution over cells for each agent, separated
+  by `|`.
 
-A `distributions` field lists the rows from y = 0 upwards, separated by slashes. A number skips that
-many cells. A letter marks one cell with the corresponding probability in `LEVELS`.
+A distribution lists the rows from y = 0 upwards, separated by slashes. A number skips that many
+cells. A letter encodes the probability of one cell: `LETTERS[i]` stands for `LEVELS[i]`.
 """
 
 from __future__ import annotations
@@ -88,7 +90,9 @@ def _encode_distribution(weights: Mapping[Any, Any] | None) -> str:
 def _quantise(weights: Mapping[Any, Any]) -> list[tuple[int, int, int]]:
     """Return a sorted list of `(y, x, level)` for every position with a positive weight.
 
-    `level` is 1 plus the index into `LEVELS`, or 0 if the probability is too small to show.
+    The weights are normalised to probabilities, and each is rounded to one of the fixed values in
+    `LEVELS`. `level` is the 1-based index of that value, or 0 if the probability is too small to
+    show.
     """
     found = [(int(y), int(x), weight) for (x, y), weight in weights.items() if weight > 0]
     total = sum([weight for _, _, weight in found])

@@ -41,8 +41,9 @@ class Distancer(SnakeCaseAliases):
             self._near = self._rows if self._can_bypass_get_distance() else {}
 
     def _can_bypass_get_distance(self) -> bool:
-        """Return True if `getDistance` is not overridden, so callers may use the faster table
-        `_near`.
+        """Return True if `getDistance` is not overridden.
+
+        Callers may then save time by reading distances directly from the precomputed table.
         """
         return getattr(self.getDistance, "__func__", None) is Distancer.getDistance
 

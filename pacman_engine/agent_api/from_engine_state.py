@@ -1,8 +1,11 @@
 """Conversion from the game engine's states to the `GameState` objects that agents receive.
 
-`observed_state` is used for moves. `full_state` is used for `registerInitialState`, and for every
-call in games that are compared with the Berkeley engine (see `pacman_engine.shared_rng`). The
-returned states share no mutable data with the engine.
+- `observed_state` builds the limited view that an agent gets when it has to choose a move.
+- `full_state` builds a state in which nothing is hidden, for the agent's `registerInitialState` and
+  `final` methods. Games that are compared with the Berkeley engine use it for moves too (see
+  `pacman_engine.shared_rng`).
+
+The returned states share no mutable data with the engine.
 """
 
 from __future__ import annotations
@@ -26,9 +29,11 @@ def full_state(state: State) -> GameState:
 def observed_state(observation: Observation) -> GameState:
     """Return the `GameState` that an agent receives for the referee's `observation`.
 
-    Out-of-sight opponents have no position. As in any copied state, `isOver()` is false and
-    `scoreChange` is 0. Calling `makeObservation` for the same agent returns a copy, so a custom
-    `observationFunction` works unchanged and gains no extra information.
+    Out-of-sight opponents have no position. `isOver()` is false and `scoreChange` is 0, just as
+    they are after copying a `GameState`.
+
+    An agent's own `observationFunction` may call `makeObservation` on the result for that agent.
+    The call simply returns a copy, so it succeeds but reveals no extra information.
     """
     state = state_of(observation.state)
     state.agentDistances = list(observation.distances)

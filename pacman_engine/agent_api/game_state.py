@@ -141,7 +141,8 @@ class GameState(SnakeCaseAliases):
         """Return the game engine's state `core`, updated with any walls that agent code has
         changed.
 
-        The changed walls are applied only if they affect the moves of agent `index`.
+        `core` is returned as is if the changes leave the legal actions of agent `index` the same,
+        or if that agent is out of sight.
         """
         if not core.agents[index].visible:
             return core

@@ -113,8 +113,10 @@ class Grid(SnakeCaseAliases):
         return self._columns is not None
 
     def _untouched(self) -> bool:
-        """Return True if the grid's compact form (one bit per cell) still matches its
-        column lists.
+        """Return True if `_bits`, the integer that stores one bit per cell, is still up to date.
+
+        Indexing the grid expands `_bits` into one list per column. Writes to those lists do not
+        update `_bits`.
         """
         if self._columns is None:
             return True

@@ -22,9 +22,10 @@ cell.
 
 
 class NeighbourTable(dict[Any, Neighbourhood]):
-    """Map from each cell inside the outer wall to its `Neighbourhood`, computed on first access.
+    """A dict that computes the legal actions and open neighbours of a cell on first access.
 
-    Whole-number float coordinates find the same entry. Any other position raises `KeyError`.
+    The keys are `(x, y)` cells, and `(1.0, 2.0)` finds the same entry as `(1, 2)`. Looking up a
+    position between cells, on the outer wall or outside the layout raises `KeyError`.
     """
 
     def __init__(self, walls: int, width: int, height: int) -> None:

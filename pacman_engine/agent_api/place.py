@@ -24,8 +24,9 @@ class Place:
 
     - `core` is the game engine's layout.
     - `board` is the `Layout` object that agents see. It is created on demand.
-    - `cells[x][y]` is the cached tuple `(x, y)`, or None for the coordinates of a hidden agent.
-    - `floats` contains the same tuples as floats.
+    - `cells[x][y]` is the cached tuple `(x, y)`. An extra last column contains None, so that
+      looking up an out-of-sight agent's placeholder coordinates gives None.
+    - `floats[x][y]` is the cached tuple `(float(x), float(y))`.
     """
 
     __slots__ = ("board", "cells", "columns", "core", "floats", "starts", "ways")
@@ -65,8 +66,8 @@ class Place:
     def way(self, position: Any) -> Neighbourhood | None:
         """Return the cached legal actions and open neighbours of a position.
 
-        Return None if the cache does not apply. As in `Grid.way`, that includes positions next to a
-        wall that agent code has changed.
+        Return None if the position is between cells or on the border. Also return None if agent
+        code has added or removed a wall next to the position.
         """
         if self.board is not None:
             walls = self.board._walls
@@ -99,7 +100,12 @@ _Tables = tuple[
 
 @lru_cache(maxsize=16)
 def _tables(core: CoreLayout) -> _Tables:
-    """Return the cached wall columns, neighbour table, integer cells and float cells of a layout.
+    """Return four cached look-up tables for a layout:
+
+    - the walls, as a list of booleans for each column
+    - the legal actions and open neighbours of each cell
+    - the tuple `(x, y)` for each cell, indexed as `[x][y]`
+    - the same tuples with float coordinates
 
     The tables must not be modified or passed to agent code.
     """

@@ -64,7 +64,9 @@ class GameStateData(SnakeCaseAliases):
     def of(cls, core: State, place: Place, owned: bool) -> GameStateData:
         """Create a `GameStateData` that wraps the game engine's state `core`.
 
-        Unless `owned` is true, `core` is copied before it is first modified.
+        `place` has the cached data for the state's layout. Pass `owned=True` if nothing else uses
+        `core`, so that it can be modified in place. Otherwise `core` is copied before it is first
+        modified.
         """
         data = cls.__new__(cls)
         data._core = core  # `_take` is inlined for speed, since every successor runs this.
@@ -256,9 +258,11 @@ class GameStateData(SnakeCaseAliases):
         agents[index] = agents[index].hidden()
 
     def settle(self) -> None:
-        """Recheck whether the game engine can represent this state and so compute the next move.
+        """Decide whether the next move can use the game engine's fast rules, and store the
+        decision.
 
-        Call this after a move that was made by the slower fallback, `AgentRules`.
+        States that the engine cannot represent use the slower `AgentRules` instead. Call this
+        method after each move made with `AgentRules`.
         """
         core = self.synced()
         self._odd = any(needs_slow_rules(view, i, core) for i, view in enumerate(self.agentStates))

@@ -61,11 +61,14 @@ def to_core_agent(view: AgentState, known: CoreAgent) -> CoreAgent:
 
 
 def needs_slow_rules(view: AgentState, index: int, core: State) -> bool:
-    """Return True if the engine cannot move this agent exactly as the Berkeley contest would.
+    """Return True if the engine cannot move the agent `view` exactly as the Berkeley contest would.
 
-    That is the case if the agent is between two cells, on a wall or outside the layout, or if its
-    start position was changed. It is also the case for a ghost on an opponent's start cell, because
-    the opponent could then die twice in one move.
+    That is the case in these situations:
+
+    - The agent is between two cells, on a wall or outside the layout.
+    - The agent's start position was changed.
+    - The agent is a ghost on an opponent's start cell. An eaten opponent would respawn on that
+      cell, and could die a second time in the same move.
     """
     starts = core.layout.starts
     if view.start.pos != starts[index]:

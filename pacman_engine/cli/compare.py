@@ -142,8 +142,11 @@ def _worst_match_lines(
     boards: Sequence[str],
     options: argparse.Namespace,
 ) -> Iterator[str]:
-    """Yield a line with the command that shows the new version's worst match, if it forfeited or
-    did worse than the old version.
+    """Yield a line with the command for watching the worst match of the newer of two compared
+    teams.
+
+    A match counts only if the newer team forfeited, or had a worse outcome than the older team in
+    the same setup. Nothing is yielded if there is no such match.
     """
     behind = {
         number: (new.forfeited, old.score - new.score)

@@ -34,7 +34,10 @@ def _build_plain() -> Image:
 
 
 def show(options: argparse.Namespace) -> int:
-    """Print each runtime image's SHA-256, size and engine version, and mark the current images."""
+    """Print the SHA-256, size and engine version of each runtime image stored on this machine.
+
+    The image built for the installed engine is marked "current".
+    """
     current, with_numpy = store().of_recipe(recipe().key), numpy_image.find()
     for image in store().all():
         version = version_of(image)

@@ -44,10 +44,11 @@ class LocalTeam:
                 self.archive = _with_named_files(self.archive, self.folder)
 
     def wrap_opener(self, open_team: Open) -> Open:
-        """Wrap the function that starts a team, so that files written by the team are handled
-        before it is closed.
+        """Wrap `open_team`, which starts a team, to collect the team's files just before the team
+        is shut down.
 
-        The files are either saved or reported as discarded.
+        With `--keep-files`, the files that the team wrote are saved in its source folder. Otherwise
+        a message on stderr lists them as discarded.
         """
         return (
             open_team if self.folder is None else BeforeClose(open_team, self._handle_written_files)
@@ -100,8 +101,10 @@ def _archive_root(folder: Path, archive: TeamArchive) -> Path:
 
 
 def _with_named_files(archive: TeamArchive, folder: Path) -> TeamArchive:
-    """Return a single-file team's archive, extended by the data files (such as weights) named in
-    its string literals.
+    """Return the archive of a single-file team, with the team's data files (such as weights) added.
+
+    A file in `folder` is added if its name appears as a string literal in the team's source code.
+    Python files are never added.
     """
     files = dict(archive.files)
     for found in _STRING_LITERAL.findall(files[archive.main]):

@@ -27,7 +27,10 @@ def logs_path(replay: str) -> Path:
 
 
 def write_logs(name: str, replay: Replay, logs: Logs) -> None:
-    """Write the logs next to the replay file `name`. Do nothing if `name` is not a regular file."""
+    """Write the teams' logs from a match to a `.logs.json` file next to the replay file `name`.
+
+    Do nothing if there are no logs, or if `name` is not a regular file (for example, a pipe).
+    """
     if not logs or not Path(name).is_file():
         return
     stored = {str(side): stored_log(log, by_call=True) for side, log in logs.items()}

@@ -28,9 +28,10 @@ def play(
 ) -> tuple[Replay, dict[str, Any]]:
     """Play a match in this process, with both teams sharing the global random number generator.
 
+    This mode exists for comparing a match with the same match in the Berkeley contest's engine.
     Return the replay and a dict whose `rng_after` is the generator's next number after the match.
-    Raises `UsageError` if a team cannot be started, because there is then no match to compare with
-    the original engine.
+
+    Raises `UsageError` if a team cannot be started, because there is then no match to compare.
     """
     game = SharedRngGame(Rules.named(options.rules), layout, options.seed, options.length)
     passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
@@ -53,9 +54,10 @@ def play(
 def _team_environments(
     teams: tuple[LocalTeam, LocalTeam],
 ) -> Iterator[tuple[ProcessState, ProcessState]]:
-    """Unpack both teams and make the agent API importable.
+    """Unpack both teams and make the agent API importable, and undo both on exit.
 
-    Yield each team's environment, and undo everything on exit.
+    Yield a `ProcessState` for each team, which contains the team's own working directory, import
+    path and modules.
     """
     state = random.getstate()
     with contextlib.ExitStack() as stack:

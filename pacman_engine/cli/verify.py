@@ -103,11 +103,11 @@ def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list
 
 
 def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
-    """Raise an error unless the backend named in the replay is available and agrees with
-    `--sandbox`.
+    """Raise an error unless `backend`, the sandbox type named in a replay, is available and agrees
+    with the `--sandbox` option.
 
-    An untrusted replay must not be able to run agents without a sandbox, so the `none` backend
-    needs the user's explicit consent.
+    An untrusted replay must not be able to run agents without a sandbox. The backend `none` is
+    therefore accepted only if the user passes `--sandbox none`.
     """
     if options.sandbox not in (None, backend):
         raise UsageError(
