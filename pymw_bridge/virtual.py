@@ -94,9 +94,11 @@ class VirtualHost:
 
 
 def flaky_trace(seed: int, name: str, availability: float, session: float) -> Iterator[Segment]:
-    """Yield an endless availability trace for a host that goes online and offline at random.
+    """Yield endless `(seconds, fraction of the CPU available)` pairs for a simulated host that goes
+    online and offline at random.
 
-    The host stays online for `session` seconds on average.
+    `availability` is the share of the time that the host is online. Each online period lasts
+    `session` seconds on average. `seed` and the host's `name` determine the random lengths.
     """
     rng = random.Random(f"{seed}/{name}/trace")  # noqa: S311 - only a simulation
     absence = session * (1 - availability) / availability

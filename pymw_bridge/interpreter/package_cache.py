@@ -25,11 +25,13 @@ class PackageCache:
         self._folder = folder
 
     def obtain(self, package: Path, make: Callable[[Progress], object], progress: Progress) -> None:
-        """Ensure that the folder `package` exists, copying it from the cache or calling `make`.
+        """Ensure that the folder `package` exists, by copying it from the cache or building it with
+        `make`.
 
-        Only one process per user builds at a time. Other processes pass the build's progress to
-        `progress` and then copy the result. An unfinished build that was started in a different
-        location is restarted.
+        Only one process per user builds at a time. Other processes wait, report the build's
+        progress to their `progress` callback, and then copy the result. An interrupted build starts
+        again from scratch if its folder, this checkout or the Python executable has a different
+        path than before.
         """
         if not package.exists():
             shared = SharedBuild(self._folder.parent, self._folder.name, package.name)

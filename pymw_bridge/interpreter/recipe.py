@@ -18,16 +18,17 @@ _PREFIX = "pymw_bridge/interpreter"
 
 @dataclass(frozen=True)
 class Recipe:
-    """The inputs from which a runtime image is built.
+    """The inputs for building a runtime image, the WebAssembly build of Python that a sandbox runs.
 
     `sources` maps paths relative to the import root to file contents. `packages` names the compiled
-    packages to include (see `interpreter/packages`). `label` is embedded in the image.
+    packages to include (see `interpreter/packages`). `label` is text that is embedded in the image.
 
-    `entry` is the name of a module with three functions:
+    `entry` is the name of a module with three functions, where `machine` is the sandbox's emulated
+    operating system:
 
-    - `prepare(machine)` runs once during the build, before the emulated system is installed.
-    - `rehearse(machine)` runs once during the build, after the emulated system is installed.
-    - `answer(request: str) -> str` handles each request from the host.
+    - `prepare(machine)` runs once during the build, before `machine` is installed.
+    - `rehearse(machine)` runs once during the build, after `machine` is installed.
+    - `answer(request: str) -> str` handles each request that is sent to the sandbox.
     """
 
     entry: str

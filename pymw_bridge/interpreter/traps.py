@@ -20,11 +20,12 @@ _ALLOCATION_FUNCTIONS = ("cabi_realloc", "handle_alloc_error", "panic_on_null")
 
 @dataclass(frozen=True)
 class TrapInfo:
-    """Details of a guest call that ended in a trap.
+    """Details of a call to sandboxed code that ended in a WebAssembly trap (a crash).
 
-    `error` is the trap's message. `left` and `spent` are the call's remaining and used fuel.
-    `refused` describes a forbidden request by the guest, and `failed` describes an error in a host
-    function.
+    - `error`: the trap's message.
+    - `left`, `spent`: the remaining and used parts of the call's instruction budget (fuel).
+    - `refused`: a description of the forbidden request that the sandboxed code made, or "".
+    - `failed`: a description of the error in a function that the sandbox runtime provides, or "".
     """
 
     error: str

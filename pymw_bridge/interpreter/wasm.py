@@ -50,12 +50,18 @@ def unavailable_reason() -> str | None:
 
 
 class Guest:
-    """One sandboxed instance of a runtime image.
+    """One sandbox: a running instance of `image`, a WebAssembly build of Python.
 
-    Create and call it on a guest thread (see `in_guest_thread`), and `close` it afterwards. `seed`
-    determines all randomness, and `write(stream, data)` receives the output. `memory` is the limit
-    in bytes, and `metering` sets the fuel cost of host functions. The attribute `fuel` is the total
-    used by all calls so far.
+    Create and call the guest inside `in_guest_thread`, which provides a large stack. Call `close`
+    afterwards.
+
+    - `seed` determines all randomness in the sandbox.
+    - `write(stream, data)` receives the sandbox's output.
+    - `memory` is the memory limit in bytes.
+    - `metering` sets the cost, in fuel, of calls from the sandbox to the sandbox runtime. Fuel is
+      wasmtime's instruction count.
+
+    The attribute `fuel` is the total fuel used by all calls so far.
     """
 
     judge: Callable[[TrapInfo], Exception] = staticmethod(classify_trap)
@@ -106,11 +112,14 @@ class Guest:
         return function
 
     def call(self, request: str, fuel: int) -> str:
-        """Send a request to the guest with a budget of `fuel`, and return the reply.
+        """Send a request to the sandboxed guest with an instruction budget of `fuel`, and return
+        the reply.
 
         Raises `OutOfFuel`, `StackExhausted`, `OutOfMemory` or `Trapped` if the guest is at fault.
-        The guest can then only be closed. Raises `InterpreterError` if the host failed. `WallClock`
-        is raised in the thread that is waiting for the guest thread.
+        The guest can then only be closed. Raises `InterpreterError` if the sandbox runtime failed.
+
+        If the call takes far longer than `fuel` should allow, `in_guest_thread` raises `WallClock`
+        in the thread that is waiting for the result.
         """
         store = self._require_store()
         self._budget = fuel

@@ -1,8 +1,8 @@
 """The wasmtime releases that may run the sandbox, all of which count instructions identically.
 
-They share one table of fuel costs per instruction. Stored documents identify the table by the first
-release that used it, `constants.WASMTIME`. Work that was started with one of these releases can
-continue with another and produces the same results.
+These releases assign the same cost (fuel) to each instruction. Work that was started with one of
+them can therefore continue with another and produces the same results. Stored data always names the
+earliest of these releases, `constants.WASMTIME`, to identify the costs.
 """
 
 from __future__ import annotations

@@ -78,11 +78,13 @@ class Pool:
             return open_slots + self._spawnable() * self._capacity()
 
     def execute(self, tasks: Sequence[Task]) -> None:
-        """Send tasks to the least busy workers, and return any that do not fit to the master's
-        queue.
+        """Send tasks to the least busy workers.
 
-        Tasks that have already been cancelled are returned to the master too. They arrived after
-        their `kill` call, which will not be repeated.
+        Tasks for which no worker has capacity go back to the master's queue.
+
+        A task that has already been cancelled is also handed back to the master. The master calls
+        `kill` only once, and did so before the task reached the pool, so nothing would stop the
+        task if it started.
         """
         failures: list[tuple[Task, OSError]] = []
         returned: list[Task] = []

@@ -96,8 +96,9 @@ class Deadlines:
         """Return True if the task attempt that a deadline belongs to is still running and has not
         been restarted.
 
-        The attempt number is not enough, because a pool can requeue a task and start it again under
-        the same number.
+        `item` starts with the deadline and ends with the attempt number and the task. A pool can
+        restart a task under the same attempt number, so the deadline is also compared with the
+        task's current deadline.
         """
         deadline, _, attempt, task = item
         begun = task.state is TaskState.RUNNING and task.attempts == attempt

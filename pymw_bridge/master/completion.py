@@ -89,10 +89,12 @@ class Completion:
         self._resolve(task, value=entry.value)
 
     def withdraw(self, task: Task, state: TaskState) -> TaskState | None:
-        """Change a task's state to CANCELLED, or to LEFT if a later master is to resume it.
+        """Change a task's state to `state`: CANCELLED, or LEFT if a later master is to resume the
+        task.
 
-        Return the previous state, or None if it is too late for the change. Callers that wait for
-        the task are not notified until `drop` is called.
+        Return the previous state. Return None if that state does not allow the change, for example
+        because the task has ended. After a successful change, call `Completion.drop` to notify the
+        callers that wait for the task.
         """
         with self._lock:
             was = task.state

@@ -28,13 +28,16 @@ _RESULT_GRACE = 1.0
 
 
 class Scheduler:
-    """Dispatches queued tasks in batches if possible, or else matches them to workers one by one.
+    """Dispatches a master's queued tasks to its interface, the backend that runs them.
+
+    Tasks are sent in batches if the interface supports that. Otherwise they are matched to workers
+    one by one.
 
     `lock` is the master's lock. It is never held while the interface is called, so an interface may
     call a task's methods while holding its own locks.
 
-    The scheduler's thread calls `settle` for each attempt that times out, and `on_exit` just before
-    the thread exits.
+    The scheduler's thread calls two callbacks: `settle(task, error)` when an attempt at a task
+    times out, and `on_exit()` just before the thread exits.
     """
 
     def __init__(

@@ -60,9 +60,13 @@ class Bundle:
     """Builder that collects the source code of functions, classes and their dependencies, for
     sending to a worker.
 
-    `is_importable` returns True if the worker can import a module. `store_value` may store a value
-    separately instead of writing it as source code. It then returns the expression that loads the
-    value, and otherwise returns "".
+    The constructor takes two callbacks:
+
+    - `is_importable(module)` returns True if the worker can import the module.
+    - `store_value(value)` may store the value outside the source code, and return an expression
+      that loads it. If the callback returns "", the value is written as source code.
+
+    The results are in these attributes:
 
     - `imports`, `texts`: the import lines and the other statements, in dependency order.
     - `missing`: the reason why each omitted name could not be sent.

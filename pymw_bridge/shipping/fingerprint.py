@@ -1,9 +1,9 @@
-"""The hash that identifies a function from the main program, so that a later run can find its saved
-results.
+"""The hash that identifies a function from the main program, so that a later run can find the
+function's saved results.
 
-The hash covers the source code of the function and of the helpers that were submitted with it.
-Anything else that the function uses from its program is covered by a separate hash of the whole
-file.
+The hash covers the source code of the function and of any helper functions and classes that were
+submitted with it. It does not cover the rest of the program's file, which is hashed separately
+outside this module.
 """
 
 from __future__ import annotations

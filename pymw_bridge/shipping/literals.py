@@ -53,10 +53,12 @@ class ExpressionWriter:
     """Converts values to Python expressions, for inclusion in the source code that is sent to a
     worker.
 
-    `refer` returns an expression for a function, class or module. `is_importable` returns True if
-    the worker can import an object. `generators` collects the random number generators that need
-    reseeding for each task. It uses the same keys as `_pymw_shared`, the worker's dict of shared
-    objects.
+    The constructor takes two callbacks. `refer` returns an expression for a function, class or
+    module. `is_importable` returns True if the worker can import an object.
+
+    The attribute `generators` collects the random number generators that must be reseeded for each
+    task. Each generator has an integer key. The generated code stores the worker's copy under the
+    same key in a dict named `_pymw_shared`.
     """
 
     def __init__(self, refer: Callable[[Any], str], is_importable: Callable[[Any], bool]) -> None:

@@ -45,8 +45,9 @@ _INSTALL_DIRECTORIES = [Path(sysconfig.get_path(name)) for name in ("stdlib", "p
 class OwnModules:
     """Collects only those statements of the program's own modules that a task uses.
 
-    The rest is left out, because a module may contain secrets next to the one function that a
-    volunteer needs. `is_importable` returns True if the worker can import a module itself.
+    The collected code may be sent to a volunteer's computer. The rest is left out, because a module
+    may contain secrets next to the one function that the task needs. The callback `is_importable`
+    returns True if the worker can import a module itself.
     """
 
     def __init__(self, is_importable: Callable[[str], bool]) -> None:
@@ -74,9 +75,11 @@ class OwnModules:
                     self._follow(module, package, statement)
 
     def include_attributes(self, text: str, namespace: dict[str, Any]) -> None:
-        """Include the module attributes that the source refers to as `module.name`.
+        """Find each `module.name` in the source code `text`, and add its definition to the code for
+        the worker.
 
-        Attributes that cannot be sent are skipped, and will be missing on the worker.
+        `namespace` holds the globals in which `module` is looked up. Attributes that cannot be sent
+        are skipped, and will be missing on the worker.
         """
         for root, *parts in _attribute_chains(text):
             if isinstance(namespace.get(root), ModuleType):

@@ -64,9 +64,11 @@ def is_seeded_rng_collection(value: Any) -> bool:
 def next_seed(generator: Any, *, given: bool = False) -> int:
     """Return the seed for the next task that receives this random number generator.
 
-    The first such task gets the special seed `KEEP_STATE`, which leaves the generator unchanged, in
-    two cases. Either the generator was just seeded, or it is passed as an argument (`given`) and
-    has not been sent before.
+    `given` means that the generator is an argument of the task. The special seed `KEEP_STATE`
+    leaves the generator unchanged, and is returned in two cases:
+
+    - The generator was just seeded, and no task has received it in that state.
+    - `given` is true, and no task has received the generator before.
     """
     state = hashlib.sha256(pickle.dumps(_state(generator), 4)).digest()
     with _lock:
@@ -169,9 +171,11 @@ def pickle_with_streams(content: Any, called: Any) -> bytes:
     """Pickle a task's input, reseeding the random number generators in it so that each task gets
     different numbers.
 
-    `called` is the object whose method the task calls, if any. A freshly seeded generator that is
-    passed as an argument is left unchanged, because the program may intend several tasks to use the
-    same numbers.
+    A freshly seeded generator is an exception. It is left unchanged, because the program may intend
+    several tasks to use the same numbers.
+
+    `called` is the object whose method the task calls, if any. The exception does not apply to
+    generators that belong to `called`.
     """
     file = io.BytesIO()
     _ReseedingPickler(file, called).dump(content)

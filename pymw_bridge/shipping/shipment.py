@@ -88,10 +88,14 @@ class _DefinitionFinder(LockPickler):
 
 
 class Shipment:
-    """The source code that is sent with one call, as a file, as text or as a snapshot of globals.
+    """The code that is sent with one function call, in the form that the worker needs.
 
-    Each kind of worker needs one of these forms, and its interface requests that form at
-    submission. A form is built on first use and does not change afterwards.
+    - A local worker process gets a file (`bundle`).
+    - A remote worker gets source text (`source`).
+    - A task in the master's own process gets a snapshot of the function's globals (`function`).
+
+    The backend that runs the task requests its form when the task is submitted. A form is built on
+    first use and does not change afterwards.
     """
 
     def __init__(self, shipper: Shipper, payload: Payload, function: Any) -> None:
@@ -111,8 +115,8 @@ class Shipment:
     def bundle(self) -> str:
         """Return the path of the file with the call's source code, for a local worker process.
 
-        Any seeds for random number generators are appended, in the format that
-        `child.bundle.Bundle.load` expects.
+        If the code contains random number generators, their seeds are appended to the returned
+        string after a NUL character. `child.bundle.Bundle.load` parses that string.
         """
         if self._bundle is None:
             self._bundle = self._shipper.pack(self.payload, for_children=True)

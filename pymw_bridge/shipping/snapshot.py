@@ -16,10 +16,13 @@ _MISSING = object()
 class Snapshot:
     """The values that a function's globals had at one point in time.
 
-    The snapshot also covers the globals of functions that the function calls. Objects are not
-    copied, and globals that these functions assign to are left out. Changes made by a task in the
-    master's process therefore persist. `extra` supplies values for names that the module might not
-    define.
+    The snapshot also covers the globals of functions that the function calls. `extra` supplies
+    values for names that the function's module might not define.
+
+    A task that runs with the snapshot can still change the program's state:
+
+    - The snapshot holds references instead of copies, so changes to an object persist.
+    - Globals that the functions assign to are not recorded, so the snapshot never resets them.
     """
 
     def __init__(self, function: types.FunctionType, extra: dict[str, Any]) -> None:

@@ -2,10 +2,13 @@
 
 The program to run in the jail is a module with these members:
 
-- `prepare(folder, note)` returns the request handler. It is called before the lockdown so that it
-  can import what it needs, and it must not run untrusted code. The handler takes a request and
-  returns a reply, both plain JSON values. `note(text)` sends text to the parent on a side channel.
+- `prepare(folder, note)` returns the request handler, which takes a request and returns a reply,
+  both plain JSON values. `folder` is the process's working directory. `note(text)` sends text to
+  the parent process on a side channel.
 - `OUT_OF_MEMORY` is the reply to send when a request runs out of memory.
+
+`prepare` is called before the process isolates itself, so that imports still work. It must
+therefore not run untrusted code.
 """
 
 from __future__ import annotations

@@ -22,8 +22,8 @@ _CLOCK = "per-process CPU time statistics (/proc/PID/schedstat)"
 def missing_layers() -> dict[str, str]:
     """Return a description of each requirement for process isolation that this machine lacks.
 
-    The keys are names of isolation layers, or "clock". This function starts bubblewrap once, which
-    takes about ten milliseconds.
+    The keys are names from `LAYERS`, or "clock" if the kernel provides no per-process CPU
+    statistics. This function starts bubblewrap once, which takes about ten milliseconds.
     """
     if not sys.platform.startswith("linux"):
         return dict.fromkeys(("namespaces", "landlock", "seccomp"), "Linux")

@@ -107,11 +107,11 @@ def _set_rlimits(limits: ProcessLimits) -> None:
 
 
 def _import_via_descriptors(folders: Iterator[str]) -> None:
-    """Rewrite the import paths to reach `folders` through open file descriptors.
+    """Open each of `folders`, and rewrite the import paths to reach it through `/proc/self/fd`.
 
-    Python is often installed in a private home directory, which the jail's user cannot enter. The
-    links in `/proc/self/fd` lead directly to the open folder, so the permissions of its parent
-    folders are not checked.
+    Python is often installed in a private home directory, which the jail's unprivileged user cannot
+    enter. A link in `/proc/self/fd` bypasses the permissions of the parent folders, so imports
+    still work after the process switches to that user.
     """
     if not os.path.isdir("/proc/self/fd"):
         return

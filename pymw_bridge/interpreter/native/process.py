@@ -66,8 +66,8 @@ class TooFull(Exception):
 class Program:
     """The code to run in the jail: a `module` (see `jail_main`) in one of `packages`.
 
-    `packages` are folders or single files that can be imported until the lockdown. `pymw_bridge` is
-    always included and need not be listed.
+    `packages` are folders or single files. The jailed process can import them only until it
+    isolates itself. `pymw_bridge` is always included and need not be listed.
     """
 
     module: str
@@ -80,11 +80,14 @@ class Program:
 
 
 class JailedProcess:
-    """The operating system process behind a `JailClient`, which documents the parameters.
+    """The operating system process that a `JailClient` controls. See that class for the parameters.
 
-    `pipes` are the child's ends of the request, reply and notes pipes. With namespaces, the working
-    directory is a tmpfs that disappears with the process, and `folder` is None. Otherwise `folder`
-    is a private temporary folder on the host.
+    `pipes` are the child's ends of three pipes: for requests, for replies and for side-channel text
+    (notes).
+
+    If `layers` includes "namespaces", the working directory is a tmpfs that disappears with the
+    process, and the attribute `folder` is None. Otherwise the working directory is `folder`, a
+    private temporary folder on the host system.
     """
 
     def __init__(

@@ -40,10 +40,11 @@ class Stopwatch:
         return max(monotonic() - self._began - waited, 0.0)
 
     def is_exact(self) -> bool:
-        """Return True if `seconds` accounts for all CPU waits so far. If not, retry shortly.
+        """Return True if `seconds()` has subtracted all the time that the process waited for a CPU.
 
-        The kernel records a wait only when the wait ends. A runnable process may therefore be in an
-        unrecorded wait, unless it has used CPU time since the previous call of this method.
+        The kernel records a wait only when the wait ends, so `seconds()` is too high during a wait.
+        No wait can be missing if the process is not runnable, or if it has used CPU time since the
+        previous call of this method. After a result of False, call this method again shortly.
         """
         if self._file < 0 or not self._is_ready_to_run():
             return True

@@ -6,9 +6,9 @@ sleeping, timer signals and exiting. It rejects everything else, including new p
 threads, running programs, sockets, signals to other processes, tracing, mounts, namespaces,
 changing limits, shared memory, and changing the permissions or owner of a file.
 
-A few calls are allowed only with certain arguments. A process may not exit with a code of 128 or
-more. Those codes indicate death by a signal, and a process that was killed from outside is not
-blamed.
+A few calls are allowed only with certain arguments. In particular, a process may not exit with a
+code of 128 or more, which indicates death by a signal. A process that was killed from outside is
+not blamed for the failure, so untrusted code could escape blame by faking such a code.
 """
 
 from __future__ import annotations
@@ -163,9 +163,10 @@ def program(machine: str) -> bytes:
 
 
 def _command_rules(column: int) -> list[bytes]:
-    """Return BPF instructions that allow only the listed commands of `fcntl` and `ioctl`.
+    """Return BPF instructions that restrict `fcntl` and `ioctl` to the commands in `_COMMANDS`.
 
-    Other system calls fall through to the following instructions.
+    `column` is the architecture's index in `seccomp.MACHINES`. Other system calls fall through to
+    the rest of the filter.
     """
     steps = []
     for numbers, commands in _COMMANDS.values():

@@ -1,7 +1,8 @@
-"""Lets a program that runs inside a guest start further guests, which the same host runs.
+"""Lets a program inside a WebAssembly sandbox start further sandboxes.
 
-When a runtime image is built, the modules in this package replace the modules of the same name in
-`pymw_bridge.interpreter`. Start with `wasm`.
+The new sandboxes run next to the first one, in the same sandbox runtime. When the WebAssembly build
+of Python (the runtime image) is made, the modules in this package replace the modules of the same
+name in `pymw_bridge.interpreter`. Start with `wasm`.
 """
 
 from __future__ import annotations

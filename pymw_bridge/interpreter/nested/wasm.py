@@ -1,18 +1,27 @@
-"""Replacement for `interpreter.wasm` inside a runtime image, which has the host run further guests.
+"""Replacement for `interpreter.wasm` that lets sandboxed code start further sandboxes (guests).
 
-Only the first guest of a job is linked to these host functions (see `guest/world.wit`):
+This module calls the four functions below, which the sandbox runtime provides (see
+`guest/world.wit`). Only the first guest of a job has access to them. Fuel is wasmtime's instruction
+count. The output streams are numbered 1 to 3.
 
-- `guest-open` starts a guest. It takes the image's SHA-256, the seed and the terms. The terms are
-  the wasmtime version, the memory limit and the fields of `Metering` in order, separated by spaces.
-  It returns "ok NUMBER" or "no REASON".
-- `guest-call` sends a request. On success it returns "ok FUEL STREAMS", a newline and the reply,
-  where FUEL is the guest's total over all calls. After a trap it returns "ended LEFT STREAMS CAUSE
-  MESSAGE", a newline and the trap's text. LEFT is the call's remaining fuel. CAUSE is "none", or
-  "refused" or "failed" if a host function ended the call, and MESSAGE has the details. STREAMS is
-  "+" followed by the digit of each stream (1 to 3) that the call wrote to.
-- `guest-printed` returns the last call's output on one stream: the byte count, a newline and the
-  bytes. Of output longer than 2 * `KEPT` bytes, it returns only the first and last `KEPT` bytes.
-- `guest-close` discards a guest.
+`guest-open` starts a guest. It takes the runtime image's SHA-256, a random seed and a settings
+string. That string contains the wasmtime version, the memory limit and the fields of `Metering` in
+order, separated by spaces. The result is "ok NUMBER" with the new guest's number, or "no REASON".
+
+`guest-call` sends a request to a guest. On success it returns "ok FUEL STREAMS", a newline and the
+reply. After a crash it returns "ended LEFT STREAMS CAUSE MESSAGE", a newline and the crash's error
+text.
+
+- FUEL is the fuel that the guest has used in all its calls.
+- LEFT is the fuel that remains of this call's budget.
+- STREAMS is "+" followed by the number of each stream that the call wrote to.
+- CAUSE is "refused" if the guest made a forbidden request, "failed" if a function of the sandbox
+  runtime failed, and otherwise "none". MESSAGE has the details.
+
+`guest-printed` returns the last call's output on one stream: the byte count, a newline and the
+bytes. Output longer than twice the constant `KEPT` is cut to its first and last `KEPT` bytes.
+
+`guest-close` discards a guest.
 """
 
 from __future__ import annotations

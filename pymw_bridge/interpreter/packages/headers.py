@@ -1,8 +1,10 @@
 """Generates CPython 3.14 headers for WASI by patching the headers of the host's Python.
 
-No package index provides the WASI headers. The headers of Python 3.11 and later differ from them
-only in a few structures, and in functions that `c/newer.h` declares. `c/sizes.c` checks the patched
-structures against the sizes that the sandbox's interpreter reports.
+No package index provides these headers, but those of any Python from 3.11 on need only two changes:
+
+- A few structures are patched. `c/sizes.c` checks their sizes against the sizes that the sandbox's
+  interpreter reports.
+- Missing functions are declared in `c/newer.h`.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """Extracts the WebAssembly builds of libpython and the C libraries that packages link against.
 
-The image builder, componentize-py, embeds them in its binary as zstd frames. A runtime image
-contains exactly the same libraries, so any symbol that a package would miss at run time causes a
-linker error.
+The libraries are stored as zstd frames in the binary of componentize-py, the tool that builds the
+sandbox's Python. The sandbox uses exactly these libraries at run time. If a package needs a symbol
+that the sandbox lacks, the package therefore fails when it is linked instead of when it runs.
 """
 
 from __future__ import annotations
