@@ -29,8 +29,8 @@ def claim_roster_entry(*, entry: Enrolment, user: User) -> None:
     """Link a roster entry to `user`, who takes over its role, team and past tournaments.
 
     A user who is already in a team stays in that team. The caller must have verified that the entry
-    belongs to the user. Raises Refusal if the entry is no longer open or the user is already on the
-    roster.
+    belongs to the user. Raises Refusal if the entry can no longer be claimed, for example because
+    someone else has claimed it. Also raises Refusal if the user is already on the roster.
     """
     atomically(lambda: _claim(entry, user))
 

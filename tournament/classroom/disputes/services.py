@@ -31,10 +31,10 @@ ALL_ANNULLED = "all three matches are annulled."
 
 @dataclass(frozen=True)
 class Preview:
-    """The effect that a ruling would have.
+    """The effect that an instructor's ruling on a match would have.
 
-    `job` is an unsaved copy with the ruling applied. `changes` has a (before, after) pair for each
-    row of the standings that would change.
+    `job` is an unsaved copy of the `Job` that contains the match, with the ruling applied.
+    `changes` has a (before, after) pair for each row of the standings that would change.
     """
 
     job: Job
@@ -45,8 +45,11 @@ class Preview:
 def open_dispute(*, match: Match, team: Team | None, reason: str, actor: controls.Actor) -> None:
     """Open a dispute, which queues a re-run of the match. The recorded result is not changed.
 
-    `team` is None for an instructor's request. Raises Refusal if a re-run was already requested,
-    the team has too many open disputes, or the match no longer counts.
+    `team` is None for an instructor's request. Raises Refusal if:
+
+    - the same team (or, without a team, an instructor) has already requested a re-run
+    - the team has too many open disputes
+    - the tournament was cancelled, or the match no longer exists
     """
     lock_rows(Tournament.objects.filter(pk=match.job.tournament_id))
     job = _lock_job(match)

@@ -32,10 +32,11 @@ def rounded(value: Decimal) -> Decimal:
 
 
 def source_tournaments(grading: Grading) -> list[Tournament]:
-    """Return the tournaments that the grades are based on, starting with the graded one.
+    """Return the tournaments whose results a grading scheme uses.
 
-    If the scheme awards marks for beating baseline teams, earlier tournaments of the same series
-    follow, newest first. `grading.nights` limits the total number.
+    The first is `grading.tournament`. If the scheme awards marks for beating baseline teams
+    (reference opponents), earlier tournaments of the same series follow, newest first.
+    `grading.nights` is the maximum length of the list.
     """
     last = grading.tournament
     if not (last.night and grading.for_baselines):
@@ -141,10 +142,11 @@ def _confidence(strengths: Strengths, entry: Entry, baseline: Entry) -> int:
 def _points_component(
     grading: Grading, overall: Tally, in_group: Tally | None, has_walkovers: bool
 ) -> Component:
-    """Return the grade component for tournament points.
+    """Return the part of a team's grade that is awarded for tournament points.
 
-    Only the group stage is counted if the team's average was higher there, so meeting stronger
-    opponents in a final never lowers a grade.
+    `overall` has the team's results in the whole tournament, and `in_group` those in the group
+    stage. `in_group` is used if it has the higher average of points per pairing. Meeting stronger
+    opponents in a final therefore never lowers a grade.
     """
     tally, stage = overall, ""
     if in_group and in_group.average > overall.average:
@@ -160,10 +162,11 @@ def _share(part: int, whole: int) -> Decimal:
 
 
 def _ratings(grading: Grading) -> list[Strengths]:
-    """Return the submissions' ratings from all matches, and also without the final if there was
-    one.
+    """Return one or two sets of ratings for the submissions being graded.
 
-    A finalist is graded on the better of the two ratings, so that advancing never lowers a grade.
+    The first set is calculated from all matches. If the tournament had a final stage, a second set
+    leaves out that stage's matches. A finalist is graded on the better of its two ratings, so that
+    reaching the final never lowers a grade.
     """
     tournaments = [one.in_full() for one in source_tournaments(grading)]
     version = [cache_version(one) for one in tournaments]
@@ -178,9 +181,10 @@ def _fit(tournaments: list[Tournament]) -> list[Strengths]:
 
 
 def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_counts.Pairs:
-    """Return the head-to-head results without the matches of the final.
+    """Return the head-to-head results without the matches of the tournament's final stage.
 
-    If two finalists also met in their group, their earliest matches are kept.
+    Two finalists from the same group have met in both stages. Their group matches were played
+    first, so the earliest of their results are kept.
     """
     finalists = tournament.entries.exclude(in_final_since=None)
     groups = dict(finalists.values_list("agent", "group"))

@@ -164,7 +164,9 @@ class Sheet:
     def copied_columns(self) -> list[int]:
         """The indexes of the columns that are copied from the uploaded file to the exported file.
 
-        Other grade columns are left out, because their grades may have changed in the meantime.
+        These are normally the columns that identify people. The grades of other assignments are not
+        copied, because they may have changed on the learning platform since the file was
+        downloaded.
         """
         if self.platform is WORKSHEET:
             return [*range(len(self.header))]
@@ -273,8 +275,9 @@ class Sheet:
     ) -> bytes:
         """Return the contents of the file to import into the learning platform.
 
-        `filled` has a (cells, grade, feedback) tuple for each row to write. `title` and `maximum`
-        are used only if `column` is `NEW`.
+        `column` is the index of the column that receives the grades. If it is the constant `NEW`, a
+        column is added with the given `title` and `maximum` grade. `filled` has an (original cells,
+        grade, feedback) tuple for each row to write.
         """
         platform, width = self.platform, len(self.header)
         # Sakai expects the same separator and decimal mark that it used in its export.

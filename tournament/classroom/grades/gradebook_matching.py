@@ -91,10 +91,11 @@ def may_be_total(sheet: Sheet, column: int) -> bool:
 
 
 def suggest_column(sheet: Sheet, title: str) -> int | None:
-    """Return the grade column to preselect, or None if the user must choose.
+    """Return the index of the grade column to preselect, or None if the user must choose.
 
-    A column that already has grades is preselected only if it has exactly this title. A Moodle
-    grading worksheet belongs to one assignment, so its only grade column is always returned.
+    `title` is the assignment name to look for in the headings. A column that already has grades is
+    preselected only if its title is an exact match. The exception is a Moodle grading worksheet,
+    whose only grade column is always returned.
     """
     if sheet.platform is WORKSHEET or not sheet.items:
         return next(iter(sheet.items), NEW)

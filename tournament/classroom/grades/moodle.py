@@ -134,9 +134,10 @@ def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> G
 
 
 def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> dict[int, _Display]:
-    """Return the display type (points, feedback or other) of each column, by index.
+    """Classify columns as points, feedback or something else, and return the types by index.
 
-    Columns whose headings have the same suffix share a type.
+    `parts` has each column's heading as a (title, suffix) pair, such as ("Quiz", "Real") for "Quiz
+    (Real)". Columns with the same suffix get the same type.
     """
     cells: defaultdict[str, list[str]] = defaultdict(list)
     first_suffix: dict[str, str] = {}
@@ -149,10 +150,11 @@ def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> di
 
 
 def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
-    """Classify the columns with this heading suffix as points, feedback or something else.
+    """Classify the columns whose headings end in `suffix` as points, feedback or something else.
 
-    Moodle writes a grade item's columns in the order points, percentage, letter, feedback.
-    `is_first` is True if the suffix belongs to the first column of an item.
+    An example of a suffix is "Real" in "Quiz (Real)". `texts` has the cells of these columns.
+    Moodle can export several columns per assignment, in the order points, percentage, letter,
+    feedback. `is_first` is True if one of the columns is the first of its assignment.
     """
     values = values_in(texts)
     if normalise(suffix) in _POINTS:
@@ -183,7 +185,8 @@ class Worksheet:
     def is_locked(self, cells: list[str]) -> bool:
         """Return True if the row's "Grade can be changed" cell is "No".
 
-        That column comes after the grade, its maximum and the optional workflow state.
+        The position of that cell depends on Moodle's settings, so up to three cells after the grade
+        are checked.
         """
         nearby = () if self.grade is None else range(self.grade + 1, self.grade + 4)
         columns = [at for at in nearby if at < (self.modified or 0)]
@@ -204,7 +207,8 @@ def is_worksheet(header: Sequence[str], rows: Rows) -> bool:
 def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:
     """Locate the columns of a Moodle grading worksheet.
 
-    Moodle's column order is person, grade, maximum or scale, lock, modification times, feedback.
+    Moodle writes them in this order: personal details, grade, maximum grade or grading scale,
+    "Grade can be changed", modification times, feedback.
     """
     suffixes = {at: normalise(split_heading(heading)[1]) for at, heading in enumerate(header)}
     times = [at for at, suffix in suffixes.items() if suffix and not FEEDBACK.search(header[at])]
@@ -239,10 +243,11 @@ def _is_scale(text: str) -> bool:
 
 
 def _find_grade_column(rows: Rows, end: int) -> int | None:
-    """Find the grade column by its contents, and return its index or None.
+    """Return the index of a worksheet's grade column, or None, without using the headings.
 
-    The column after the grade has the same maximum or scale in every row, and is followed by a
-    column of text.
+    Grades may be blank, so the search looks for the column just after them. That column has the
+    same maximum grade or grading scale in every row, and is followed by a column of text. Only the
+    columns before index `end` are searched.
     """
     for at in range(2, end - 1):
         text, *others = {raw_cell(cells, at) for _, cells in rows} - {""} or {""}

@@ -17,7 +17,8 @@ from .gradebook_cells import column_of, is_email_column, values_in
 class Platform:
     """The gradebook file format of one learning platform.
 
-    `item`, `computed`, `most`, `percent` and `scale` are regular expressions for column headings.
+    The fields that default to "(?!)", which never matches, are regular expressions for column
+    headings.
     """
 
     name: str

@@ -33,9 +33,11 @@ def save(*, grading: Grading, **fields: object) -> None:
 def publish(*, grading: Grading, seen: str, actor: User) -> int:
     """Store the current grades, and notify the students whose grade is new or has changed.
 
-    Returns the number of grades that were added, changed or removed. `seen` is the digest of the
-    preview that the instructor saw. Raises Refusal if the grades have changed since that preview or
-    cannot be published yet.
+    Returns the number of grades that were added, changed or removed.
+
+    `seen` is the hash of the grades that the instructor previewed. Raises Refusal if the grades
+    have changed since then. Also raises Refusal if `publication_blocker` finds a problem, such as
+    an unfinished tournament.
     """
     course = lock(grading.tournament.course_id)
     lock_rows(Tournament.objects.filter(pk=grading.tournament_id))

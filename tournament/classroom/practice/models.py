@@ -20,11 +20,11 @@ class PracticeState(models.TextChoices):
 
 
 class Practice(models.Model):
-    """A team's request to play practice matches with one of its submissions.
+    """A team's request to play practice matches with one of its submissions, `agent`.
 
-    If `old` is set, the request compares that older submission with `agent`, and both play every
-    planned match. The state stays WAITING until the last match is stored, so nothing is lost if the
-    master process dies.
+    If `old` is set to an older submission, the request is a comparison: `old` and `agent` each play
+    the same matches. The state stays WAITING until the last match is stored, so a restarted master
+    process resumes the request.
     """
 
     TRANSITIONS: Mapping[str, frozenset[str]] = {

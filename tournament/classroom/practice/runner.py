@@ -85,7 +85,8 @@ class PracticeRunner:
     def _collect(self, key: int) -> None:
         """Store the finished matches of one practice request, strictly in their planned order.
 
-        Storing short matches first would bias a comparison between two submissions.
+        A comparison of two submissions can stop as soon as the stored results are conclusive.
+        Storing matches as they finish would give short matches too much weight in that decision.
         """
         pending = self._pending[key]
         while pending and pending[0][1].done():

@@ -198,9 +198,10 @@ def result_rows(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Ro
 
 
 def practices_of(team: Team, *, private: bool) -> QuerySet[Practice]:
-    """Return the practice requests that the team made or allowed against itself, latest first.
+    """Return the practice requests that involve the team, latest first.
 
-    Requests that are not public are included only if `private` is true.
+    These are the team's own requests, and other teams' requests to play against it with its
+    permission. Requests that are not public are included only if `private` is true.
     """
     found = Practice.objects.filter(Q(team=team) | Q(partner=team), Q() if private else PUBLIC)
     return found.select_related("agent__team", "old").defer("boards")

@@ -31,10 +31,10 @@ _OPEN = [PracticeState.WAITING]
 def practise(
     *, agent: Agent, opponent: Opponent, boards: Sequence[Layout], publishes: bool = False
 ) -> Practice:
-    """Queue two practice matches on each layout, one on each side.
+    """Queue two practice matches per layout, so that `agent` plays once as red and once as blue.
 
-    Raises Refusal if the opponent does not allow practice, the team's quota does not permit it, or
-    the sandbox is unavailable.
+    Raises Refusal if the opponent does not allow practice, the team has too little practice quota
+    left, or the sandbox is unavailable.
     """
     other, planned = opponent.agent, 2 * len(boards)
     partner = other.team if other and not (other.published or other.team.is_baseline) else None
@@ -51,10 +51,11 @@ def practise(
 def compare(
     *, old: Agent, new: Agent, opponents: Sequence[Opponent], boards: Sequence[Layout]
 ) -> Practice:
-    """Queue a comparison of two of a team's submissions.
+    """Queue practice matches that compare two of a team's submissions.
 
-    The comparison runs until it reaches a verdict or the course's match limit. Raises Refusal if
-    the team's quota does not permit it or the sandbox is unavailable.
+    Matches are played until the results are conclusive or the course's match limit is reached.
+    Raises Refusal if the team's practice quota allows no further comparison, or if the sandbox is
+    unavailable.
     """
     lock_rows(Team.objects.filter(pk=new.team_id))
     if why := quota_of(new.team).comparison_blocker():

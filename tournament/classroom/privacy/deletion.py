@@ -43,8 +43,8 @@ def delete_person(*, user: User) -> str:
 def delete_student(*, person: Enrolment) -> str:
     """Delete a student's account on behalf of the course owner, and return a summary message.
 
-    An owner can enrol any account, so this raises Refusal if the account also belongs to another
-    course. It also raises Refusal for staff members.
+    Raises Refusal if the person is a staff member or also belongs to another course. Without the
+    second check, an owner could delete another course's student by enrolling them first.
     """
     user, others = person.user, Course.objects.exclude(pk=person.course_id)
     computes = Volunteer.objects.filter(user=user, courses__in=others).exists()

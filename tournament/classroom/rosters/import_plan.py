@@ -65,9 +65,11 @@ class Step:
 class Plan:
     """All the changes that importing a roster would make to a course.
 
-    `missing` has the students from earlier imports who are not in this roster. `teams` has the
-    existing teams by normalised name. `staff` has the new people whom the roster lists as staff.
-    They are also in `steps` only if the instructor has confirmed them.
+    - `steps` has the planned change for each person to be imported.
+    - `missing` has the students from earlier imports who are not in this roster.
+    - `teams` has the existing teams by normalised name.
+    - `staff` has the new people whom the roster lists as staff. Such a person is also in `steps`
+      only if the instructor has confirmed the role.
     """
 
     lines: Sequence[Line]

@@ -131,7 +131,9 @@ class TeamMatcher:
     def _renamed(self, groups: Mapping[str, Sequence[Line]]) -> dict[str, str]:
         """Find teams that have the same members as before but a new name in the roster.
 
-        Returns a mapping from new name to old name for the teams that keep their old identity.
+        Returns a mapping from new name to old name. It includes only the cases in which the members
+        stay in their existing team, rather than move to a new one. In doubtful cases the instructor
+        decides.
         """
         origins = {
             name: Counter(self.previous[line] for line in members if line in self.previous)

@@ -222,9 +222,10 @@ def _ask_about_members(
 
 
 def _with_alternative_addresses(rows: dict[int, list[Person]], questions: Questions) -> list[int]:
-    """Ask whether rows with one name and several identifiers describe one person or several.
+    """Ask the instructor about roster rows that have one name but several email addresses or IDs.
 
-    Returns the line numbers of the rows that must not be split.
+    Such a row may describe one person or several. Returns the line numbers of the rows to treat as
+    one person.
     """
     batches = [[line] for line in rows] if len(rows) <= _MAX_SEPARATE_QUESTIONS else [list(rows)]
     found = []

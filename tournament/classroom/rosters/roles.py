@@ -179,10 +179,11 @@ def excluded_blocks(table: Table, questions: Questions) -> dict[int, str]:
 def treatments(
     at: int, heading: str, meaning: Meaning, cells: Sequence[tuple[str, bool]], questions: Questions
 ) -> dict[str, Treatment]:
-    """Ask how to import people with each distinct value in a role or status column.
+    """Ask the instructor what each distinct value in a role or status column means.
 
-    Returns the chosen treatment for each value. `at` is the column index. `cells` has a (value, is
-    in a team) pair for each person.
+    Returns a mapping from each value to the choice for people with that value: import as students,
+    import as staff, or leave out. `at` is the column index. `cells` has a pair for each person: the
+    value, and whether the person is in a team.
     """
     counts = Counter(value for value, _ in cells)
     in_teams = {value for value, has_team in cells if has_team}

@@ -166,10 +166,9 @@ def extract_email(text: str) -> str:
 
 
 def _without_empty_marks(table: Table, meanings: Sequence[Meaning]) -> Table:
-    """Return the table with cells such as "n/a" cleared.
+    """Return the table with placeholder cells such as "n/a" cleared, except in the team column.
 
-    In the team column such cells are kept, because they show that the person is not in the team
-    named in the rows above.
+    A blank team cell can mean "same team as the row above", whereas "n/a" means "no team".
     """
 
     def clean(meaning: Meaning, cell: str) -> str:

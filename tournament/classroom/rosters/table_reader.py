@@ -277,10 +277,13 @@ def _team_lines(text: str) -> Rows:
 
 
 def _detect_separator(text: str) -> tuple[str, str]:
-    """Detect the column separator, and return the normalised text together with that separator.
+    """Detect the column separator, and return (text, separator).
 
-    The separator that yields the most known headings is chosen. Ties are broken by the number of
-    rows of equal width.
+    The separator that yields the most known headings is chosen. In a tie, the one that yields more
+    rows of equal width wins.
+
+    The returned text has Unix line endings. If the columns were separated by spaces, those spaces
+    are replaced by tabs.
     """
     text = re.sub(r"\r+\n?", "\n", text)
     candidates = [(text, separator) for separator in "\t;,|:"]

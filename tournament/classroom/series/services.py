@@ -75,18 +75,20 @@ def apply_time_zone(*, course: Course) -> None:
 
 
 def customised_drafts(series: Series) -> list[Tournament]:
-    """Return the draft tournaments with a moved deadline, an extension or a grading scheme.
+    """Return the series' draft tournaments that staff have customised.
 
-    These drafts are kept even if the series ends or no longer includes their date.
+    A draft is customised if it has a moved deadline, a deadline extension for a team, or a grading
+    scheme. Such a draft is not deleted when the series ends or its date is removed from the
+    schedule.
     """
     drafts = series.nights.filter(state=TournamentState.DRAFT).order_by("night")
     return [one for one in drafts if _is_customised(one, series)]
 
 
 def drafts_with_overrides(series: Series) -> list[Tournament]:
-    """Return the series' open draft tournaments whose settings were changed individually.
+    """Return the series' upcoming draft tournaments whose settings differ from those of the series.
 
-    A changed deadline alone does not count.
+    A draft that differs only in its deadline is not included.
     """
     return [
         draft
@@ -122,10 +124,12 @@ def _open_drafts() -> QuerySet[Tournament]:
 def _reschedule(
     series: Series, actor: controls.Actor, since: datetime | None, *, before: Series | None = None
 ) -> None:
-    """Apply the series' settings to its open draft tournaments, keeping changes made to a draft.
+    """Apply the series' settings and schedule to its upcoming draft tournaments.
 
-    `before` is the series as it was when the drafts were last updated. The schedule restarts at the
-    time `since`. If `since` is None, the series ends.
+    Settings that were changed on an individual draft are kept. To detect these changes, each draft
+    is compared with `before`, the series as it was before this edit.
+
+    Tournaments are scheduled from the time `since` onwards. If `since` is None, the series ends.
     """
     before, days = before or series, series.days_from(since)
     drafts = _open_drafts().filter(series=series)

@@ -26,8 +26,8 @@ _DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
 class Selection:
     """The source code selected from one submission for comparison.
 
-    `files` maps file names to text. `cut` lists the files that the size limit truncated or left
-    out.
+    `files` maps file names to text. `cut` lists the files that were truncated or left out to stay
+    within `MAX_CHARACTERS`.
     """
 
     files: dict[str, str]
@@ -35,10 +35,11 @@ class Selection:
 
 
 def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
-    """Select a submission's main file and the files that it imports.
+    """Select the code to check for similarity: a submission's main file and the files it imports.
 
-    From copies of the game's own modules, only the team's additions are kept. With `unused_too`,
-    the team's other Python files are added until the size limit is reached.
+    If the submission includes a copy of one of the game's modules, only the code that the team
+    added to the copy is selected. With `unused_too`, Python files that are never imported are added
+    too, as far as `MAX_CHARACTERS` allows.
     """
     files, main = archive.files, archive.main
     imported = imported_files(files, main)[1:]

@@ -1,7 +1,10 @@
 """Detection of code that two programs share, ignoring names, comments and formatting.
 
-Every sequence of `WINDOW_TOKENS` tokens is hashed. Hashes divisible by `SAMPLE_MODULUS` are kept as
-fingerprints, so the same sample is taken from every program. This module does not use the database.
+Every sequence of `WINDOW_TOKENS` tokens is hashed. To save space, only hashes divisible by
+`SAMPLE_MODULUS` are kept, and these are called fingerprints. Unlike a random sample, this rule
+picks the same hashes from a passage in whichever program it appears.
+
+This module does not use the database.
 """
 
 from __future__ import annotations
@@ -39,9 +42,9 @@ Fingerprints = dict[int, tuple[str, int, int]]
 class Pair:
     """Two teams with similar code.
 
-    `shared` is the number of fingerprints (hashes of short code passages) that both teams have,
-    ignoring those that are common in the course. `share` is that number as a fraction of such
-    fingerprints of the team that has fewer.
+    Code is compared by fingerprints (hashes of short passages), ignoring those that are common in
+    the course. `shared` is the number of fingerprints that both teams have. `share` is `shared`
+    divided by the smaller of the two teams' fingerprint counts.
     """
 
     first: int
@@ -74,11 +77,15 @@ def fingerprints_of(files: Files) -> Fingerprints:
 
 
 def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> tuple[list[Pair], set[int]]:
-    """Return the pairs of similar teams, most similar first, and the rare hashes that teams share.
+    """Find the teams that have similar code.
 
-    `teams` has each team's fingerprint hashes. A hash is ignored if it is in `given`, the code
-    provided to everyone. A hash is also ignored if more than five teams and more than a tenth of
-    all teams have it.
+    `teams` has each team's fingerprints (hashes of short code passages). Two kinds are ignored:
+
+    - those in `given`, which come from the code provided to everyone
+    - those found in more than five teams and also in more than a tenth of all teams
+
+    Returns (pairs of similar teams, remaining fingerprints that at least two teams have). The most
+    similar pair comes first.
     """
     holders: defaultdict[int, list[int]] = defaultdict(list)
     for team in sorted(teams):

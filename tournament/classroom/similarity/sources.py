@@ -44,10 +44,14 @@ def write_sources(file: BinaryIO, tournament: Tournament) -> None:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The result of comparing a tournament's submissions. Teams are identified by entry number.
+    """The result of checking a tournament's submissions for similar code.
 
-    `pairs` has the similar teams, and `shared` has the rare fingerprint hashes that teams have in
-    common. `cut` lists each team's files that the size limit truncated.
+    Each team is identified by the number of its `Entry` in the tournament.
+
+    - `pairs` has the pairs of similar teams.
+    - `shared` has the hashes of code passages that occur in at least two teams but are not
+      widespread.
+    - `cut` lists each team's files that were too long to be compared in full.
     """
 
     pairs: list[Pair]

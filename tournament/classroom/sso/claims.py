@@ -52,9 +52,11 @@ class Claims:
 
 
 def from_oidc(data: Mapping[str, Any], settings: Mapping[str, Any]) -> Claims:
-    """Build the claims from an OpenID Connect ID token and userinfo response.
+    """Build a user's `Claims` from an OpenID Connect ID token and userinfo response.
 
-    Raises ClaimsRejected if the subject is missing or inconsistent, or a required claim is not met.
+    Raises ClaimsRejected if the user ID (`sub`) is missing from the token or differs between the
+    two sources. Also raises it if a claim lacks the value that the `OIDC_REQUIRED_CLAIMS` setting
+    demands.
     """
     token = data.get("id_token", {})
     received = {**token, **data.get("userinfo", {})}
@@ -81,10 +83,11 @@ def from_oidc(data: Mapping[str, Any], settings: Mapping[str, Any]) -> Claims:
 
 
 def from_saml(attributes: Mapping[str, list[Any]], settings: Mapping[str, Any]) -> Claims:
-    """Build the claims from the attributes of a SAML assertion.
+    """Build a user's `Claims` from the attributes of a SAML assertion.
 
-    The user is never identified by the NameID, which may change at each sign-in. Raises
-    ClaimsRejected if there is no single user ID or a required attribute is not met.
+    The user ID comes from an attribute, never from the assertion's NameID, which may change at each
+    sign-in. Raises ClaimsRejected unless that attribute has exactly one value. Also raises it if an
+    attribute lacks the value that the `SAML_REQUIRED_ATTRIBUTES` setting demands.
     """
     received = f"Received: {_names(attributes)}"
     renamed = {ALIASES[name]: values for name, values in attributes.items() if name in ALIASES}

@@ -25,9 +25,11 @@ from .claims import Claims
 def sign_in(claims: Claims) -> User | None:
     """Return the account for a single sign-on identity, creating the account if necessary.
 
-    Returns None if the identity is new but its email address belongs to an existing account, which
-    the person may have created. `connect` can then link the two. Raises Refusal if the account is
-    deactivated.
+    Returns None if the identity is new but an existing account has its email address. That account
+    may belong to the same person. Once the person has also signed in to that account, `connect` can
+    link the identity to it.
+
+    Raises Refusal if the identity's account is deactivated.
     """
     user = _get_or_create_account(claims)
     if user is not None:

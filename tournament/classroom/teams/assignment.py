@@ -94,8 +94,9 @@ def merge(*, team: Team, into: Team) -> None:
 def assign_randomly(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
     """Randomly assign all students without a team to new teams, and return those teams.
 
-    The teams are as equal in size as possible. With a `size` of 2, an odd student joins a pair
-    instead of being left alone.
+    The teams are as equal in size as possible, and have at most `size` members. As an exception, if
+    `size` is 2, a leftover student joins a pair instead of being left alone. With `roster_only`,
+    students who are not on the imported roster are skipped.
     """
 
     def change() -> list[Team]:
