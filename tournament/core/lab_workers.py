@@ -66,9 +66,13 @@ def run_in_lab(
 ) -> Any:
     """Run a task on a machine in the computer lab, and return its result.
 
-    `entry` is the task name, a key of `ENTRY_POINTS`. `watch` is called with the completed fraction
-    at least every 30 seconds. If `watch` raises, the remote task is cancelled. Raises
-    LabUnavailable if no lab is configured, no machine accepts the task promptly, or the task fails.
+    - `entry` is the task name, a key of `ENTRY_POINTS`.
+    - `files` lists the files to send with the task, as (local path, remote name) pairs.
+    - `watch` is called with the task's progress (0 to 1) at least every 30 seconds. If `watch`
+      raises, the remote task is cancelled.
+
+    Raises LabUnavailable if no lab is configured, no machine accepts the task promptly, or the task
+    fails.
     """
     if settings.PYMW_INTERFACE != LAB_INTERFACE:
         raise LabUnavailable
@@ -109,9 +113,10 @@ def _master(pid: int) -> Master:
 
 
 def _image_of(task: Task) -> Image | None:
-    """Return the runtime image that a lab machine needs for `task`, or None if it needs no image.
+    """Return the runtime image (a WebAssembly build of Python) that a lab machine needs for `task`.
 
-    Raises WorkunitFailed for a job whose backend can only run on the server.
+    Returns None if the task runs no agents. Raises WorkunitFailed if the task plays matches outside
+    the WebAssembly sandbox, because those can only run on the server.
     """
     if task.executable == PLAY:
         spec = task.input_data[0]

@@ -47,8 +47,9 @@ class ModelAliasImporter:
 
 
 def install() -> None:
-    """Install the import hook ahead of Python's own finders.
+    """Install the import hook that provides the `tournament.APP.models` aliases.
 
-    The hook must come first because an upgraded checkout may still contain stale app folders.
+    The hook goes ahead of Python's own finders. An upgraded checkout may still contain stale
+    `tournament/APP/` folders, which Python would otherwise import instead of the aliases.
     """
     sys.meta_path.insert(0, ModelAliasImporter())

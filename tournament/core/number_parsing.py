@@ -38,7 +38,11 @@ def parse_number(text: str) -> Decimal | None:
 
 
 def as_thousands(text: str) -> Decimal | None:
-    """Parse an ambiguous number such as `1,200` as 1200. Return None if `text` is not ambiguous."""
+    """Parse a number whose point or comma could be either a decimal sign or a thousands separator.
+
+    The sign is read as a thousands separator, so `1,200` and `1.200` both give 1200. Returns None
+    for text of any other form, such as `1,2` or `1200`.
+    """
     return Decimal(re.sub("[.,]", "", text)) if _AMBIGUOUS.fullmatch(text) else None
 
 

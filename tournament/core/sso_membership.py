@@ -47,7 +47,11 @@ _CASE_INSENSITIVE = {"hd", "tid"}  # a domain name and a GUID
 
 
 def read_rules(setting: str) -> dict[str, list[str]]:
-    """Parse comma-separated NAME=VALUE pairs from the environment. Raises ImproperlyConfigured."""
+    """Parse the environment variable `setting` as comma-separated NAME=VALUE pairs.
+
+    Returns the list of values for each name, since a name may be repeated. Raises
+    ImproperlyConfigured if a pair is malformed.
+    """
     rules: dict[str, list[str]] = {}
     if _is_waived(setting):
         return rules

@@ -40,7 +40,11 @@ class Audience(StrEnum):
 
 
 class Resource(StrEnum):
-    """Something that requires a permission. For per-team resources, pass the team as the scope."""
+    """A part of the site, or an action, that requires a permission.
+
+    Some resources, such as `LOGS`, belong to a team. For those, pass the team as the `scope`
+    argument of `require` or `allowed`.
+    """
 
     STANDINGS = "standings"  # leaderboard, tournaments, cross-tables, jobs, public team pages
     REPLAY = "replay"

@@ -59,9 +59,11 @@ def inherit(*, course: Course, former: Course, best: int) -> None:
 
 
 def _published(course: Course) -> list[Agent]:
-    """Return each ranked team's latest published submission, in leaderboard order.
+    """Return one published (publicly playable) submission per ranked team, in leaderboard order.
 
-    A submission that played in a tournament is preferred over one that did not.
+    Each team is represented by its newest published submission that has played in a tournament. If
+    none has played, its newest published submission is used. Teams that have published nothing are
+    left out.
     """
     found = Agent.objects.filter(team__course=course, published=True, state=AgentState.READY)
     played = Exists(Entry.objects.filter(agent=OuterRef("pk")))
@@ -71,9 +73,11 @@ def _published(course: Course) -> list[Agent]:
 
 
 def _name_with_course(team: Team) -> str:
-    """Return the team's name with its course or year appended, if that fits the length limit.
+    """Return a name for a copy of `team` in another course, such as "Team 3 (AI 2024)".
 
-    The suffix distinguishes an inherited "Team 3" from the current course's "Team 3".
+    The suffix keeps the copy apart from that course's own "Team 3". It is the name of the team's
+    course, or the team's creation year if the result would be too long. If neither fits, there is
+    no suffix.
     """
     names = (f"{team} ({team.course})", f"{team} ({team.created_at.year})", team.name)
     return next(name for name in names if len(name) <= MAX_TEAM_NAME)

@@ -103,10 +103,12 @@ def join(*, team: Team, user: User) -> Membership:
 
 @transaction.atomic
 def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
-    """Remove `user` from their team, and return the team. Its submissions and results are kept.
+    """Remove `user` from their team, and return the team.
 
-    The last member to leave gets an invitation to rejoin. Raises Refusal if the user is not in a
-    team or staff assign the teams.
+    The team's submissions and results are kept. If the team is left empty, `user` gets an
+    invitation to it, so that they can rejoin within `REJOIN_PERIOD`.
+
+    Raises Refusal if the user is not in a team, or if staff assign the teams in this course.
     """
     membership = Membership.objects.filter(user=user, course=lock_for_students(course)).first()
     if membership is None:

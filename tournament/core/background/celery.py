@@ -20,11 +20,14 @@ app.autodiscover_tasks(["tournament.core.background"])
 
 
 def _acknowledge_locally(source: Any, **kwargs: Any) -> None:
-    """Turn off kombu's emulation of acknowledgements on Redis.
+    """Turn off kombu's emulation of message acknowledgements if the broker is Redis.
 
-    With the emulation, an acknowledgement that fails during an outage never frees its prefetch
-    slot. A worker without free slots stops reading from Redis, so it never reconnects either.
-    Wake-up messages need no redelivery, because the sweeper sends them again.
+    A worker may hold only a few unacknowledged messages. With the emulation, a message counts
+    towards that limit for ever if its acknowledgement fails during an outage. A worker at the limit
+    stops reading from Redis, so it never reconnects either.
+
+    Without the emulation, lost messages are not redelivered. That is safe, because `work.sweep`
+    periodically sends new messages for queued tasks.
     """
     if source.broker_url.startswith(("redis", "sentinel")):
         source.broker_transport_options["ack_emulation"] = False

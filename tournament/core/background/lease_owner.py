@@ -1,6 +1,6 @@
-"""Tokens that identify the process that holds a lease.
+"""Tokens that identify the process that holds a lease (a time-limited claim on a background task).
 
-A token contains the host name, the boot ID, the process and a part that is unique to each claim. If
+A token contains the host name, the boot ID, the holder's PID and start time, and a random part. If
 the holder ran on this host and has exited, its lease can be taken over immediately. A process on
 another host cannot be checked, so its lease has to expire.
 """

@@ -106,9 +106,12 @@ def register(
     label: str,
     only: models.Q | None = None,
 ) -> None:
-    """Register a kind of email as background work.
+    """Register a kind of email as background work, under the name `kind`.
 
-    Queued rows that do not match the filter `only` are not sent automatically.
+    - `model` stores one row per email.
+    - `compose(row)` builds the message, or returns None if the email is no longer needed.
+    - `label` is a plural noun for display, such as "greeting emails".
+    - `only` is an optional filter. Queued rows that do not match it are not sent automatically.
     """
 
     def run(mail: M, *, in_request: bool = False) -> None:
@@ -136,7 +139,8 @@ def send_now(kind: str, mail: Mail) -> None:
 def send_again(mail: Mail) -> bool:
     """Queue an undelivered email for an immediate retry with the same Message-ID.
 
-    Returns False if the email is neither failed nor deferred.
+    The email must have failed, or be waiting for a retry after a temporary failure. Otherwise,
+    nothing changes and False is returned.
     """
     if mail.is_deferred:
         return bool(type(mail)._default_manager.filter(pk=mail.pk).update(retry_at=None))
@@ -144,10 +148,13 @@ def send_again(mail: Mail) -> bool:
 
 
 def retry_delay(waited: timedelta) -> timedelta:
-    """Return the delay before the next attempt, given the time since the first deferral.
+    """Return the delay before the next attempt to send an email.
 
-    The delay doubles up to USUAL_DELAY, stays there for six hours and then grows slowly. Jitter
-    spreads out a batch of emails, which would otherwise hit a rate limit together every time.
+    `waited` is the time since the email's first temporary failure. The delay starts at `MIN_DELAY`
+    and grows with `waited` up to `USUAL_DELAY`. After six hours, it slowly grows again.
+
+    The delay is multiplied by a random factor between 1 and 2. Otherwise, a batch of emails would
+    hit the mail server's rate limit together on every attempt.
     """
     delay = max(MIN_DELAY, min(waited, USUAL_DELAY), waited / 24)
     return delay * random.uniform(1, 2)  # noqa: S311 - not a secret

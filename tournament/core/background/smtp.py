@@ -130,9 +130,14 @@ def _is_readable(connection: socket.socket, seconds: float) -> bool:
 def _client_class(
     backend: EmailBackend, reply_timeout: float, before_end_of_data: Callable[[], None]
 ) -> type:
-    """Return a subclass of the email backend's SMTP client that does not wait for the final reply.
+    """Return an SMTP client class that sends a message without waiting for the server to accept it.
 
-    The base class depends on the TLS settings.
+    `Transfer.wait` reads the server's final reply later. The client waits up to `reply_timeout`
+    seconds for each earlier reply. It calls `before_end_of_data` just before it sends the line that
+    ends the message.
+
+    The class is created at run time, because its base class depends on the TLS settings of
+    `backend`.
     """
     base: Any = backend.connection_class
 

@@ -1,6 +1,7 @@
-"""Sending of wake-up messages to background workers through the Celery broker.
+"""Sending of wake-up messages: Celery messages that notify a background worker of a queued task.
 
-Callers never wait for a remote broker. If a message is lost, the periodic sweep sends it again.
+Callers never wait for a remote broker. If a message is lost, `work.sweep`, which runs periodically,
+sends it again.
 """
 
 from __future__ import annotations

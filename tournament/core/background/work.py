@@ -1,9 +1,13 @@
 """A background task queue stored in database rows.
 
-Each task completes exactly once, even if processes are killed. The row holds all the state, and the
-broker only wakes a worker. A runner function receives a claimed row and does the work outside any
-transaction. It then writes its results and calls `finish(row)` inside `transaction.atomic()`. If
-the worker has lost its lease, `finish` raises LeaseLost and nothing is written.
+Each task completes exactly once, even if processes are killed. A task's row holds all of its state.
+Celery messages only notify workers that a row is queued.
+
+A worker claims a row by taking a lease on it. If the lease expires, another worker may take over.
+The worker passes the row to a registered runner function, which does the work outside any
+transaction. The runner then writes its results and calls `finish(row)`, both in one
+`transaction.atomic()` block. If the lease has been lost, `finish` raises LeaseLost and the results
+are rolled back.
 
     class Check(Work): ...
     work.register("checks", Check, run_check)          # in AppConfig.ready()
@@ -132,17 +136,19 @@ def claim(model: type[W], pk: int) -> W | None:
 
 
 def renew_lease(row: Work, **fields: Any) -> None:
-    """Extend the lease on a claimed row by `LEASE` from now, and save `fields`. Raises
-    LeaseLost.
+    """Extend this worker's claim on a task until `LEASE` from now, and save `fields` in its row.
+
+    Raises LeaseLost if this worker no longer holds the claim.
     """
     renewed = _transition(row, WorkState.RUNNING, lease_until=timezone.now() + LEASE, **fields)
     _require_lease(renewed, row)
 
 
 def finish(row: Work, **fields: Any) -> None:
-    """Mark a claimed row as done and save `fields`. Raises LeaseLost.
+    """Mark a task that this worker has claimed as done, and save `fields` in its row.
 
-    Call this in the transaction that writes the results, so that they are stored exactly once.
+    Call this in the transaction that writes the task's results, so that they are stored exactly
+    once. Raises LeaseLost if this worker no longer holds the claim.
     """
     done = _transition(row, WorkState.DONE, finished_at=timezone.now(), lease_until=None, **fields)
     _require_lease(done, row)
@@ -164,9 +170,10 @@ def fail(row: Work, error: str, *, permanent: bool = False, **fields: Any) -> No
 
 
 def back_off(row: Work, reason: str) -> None:
-    """Requeue a claimed row after a transient error, without counting the attempt.
+    """Requeue a claimed task after a transient error, without counting the attempt.
 
-    All work of the same kind pauses for `BACKOFF`. After that, a few rows are tried again.
+    `reason` is stored as the task's error. All work of the same kind pauses for `BACKOFF`. After
+    the pause, `sweep` restarts the queued tasks a few at a time.
     """
     postpone(row, error=reason, rests_until=timezone.now() + BACKOFF)
 
@@ -220,9 +227,10 @@ def is_abandoned(row: Work) -> bool:
 
 
 def started_before(other: Work, row: Work) -> bool:
-    """Return True if `other` is still running and was started before `row`.
+    """Return True if the task `other` is still running and was started before the task `row`.
 
-    Use this for kinds of work that must run one at a time.
+    To run tasks one at a time, a runner can postpone its own `row` if this is true for any other
+    task.
     """
     is_running = other.state == WorkState.RUNNING and not is_abandoned(other)
     return is_running and (other.started_at, other.pk) < (row.started_at, row.pk)
@@ -319,10 +327,11 @@ def wake(kind: str, pk: int) -> None:
 
 
 def wake_next(kind: str) -> None:
-    """Wake a worker for the oldest queued row of this kind that is due.
+    """Wake a worker for the oldest queued task of this kind that is due.
 
-    Use this for work that is queued in bulk. If each task wakes only the next, submission checks
-    can run in between.
+    Use this for work that is queued in bulk, and call it again at the end of each task. The batch
+    then does not fill the broker with messages, so other work, such as checking uploads, can run
+    between its tasks.
     """
     waiting = _kinds[kind].model._default_manager.filter(state=WorkState.QUEUED).order_by("pk")
     for pk in _kinds[kind].due(waiting).values_list("pk", flat=True)[:1]:
@@ -383,11 +392,13 @@ def _record_error(row: Work, error: Exception) -> None:
 
 
 def sweep(*, everything: bool = False) -> int:
-    """Resend wake-up messages for abandoned and queued tasks, and return the number sent.
+    """Notify workers again of abandoned and queued tasks, and return the number of messages sent.
 
-    A task is abandoned if its worker has died or its lease has expired. After `MAX_ATTEMPTS`
-    attempts, such a task is marked as failed instead. Of the queued tasks, only the oldest
-    `WAKEUPS_PER_SWEEP` of each kind get a message, unless `everything` is true.
+    A task is abandoned if its worker has died or its lease has expired. An abandoned task that has
+    had `MAX_ATTEMPTS` attempts gets no message and is marked as failed.
+
+    At most `WAKEUPS_PER_SWEEP` queued tasks of each kind get a message, oldest first.
+    `everything=True` lifts that limit.
     """
     sent = 0
     for kind in kinds():

@@ -31,7 +31,8 @@ Connect = Callable[[], Any]
 class Pool:
     """A first-come, first-served pool of database connections.
 
-    `get_capacity` is called with each new connection and returns the maximum size of the pool.
+    Whenever the pool opens a connection, it calls `get_capacity(connection)` to update its maximum
+    size. The callback can use the connection to query the database server's connection limit.
     """
 
     def __init__(self, get_capacity: Callable[[Any], int]) -> None:
@@ -43,9 +44,11 @@ class Pool:
         self._condition = threading.Condition()
 
     def acquire(self, connect: Connect) -> tuple[Any, bool]:
-        """Return a working connection, and a flag that is True if the connection is new.
+        """Return a working connection, and a flag that is True if `connect` has just opened it.
 
-        Waits up to `ACQUIRE_TIMEOUT` seconds, then raises TimeoutError or the error from `connect`.
+        Raises TimeoutError if the pool has no free connection within `ACQUIRE_TIMEOUT` seconds. If
+        `connect` fails because the database server is full, it is retried within the same time
+        limit. Any other error from `connect` is raised immediately.
         """
         deadline = time.monotonic() + ACQUIRE_TIMEOUT
         while True:

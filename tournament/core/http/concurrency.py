@@ -54,7 +54,8 @@ class Slots:
 class SlotFile:
     """A file wrapper that counts towards the limit on concurrent transfers until it is closed.
 
-    Every WSGI server closes the file after sending it.
+    A view that returns the file in a response need not close it, because every WSGI server does so
+    after sending it.
     """
 
     name = ""  # hides the file's path, which FileResponse would otherwise reveal
@@ -73,9 +74,11 @@ class SlotFile:
 
 
 def set_socket_timeout(request: HttpRequest) -> None:
-    """Set a socket timeout, so that reads and writes raise OSError if the client stalls.
+    """Set a timeout on the request's socket, so that reads and writes raise OSError if the client
+    stalls.
 
-    Gunicorn reads request bodies without a timeout, and resets the timeout for every request.
+    By default, Gunicorn waits indefinitely for a request body. Call this for each request that
+    needs the timeout, because Gunicorn resets it between requests.
     """
     socket = request.META.get("gunicorn.socket")
     if socket is not None:

@@ -1,8 +1,10 @@
 """Validation and normalisation of names, so that names that look the same compare as equal.
 
-Invisible characters are rejected unless they affect the characters around them. Persian and Indic
-words are spelled with joiners, many emoji are joined sequences, and a variation selector chooses
-between the forms of a character.
+Invisible characters are rejected, except where they change how their neighbours are displayed:
+
+- Zero-width joiners and non-joiners are part of the spelling of Persian and Indic words.
+- Zero-width joiners combine several emoji into one.
+- A variation selector chooses between the forms of a character.
 """
 
 from __future__ import annotations

@@ -1,7 +1,10 @@
 """Queries for a team's active submission, which is the version that plays in tournaments.
 
-The newest version is active, unless the team chose another version after that upload. Callers
-specify which versions are eligible, and the time up to which choices count.
+By default, the newest version is active. A team can choose another version, which stays active
+until the team uploads or chooses again.
+
+Callers pass a queryset of the eligible versions. They can also pass a deadline, so that choices
+made after it are ignored.
 """
 
 from __future__ import annotations
@@ -30,10 +33,13 @@ _CHOSEN, _UPLOADED_SINCE = 10**10, 2 * 10**10
 def by_priority(
     agents: QuerySet[Agent], until: datetime | None = None
 ) -> QuerySet[AgentWithPriority]:
-    """Order submissions by priority, so that a team's first one is the one that plays.
+    """Order submissions so that each team's first row is the version that plays in tournaments.
 
-    Each row is annotated with `turn`, its priority, and `chosen`, the primary key of the version
-    that its team chose last. Choices made after `until` are ignored.
+    Versions uploaded since the team last chose a version come first, then the chosen version, then
+    the rest. Within each group, newer versions come first. Choices made after `until` are ignored.
+
+    Each row is annotated with `turn`, the sort key, and `chosen`, the primary key of the chosen
+    version.
     """
     choices = Choice.objects.filter(team=OuterRef("team")).order_by("-pk")
     if until is not None:

@@ -1,4 +1,8 @@
-"""Public files for playing matches in the browser: runtime images and publicly available teams."""
+"""Files that anyone may download to play matches in the browser.
+
+These are the runtime images (WebAssembly builds of Python and the game engine), and the code of
+built-in teams and published submissions.
+"""
 
 from __future__ import annotations
 

@@ -67,9 +67,12 @@ def versions(team: Team) -> QuerySet[Agent]:
 
 
 def members(team: Team) -> QuerySet[Membership]:
-    """Return the team's memberships in the order of joining. One query.
+    """Return the team's memberships in the order of joining. Runs one query.
 
-    Each row is annotated with `enrolment` (a primary key) and `roster_name`.
+    Each row has two annotations:
+
+    - `enrolment` is the primary key of the member's enrolment in the course.
+    - `roster_name` is the member's full name on the course roster.
     """
     enrolled = Enrolment.objects.filter(course=team.course_id, user=OuterRef("user"))
     name = Trim(Concat("first_name", Value(" "), "last_name"))

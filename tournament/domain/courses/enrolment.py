@@ -80,8 +80,10 @@ def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None)
 
 
 def check_role_change(person: Enrolment, role: str, by: User | None) -> None:
-    """Raise Refusal if a role change removes the last owner, or if a non-owner changes
-    the owners.
+    """Raise Refusal if the user `by` may not give `person` the new `role`.
+
+    The course's only owner cannot be demoted. If the course has owners, only they can add or remove
+    an owner. `by` is None for the site's operator, who need not be an owner.
     """
     owners = owners_of(person.course_id)
     if by and owners and by.pk not in owners and CourseRole.OWNER in (role, person.role):

@@ -42,8 +42,8 @@ def clean_name(text: str, course: AnyCourse = FIRST) -> str:
 def reject_duplicate(layout: Layout, course: AnyCourse = FIRST) -> None:
     """Raise ValidationError if an identical layout already exists under another name.
 
-    Each job needs two different layouts. With duplicates, a tournament could list two names and
-    still have only one layout.
+    Each pairing of two teams needs two different layouts. With duplicates, a tournament could list
+    two names and still have only one layout.
     """
     duplicate = next(
         (other.name for other in offered_layouts(retired=True, course=course) if other == layout),
