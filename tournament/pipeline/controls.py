@@ -113,10 +113,15 @@ def set_visibility(
     shown_until: datetime | None = None,
     public_at: datetime | None = None,
 ) -> None:
-    """Make the tournament's results public, frozen or hidden.
+    """Set which of the tournament's results the public can see.
 
-    Results are frozen from the time `shown_until`. Pass `HIDDEN` to hide all results, or None to
-    make them public. Frozen or hidden results become public at `public_at`, if given.
+    `shown_until` is one of:
+
+    - None: all results are public.
+    - A time: results after that time are hidden, which is called freezing the results.
+    - The constant `HIDDEN`: all results are hidden.
+
+    If the time `public_at` is given, hidden results become public then.
     """
     with locked_tournament(tournament) as row:
         row.shown_until, row.public_at = shown_until, shown_until and public_at
@@ -164,9 +169,9 @@ def reject_during_extension(tournaments: QuerySet[Tournament]) -> None:
 def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -> None:
     """Discard a job's result and queue the job again, reopening its tournament if necessary.
 
-    In the sandbox the job produces the same result again, unless `new_seeds` is true. With
-    `new_seeds`, an annulled job also counts again. `why` is appended to the message in the activity
-    log.
+    Sandboxed jobs are deterministic, so they repeat their result unless `new_seeds` is true. That
+    option picks new random seeds, and also reverses any annulment of the job. `why` is appended to
+    the message in the activity log.
     """
     with locked_tournament(job.tournament) as row:
         if row.state == TournamentState.CANCELLED:
@@ -230,9 +235,10 @@ def unpair(entry: Entry) -> None:
 def reset_job(*, job: Job, actor: Actor, why: str) -> None:
     """Requeue a job so that nothing computed for it so far can become its result.
 
-    Unlike `requeue`, this also accepts a waiting job. The job's `generation` counter is
-    incremented, which changes its task key. Otherwise the next master process would reattach to a
-    BOINC workunit left by a previous master.
+    Unlike `requeue`, this also accepts a waiting job. A waiting job may still have a BOINC workunit
+    from an earlier master process, and the next master would find that workunit by the job's task
+    key and reuse it. To prevent that, this function changes the key by incrementing
+    `Job.generation`.
     """
     with locked_tournament(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)
@@ -364,9 +370,10 @@ def _cancel_jobs(jobs: QuerySet[Job], states: tuple[JobState, ...]) -> int:
 
 
 def reopen(tournament: Tournament, *, pair: bool = False) -> None:
-    """Set a finished tournament back to running.
+    """Set the tournament back to running if it has finished.
 
-    With `pair`, also mark the tournament as having missing jobs to create. Call this inside
+    Pass `pair=True` if new pairings are needed, for example for a late entrant. This flags the
+    tournament so that the jobs for those pairings are created later. Call this function inside
     `locked_tournament`.
     """
     if pair:

@@ -50,10 +50,13 @@ def spec_of(
 
 
 def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> dict[str, Any]:
-    """Return a copy of the spec with new random seeds and starting teams.
+    """Return a copy of a job spec in which each match has a new random seed.
 
-    The layouts and sides stay the same. The random values are derived from `name`, which must not
-    have been used before.
+    The team that moves first in each match is also picked again. The layouts and the teams' colours
+    stay the same.
+
+    The random values are derived from the tournament's secret and from `name`, an arbitrary string.
+    To get new values, pass a `name` that this tournament has not used before.
     """
     rng = JobRandom(tournament.secret, tournament.slug, name)
     matches = [

@@ -65,10 +65,11 @@ def cutoff(tournament: Tournament) -> datetime | None:
 
 
 def active_extensions() -> QuerySet[Extension]:
-    """Return the deadline extensions that can still change a tournament.
+    """Return the deadline extensions that have not been processed yet and still apply.
 
-    If the deadline of a draft tournament is moved past an extension, the extension is kept but
-    inactive. It applies again if the deadline is moved back.
+    Before a tournament starts, an extension applies only if it ends after the tournament's own
+    deadline. Moving that deadline past an extension does not delete the extension, so the extension
+    applies again if the deadline is moved back.
     """
     is_later = (
         Q(tournament__started_at__isnull=False)

@@ -260,10 +260,12 @@ _UNDECIDED = Q(state=AgentState.CHECKING, check_row__isnull=False)
 def _other_versions(
     tournament: Tournament, teams: QuerySet[Team], playing: Mapping[int, AgentVersion]
 ) -> Iterable[AgentWithPriority]:
-    """Return the submissions that teams might expect to play instead of those in `playing`.
+    """Return the submissions that teams might expect to play instead of the selected ones.
 
-    These are each team's newest version, its chosen version, and all versions with a pending check.
-    Usually the newest version plays, so full rows are loaded only for the exceptions.
+    `playing` maps each team's ID to the submission selected to play. The candidates are the team's
+    newest submission, the one that the team chose, and any with a pending check. Full rows are
+    loaded only for candidates that are newer or have a higher priority than the selected
+    submission. Usually there are none.
     """
     same_team = Agent.objects.filter(team=OuterRef("team")).order_by("-version")
     newest = Q(version=Subquery(same_team.values("version")[:1])) & ~Q(state=AgentState.CHECKING)

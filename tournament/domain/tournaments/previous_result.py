@@ -9,9 +9,10 @@ from tournament.domain.tournaments.states import JobState, JobWinner
 
 
 def result_summary(job: Job) -> dict[str, Any] | None:
-    """Return the summary of a job's result that is stored in `Job.former` when it is requeued.
+    """Return a summary of the job's result, for comparison after the job has been re-run.
 
-    If the job is not done, return the summary that is already stored.
+    Requeuing a job saves this summary in the field `Job.former`. If the job is not done, return the
+    current value of that field.
     """
     if job.state != JobState.DONE:
         return job.former

@@ -14,7 +14,10 @@ _SCORES: dict[str, int] = {Ruling.RED: 1, Ruling.BLUE: -1, Ruling.DRAW: 0}
 
 
 def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
-    """Set the job's `RESULT_FIELDS` from its matches and their rulings, without saving the job."""
+    """Recalculate a job's result from its matches and any instructor's rulings on them.
+
+    The attributes listed in `RESULT_FIELDS` are set on `job`, but the job is not saved.
+    """
     counted = [one for one in matches if one.ruling != Ruling.ANNULLED]
     outcome = job_outcome([_as_ruled(one) for one in counted])
     job.outcome = {0: JobWinner.FIRST, 1: JobWinner.SECOND, None: JobWinner.DRAW}[outcome["winner"]]
@@ -46,9 +49,10 @@ def _as_played(match: Match) -> dict[str, Any]:
 
 
 def _as_ruled(match: Match) -> dict[str, Any]:
-    """Return the match's result with its ruling applied.
+    """Return the match's result with any instructor's ruling applied.
 
-    An overturned match is won by one point, like a forfeit.
+    If the ruling awards the match to a different team, that team wins by one point, as in a
+    forfeit.
     """
     if match.ruling in (Ruling.STANDS, match.winner):
         return _as_played(match)

@@ -203,7 +203,7 @@ def completed_tournaments() -> list[Tournament]:
 def pinned_images(*, in_progress: bool = False) -> defaultdict[str, list[str]]:
     """Map each runtime image's digest to the names of the tournaments pinned to it. Two queries.
 
-    If `under_way` is true, include only tournaments in progress, which cannot continue without
+    If `in_progress` is true, include only tournaments in progress, which cannot continue without
     their image.
     """
     found: defaultdict[str, list[str]] = defaultdict(list)

@@ -28,7 +28,7 @@ class TeamDeadline:
     """One team's deadline and submission for one tournament.
 
     While the team's submission can still change, `entrant` describes the submission that would
-    play. After that, `played` is the number of the version that was entered.
+    play. Once the submission is fixed, `played` holds its version number.
     """
 
     tournament: Tournament
@@ -76,9 +76,14 @@ class LateSubmission:
 def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
     """Return the deadlines of the tournaments that are relevant to a team, earliest first.
 
-    These are drafts with a deadline, tournaments that are waiting to start or for the team's
-    extension, and tournaments that run without the team's `newest` submission. Runs one query, plus
-    four for each tournament whose entrants can still change.
+    These tournaments are relevant:
+
+    - Drafts with a deadline.
+    - Tournaments that are waiting to start.
+    - Tournaments in which the team has an active deadline extension.
+    - Tournaments that started without `newest`, the team's latest submission.
+
+    Runs one query, plus four for each tournament whose entrants can still change.
     """
     own = {"tournament": OuterRef("pk"), "team": team}
     now = timezone.now()

@@ -1,7 +1,9 @@
 """Estimates of a tournament's running time, based on the durations of earlier jobs.
 
-An estimate is a sum of independent jobs, so its spread grows with the square root of their number.
-The spread also includes the uncertainty of a mean that was measured on few jobs.
+Each estimate has a margin of error, which combines two sources:
+
+- Job durations vary independently. This part grows with the square root of the number of jobs.
+- The mean job duration is itself uncertain, especially if few jobs have been timed.
 """
 
 from __future__ import annotations

@@ -49,9 +49,12 @@ def not_hidden(prefix: str = "tournament__") -> Q:
 
 
 def unsettled_tournaments() -> QuerySet[Tournament]:
-    """Return the started tournaments that are unfinished or hide only their later results.
+    """Return the started tournaments whose public results may still change.
 
-    The public results of these tournaments are not included in the precomputed totals of the
-    standings.
+    Such a tournament is either unfinished, or hides its results after a given time. Tournaments
+    that hide all of their results are excluded.
+
+    The standings use precomputed totals for finished, fully public tournaments. Callers must add
+    the results of the returned tournaments to those totals.
     """
     return Tournament.objects.filter(not_hidden(""), ~SETTLED, state__in=STARTED_STATES)

@@ -24,10 +24,13 @@ def pause_and_requeue(*, claim: Claim, reason: str) -> None:
 
 
 def master_can_continue(*, claim: Claim) -> bool:
-    """Return True if the master should keep running although this job's backend is unavailable.
+    """Return True if the master process should keep running after finding a backend unavailable.
 
-    That is the case if another running tournament uses a different backend or runtime image, or if
-    the job's own tournament has already stopped running.
+    `claim` identifies the job that needed the backend. The master continues in two cases:
+
+    - Another running tournament uses a different backend or runtime image, and so may still be
+      playable.
+    - The job's own tournament is no longer running.
     """
     tournament = Tournament.objects.get(pk=claim.tournament_id)
     running = Tournament.objects.filter(state=TournamentState.RUNNING)

@@ -112,9 +112,11 @@ class InFlightJob:
 class Dispatcher:
     """The loop that plays the waiting jobs of running tournaments and stores their results.
 
-    Call `step` for a single iteration or `run` to loop, always from the same thread. `owner` is the
-    token that identifies this master process in leases. On a site with volunteers, `computed_by`
-    maps a task key to the IDs of the hosts that computed the task.
+    Call `step` for a single iteration or `run` to loop, always from the same thread.
+
+    `owner` is this master process's unique token, which is stored on every job that the process
+    claims. `computed_by` is passed only on sites that use volunteers' computers. It is a function
+    that takes a PyMW task's key and returns the IDs of the hosts that computed the task.
     """
 
     def __init__(
@@ -239,7 +241,8 @@ class Dispatcher:
     def _advance_all(self) -> None:
         """Collect finished validations, then start validating newly played jobs.
 
-        Any number of jobs may finish at once, so at most `MAX_VALIDATIONS` are validated at a time.
+        At most `MAX_VALIDATIONS` jobs are validated at a time, so that a burst of finished jobs
+        cannot flood the shared validation processes. The remaining jobs wait for a later call.
         """
         for job in list(self._jobs.values()):
             if job.check is not None:
@@ -277,8 +280,9 @@ class Dispatcher:
     def _pause_tournament(self, job: InFlightJob, message: str) -> None:
         """Pause the job's tournament because its backend (the runtime for agents) is unavailable.
 
-        All similar jobs would fail in the same way, so no failure is counted. Raise MasterStopped
-        if no running tournament uses a different runtime.
+        The job is requeued without counting a failure, because every job on that backend would
+        fail. If all running tournaments, including this one, use the same backend and runtime
+        image, raise MasterStopped instead.
         """
         if not auto_pause.master_can_continue(claim=job.claim):
             raise MasterStopped(message)

@@ -1,9 +1,12 @@
 """Validation of job results in separate processes, by re-simulating their moves.
 
-Every result is validated just before it is stored. Results from volunteers have already passed the
-same check, in the same process pool, in `volunteers.jobs.validator`. That check decides which hosts
-to trust, whereas this check protects the database. Both are needed, because the output file is read
-again in between and because results computed on this server skip the first check.
+A result from a volunteer's computer is validated twice, in the same process pool:
+
+- On arrival, by `volunteers.jobs.validator`, to decide which hosts to trust.
+- Just before it is stored, to protect the database. The result is read from its file again for
+  storing, so the earlier validation is not enough.
+
+A result computed on this server is validated only before it is stored.
 
 Validating three full-length matches takes about 20 ms of CPU time.
 """
@@ -55,8 +58,9 @@ class Validator:
     def start(self) -> None:
         """Start one validation process immediately instead of on first use.
 
-        A process inherits the master's working directory, which changes later if PyMW runs tasks
-        inside the master process.
+        A new process inherits the master process's working directory. PyMW changes that directory
+        when it runs tasks inside the master process. Starting early gives the validation process
+        the original directory.
         """
         self._processes[-1].start()
 

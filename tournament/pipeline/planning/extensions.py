@@ -1,8 +1,8 @@
 """Deadline extensions for single teams, and entering late submissions into a started tournament.
 
 An extension never delays a tournament, which starts on time with the team's current submission. If
-the team has a different active submission when the extension ends, only that team's jobs are played
-with the new submission.
+the team has a different active submission when the extension ends, the new submission replaces the
+old one and the team's jobs are played again. Jobs between other teams are not replayed.
 """
 
 from __future__ import annotations
@@ -86,8 +86,9 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
 
 
 def unsettled_extensions() -> QuerySet[Extension]:
-    """Return the deadline extensions in started tournaments that have ended but that `settle` has
-    not processed yet.
+    """Return the expired deadline extensions that `settle` has not processed yet.
+
+    Only extensions in started tournaments are included.
     """
     over = deadlines.earliest_open() - deadlines.GRACE
     waiting = Extension.objects.filter(outcome="", until__lt=over)
@@ -176,10 +177,16 @@ def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
 
 
 def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -> str:
-    """Enter a late submission into the tournament and return a message about the effect.
+    """Enter a submission into a started tournament and return a message about the effect.
 
-    Any Refusal is raised before anything is changed. A submission that was `on_time` keeps the
-    team's Swiss opponents, so nobody gets a free win.
+    `image` is the runtime image for this submission, or "" to use the tournament's image. `on_time`
+    means that the submission met the deadline but was still being received when the tournament
+    started.
+
+    Replacing a submission in a Swiss tournament normally deletes the team's pairings and gives its
+    opponents free wins. With `on_time`, the same pairings are played again instead.
+
+    Any Refusal is raised before anything is changed.
     """
     entries = {other.pk: other for other in tournament.entries.select_related("team", "agent")}
     existing = next((other for other in entries.values() if other.team_id == agent.team_id), None)

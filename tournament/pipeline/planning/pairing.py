@@ -48,8 +48,9 @@ class PairingStep:
 def assign_groups(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
     """Assign teams to groups, and return a dict from team ID to group number.
 
-    Teams are distributed in snake order by leaderboard rank, with ties broken at random. The dict
-    is empty unless the tournament uses the group format.
+    Teams are sorted by leaderboard rank, with ties broken at random. They are then dealt to the
+    groups back and forth (1, 2, 3, 3, 2, 1, ... for three groups). The dict is empty unless the
+    tournament uses the group format.
     """
     if tournament.system != System.GROUPS:
         return {}
@@ -161,7 +162,8 @@ class Pairer:
     ) -> Iterator[PlannedPairing]:
         """Yield make-up pairings for the teams in `behind`, which missed round `number`.
 
-        Each team is paired with the nearest new opponent in the standings before that round.
+        Each team gets an opponent that it has not played yet. The opponent closest to it in the
+        standings before that round is chosen.
         """
         points = self._points(number, active)
         for own, key in ((place, key) for place, key in enumerate(points) if key in behind):

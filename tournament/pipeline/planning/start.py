@@ -168,8 +168,8 @@ def start_ready_tournaments() -> None:
     """Start every tournament that has finished waiting for upload checks.
 
     Safe to call at any time, even from several processes at once. A tournament that cannot start
-    reverts to a draft, and the reason is logged. A scheduled tournament with too few teams is
-    cancelled instead.
+    reverts to a draft, and the reason is logged. However, if a tournament belongs to a recurring
+    series and has too few teams, it is cancelled.
     """
     for tournament in ready_to_start():
         try:
@@ -257,7 +257,9 @@ def _commit_start(
 def _close_superseded_extensions(tournament: Tournament) -> None:
     """Close the deadline extensions that end before the tournament's general deadline.
 
-    Otherwise such an extension would replace the team's submission with an older one.
+    When an extension is processed, the team's submission as of the extension's end is entered. If
+    these extensions stayed open, they could replace a newer submission that met the general
+    deadline.
     """
     earlier = tournament.extensions.filter(until__lt=deadlines.common_deadline(tournament))
     earlier.update(outcome=SUPERSEDED)

@@ -20,9 +20,12 @@ Met = Container[frozenset[int]]
 def pair(order: Sequence[int], points: Mapping[int, int], met: Met, rounds: int) -> list[Pairing]:
     """Return the pairings for the next round of a Swiss tournament with `rounds` rounds.
 
-    `order` lists the teams best first. The pairings, and the two teams in each, are also ordered
-    best first. `met` contains the pairs that have already played. Every team is paired, unless
-    teams joined or left during the tournament and the remaining teams have already met.
+    `order` lists the teams best first, and `points` maps each team to its points so far. `met`
+    contains the pairs that have already played. The returned pairings, and the two teams in each,
+    are ordered best first.
+
+    Rematches are never returned. If teams joined or left during the tournament, this rule may leave
+    some teams unpaired. In all other tournaments, every team is paired.
     """
     teams = [*order, *[BYE] * (len(order) % 2)]
     position = {team: number for number, team in enumerate(teams)}

@@ -20,9 +20,11 @@ class WorstCase:
 
     @classmethod
     def of(cls, *, jobs: int, length: int, limits: Mapping[str, float]) -> WorstCase:
-        """Compute the worst case, in which each agent makes a quarter of a full match's moves.
+        """Compute the CPU time of `jobs` jobs in which every agent uses all of its allowed time.
 
-        `worst-case.js` implements the same formula.
+        Every match is assumed to last the full `length` moves, shared equally among its four
+        agents. `limits` holds an agent's time limits in seconds. `worst-case.js` implements the
+        same formula.
         """
         moves = min(limits["total"], length / AGENTS * limits["move"])
         seconds = jobs * MATCHES_PER_JOB * AGENTS * (limits["startup"] + moves)

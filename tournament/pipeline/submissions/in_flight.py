@@ -1,12 +1,13 @@
 """Submissions that arrive on time but are stored only after the tournament has started.
 
-A start cannot wait for such a submission, because a proxy may still be buffering the upload or
-another web process may be reading it. The transaction that stores the submission therefore checks
-whether it missed a start. If it did, the team gets an extension that ends at the deadline, and
-`extensions.settle` enters the submission after its check.
+The code that starts a tournament cannot see an upload that a proxy is still buffering or a web
+process is still reading. To handle this race, starting a tournament and storing a submission both
+lock the tournament's row:
 
-The start and the submission both lock the tournament. If the submission gets the lock first, the
-start notices through `stored_count` that its plan is out of date.
+- If the submission is stored first, `stored_count` changes. The starting code compares that count
+  and detects that its list of entrants is out of date.
+- If the tournament starts first, the storing code grants the team an extension that ends at the
+  normal deadline. `extensions.settle` then enters the submission once it has passed its check.
 """
 
 from __future__ import annotations
@@ -45,8 +46,11 @@ def stored_count(course: int, until: datetime, *, team: int | None = None) -> in
 def submitting(team: Team) -> Iterator[datetime]:
     """Open the transaction that stores a team's upload or choice of active submission.
 
-    Yield the request's arrival time. On exit, handle any tournament start that the submission
-    missed.
+    Yield the arrival time of the current HTTP request.
+
+    A tournament may have started while the server was still receiving an on-time submission. In
+    that case, the team is granted an extension when the block exits, so that the submission is
+    still entered.
     """
     arrival = arrival_time()
     first_byte = min(uncapped_arrival_time(), arrival)

@@ -1,8 +1,8 @@
 """Full-length trial matches for a new submission, run as the lowest-priority background work.
 
 A worker plays one match at a time, stores the result in the `Trial` row, and then checks again for
-higher-priority work. Only one trial runs at a time across the site, so an upload check never waits
-for two trials.
+higher-priority work, such as checking an upload. Only one trial runs at a time across the site, so
+trials never keep more than one worker from that work.
 """
 
 from __future__ import annotations
@@ -139,8 +139,10 @@ def _store_match_files(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str,
 
 
 def _backend(trial: Trial) -> str:
-    """Return the backend (such as `wasm`) for the trial matches, which is the first that passed the
-    submission's check.
+    """Return the name of the backend (such as `wasm`) on which to play the trial matches.
+
+    The submission's check report lists the backends that the submission can run on. Use the first
+    of them, or the site's default if none is listed.
     """
     return str((trial.agent.check_row.report.get("plays_in") or [settings.SANDBOX])[0])
 

@@ -185,8 +185,8 @@ class Tournament(models.Model):
     def withholds(self) -> bool:
         """True while some or all of the results are hidden from the public.
 
-        Results after `shown_until` are hidden, so this is False if the tournament finished before
-        that time.
+        The field `shown_until` is an optional time after which new results are hidden. A tournament
+        that finished before that time has no hidden results.
         """
         end = self.finished_at or timezone.now()
         return self.shown_until is not None and self.shown_until < end
