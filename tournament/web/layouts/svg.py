@@ -30,8 +30,9 @@ class Drawing:
 
     @property
     def view(self) -> str:
-        """The SVG `viewBox`, cropped to the outer edge of the border wall, which is thinner than a
-        cell.
+        """The SVG `viewBox`, which ends at the outer edge of the layout's border wall.
+
+        Walls are drawn thinner than their cells, so the full grid would leave an empty margin.
         """
         return f"{EDGE} {EDGE} {self.width - 2 * EDGE} {self.height - 2 * EDGE}"
 

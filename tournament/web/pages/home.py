@@ -78,5 +78,9 @@ def live_strip(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def favicon(request: HttpRequest) -> HttpResponse:
-    """Redirect to the site's logo. Browsers request this URL for non-HTML content such as a GIF."""
+    """Redirect a request for the favicon to the site's logo.
+
+    Browsers request the default favicon URL when they show a file, such as a GIF, that has no HTML
+    to name an icon.
+    """
     return redirect(static("img/mark.svg"))

@@ -25,7 +25,7 @@ def new_token() -> str:
 def describe_request(request: HttpRequest) -> JsonResponse:
     """Return the host name, scheme, client IP address and port that the site sees, as JSON.
 
-    Respond with 404 unless the request carries a valid token.
+    Respond with 404 unless the `X-Arrival` header contains an unexpired token from `new_token`.
     """
     try:
         _signer().unsign(request.headers.get(HEADER, ""), max_age=_TOKEN_MAX_AGE)

@@ -78,10 +78,11 @@ def index(request: SignedInRequest) -> HttpResponse:
 
 
 def _start_practice(data: dict[str, Any], boards: list[Layout], *, in_browser: bool) -> str:
-    """Start the requested practice matches or comparison of two submissions, and return its URL.
+    """Start the practice run that a form's cleaned `data` requests, and return its page's URL.
 
-    With `in_browser`, a comparison is not started on the server. The URL of the page that plays it
-    in the browser is returned instead.
+    If `data` has the key "old", the run compares two submissions. If `in_browser` is also True,
+    nothing is started on the server. The returned URL then leads to a page that plays the
+    comparison in the browser.
     """
     if "old" not in data:
         return services.practise(**data).get_absolute_url()
@@ -168,8 +169,8 @@ def publish(request: HttpRequest, pk: int) -> HttpResponse:
 def get_visible_practice(request: HttpRequest, pk: int) -> Practice:
     """Return the practice run with this primary key, if the visitor may see it.
 
-    For a private run, raise `SignInNeeded` or `PermissionDenied` unless the visitor may read the
-    match logs of a team involved.
+    Anyone may see a public run. A private run requires permission to read the debug logs of one of
+    its teams. Raise `SignInNeeded` or `PermissionDenied` if the visitor lacks that permission.
     """
     found = Practice.objects.select_related("team", "partner", "agent__team", "old__team")
     practice = get_object_or_404(found, pk=pk)

@@ -96,8 +96,10 @@ class SeriesForm(TournamentForm):
         return days
 
     def warnings_about_dates(self) -> list[str]:
-        """Return warnings about newly entered dates that have no effect, often due to a
-        wrong year.
+        """Return warnings about newly entered dates that have no effect.
+
+        These are extra tournament dates that have already passed, and dates to skip that lie
+        outside the series. The cause is often a mistyped year.
         """
         data, today = self.cleaned_data, timezone.localdate().isoformat()
         old = {name: getattr(self.series, name, []) for name in ("also", "without")}

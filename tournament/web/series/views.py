@@ -55,9 +55,11 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
 
 
 def _kept_runs_warning(series: Series) -> str:
-    """Return a warning that lists the series' customised draft tournaments, or "" if it has none.
+    """Return a warning that lists the draft tournaments that would survive the end of the series.
 
-    These tournaments are kept even if the series ends or no longer includes their date.
+    A draft survives if it has its own deadline, a deadline extension or a grading scheme. Such a
+    draft is also kept when its date is removed from the series. Return "" if there are no such
+    drafts.
     """
     runs = [
         f"{one} (deadline: {format_moment(one.submissions_close_at, series.course.zone)})"
@@ -75,10 +77,13 @@ def _kept_runs_warning(series: Series) -> str:
 
 
 def _removed_dates_warning(series: Series) -> str:
-    """Return a warning that removing a date from the series deletes that date's tournament.
+    """Return a warning about the effect of removing dates from a series of tournaments.
 
-    The warning names the tournaments whose individually edited settings would be lost, and the
-    customised tournaments that would be kept.
+    The warning names two groups of draft tournaments, and is "" if both are empty:
+
+    - Drafts that would be deleted although an instructor has edited their settings.
+    - Drafts that would be kept because they have their own deadline, a deadline extension or a
+      grading scheme.
     """
     kept = services.customised_drafts(series)
     names = [f"“{one}”" for one in services.drafts_with_overrides(series) if one not in kept]

@@ -1,5 +1,6 @@
-"""OpenID Connect endpoints, which wrap django-allauth's views to use the site's own
-token request.
+"""OpenID Connect endpoints, built on django-allauth's views.
+
+The authorisation code is exchanged for tokens by `classroom.sso.token_endpoint`, not by allauth.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""SAML endpoints, which wrap django-allauth's views to use the site's own metadata handling."""
+"""SAML endpoints, built on django-allauth's views.
+
+`classroom.sso` replaces allauth's code for two tasks: downloading the identity provider's metadata,
+and generating this site's metadata.
+"""
 
 from __future__ import annotations
 

@@ -83,8 +83,11 @@ def complete_sign_in(request: HttpRequest, claims: Claims, target: str | None) -
 
 
 def _roster_warning(claims: Claims, user: User) -> str:
-    """Return a warning if single sign-on found no roster entry or email address for the user, or
-    "".
+    """Return the warning to show to a user after single sign-on, or "" if none applies.
+
+    - A user who is missing from the course rosters is warned at their first sign-in. The warning is
+      repeated at every sign-in for which the university sends no verified email address.
+    - Any other user is warned at their first sign-in if their account has no email address.
     """
     is_new = user.last_login is None
     if services.is_missing_from_rosters(user):
@@ -133,8 +136,8 @@ def handle_error(request: HttpRequest, error: Exception | str | None) -> HttpRes
 def catch_provider_errors(view: View) -> View:
     """Wrap a single sign-on view so that any exception except `Http404` renders an error page.
 
-    If the provider is unavailable or sends invalid data, the three libraries involved can raise
-    arbitrary exceptions.
+    If the identity provider is unavailable or sends invalid data, django-allauth and the libraries
+    that it uses can raise arbitrary exceptions.
     """
 
     @wraps(view)

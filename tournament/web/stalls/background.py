@@ -39,8 +39,9 @@ class _Queue:
 def record_sweep() -> None:
     """Record that a background worker is running, and which task queues have no due work.
 
-    A task can become due long after it was created, for example an email after its backoff. Without
-    this record, the task's entire age would count as time spent waiting for a worker.
+    A task's wait for a worker is measured from no earlier than the last time its queue had no due
+    work. The creation time alone would overstate the wait, because a task can become due much
+    later. An example is an email whose delivery is retried after a delay.
     """
     now = timezone.now()
     empty = [kind.name for kind in work.kinds() if _queue(kind) is None]
@@ -92,8 +93,11 @@ def failures() -> list[Stall]:
 
 
 def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
-    """Return the backlog of due and abandoned background tasks of one kind, or None if
-    it is empty.
+    """Return the backlog of one kind of background task, or None if no task is waiting.
+
+    The backlog includes tasks that are due, and running tasks whose worker has died or whose lease
+    has expired. `empty_at` is the last time that the backlog was seen empty. The backlog's waiting
+    time starts no earlier than that.
     """
     due = kind.due(kind.model._default_manager.filter(state=WorkState.QUEUED))
     found = due.aggregate(size=Count("pk"), oldest=Min("created_at"))
@@ -108,7 +112,8 @@ def _last_activity(kind: work.Kind) -> datetime | None:
     """Return the time at which a worker last started or finished a background task of this kind.
 
     Return the current time if a task is running. A task that started more than `work.LEASE` ago
-    occupies no worker process, so it does not count as running.
+    does not count as running. That duration exceeds Celery's time limit, so the task cannot still
+    occupy a worker process.
     """
     rows = kind.model._default_manager
     recent = rows.filter(state=WorkState.RUNNING, started_at__gt=timezone.now() - work.LEASE)

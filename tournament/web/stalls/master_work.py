@@ -70,9 +70,11 @@ def _practice(course: Course) -> Iterator[MasterTask]:
 
 
 def _disputes(course: Course) -> Iterator[MasterTask]:
-    """Yield one `MasterTask` for the course's disputes that are waiting to be re-run, if any.
+    """Yield one `MasterTask` if any of the course's disputed matches are waiting to be re-run.
 
-    The disputes of all courses are re-run one at a time, after the jobs that were claimed earlier.
+    All courses share one queue of re-runs, which are played one at a time. A re-run also waits for
+    the tournament jobs that started before it. Progress on any of this work therefore counts as
+    progress for the course.
     """
     queue = Contest.objects.filter(state__in=(WorkState.QUEUED, WorkState.RUNNING))
     rows = list(queue.values_list("job__tournament__course", "created_at", "job__seconds"))

@@ -113,10 +113,13 @@ def _overdue(name: str, since: datetime | None) -> list[str]:
 def _shortage_and_progress_stalls(
     tournament: Tournament, since: datetime | None, no_host: Stall | None
 ) -> list[Stall]:
-    """Return `no_host`, if given, and a `Stall` if the tournament is making no progress.
+    """Return the stalls of a tournament that lacks volunteer hosts or makes no progress.
 
-    `no_host` reports a shortage of volunteer hosts. A shortage already explains a lack of progress,
-    so it is returned alone, unless this server should have played the matches instead.
+    `no_host` is the `Stall` for a shortage of hosts, or None. It is always included in the result.
+
+    `since` is the time since which the tournament has been waiting for the master process, or None
+    if it is not waiting. A wait that is too long adds another `Stall`. This check is skipped if
+    `no_host.is_error` is True, because the shortage then explains the wait.
     """
     found = [no_host] if no_host else []
     if since is None or (no_host and no_host.is_error):

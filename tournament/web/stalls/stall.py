@@ -23,8 +23,9 @@ INSTRUCTOR_CAN_FIX_HINT = "An instructor can resolve this from the course's over
 class Stall(TodoItem):
     """A to-do item about work that makes no progress.
 
-    `advice` is for instructors and `hint` is for the operator. `is_error` is False if the work will
-    resume automatically or is not due yet.
+    `advice` tells instructors what to do, and `hint` tells the site's operator. `is_error` is False
+    for a mere warning, for example if the work will resume automatically or the affected tournament
+    has not started yet.
     """
 
     hint: str = ""

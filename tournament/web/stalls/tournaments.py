@@ -33,8 +33,10 @@ _QUEUEING_ACTIONS = ("resume", "requeue", "reinstate", "enter", REASSIGNED)
 
 
 def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
-    """Return the duration of a match in which every move takes as long as it may
-    without a warning.
+    """Return the duration of a match of `length` moves if every move uses its full time allowance.
+
+    The allowance is the `warning` time in `limits`. An agent that takes longer over a move earns a
+    warning.
     """
     return timedelta(seconds=length * TimeLimits.parse(limits).warning)
 
@@ -50,10 +52,11 @@ def last_result_time(tournament: Tournament) -> datetime:
 
 
 def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime, datetime]:
-    """Return `(time of the last finished job, time of the last progress of any job)`.
+    """Return `(time at which a job last finished, time at which a job last made progress)`.
 
-    Neither time is earlier than `since`. Only jobs that had started by the time `claimed` count,
-    because later jobs are further back in the queue.
+    Neither time is earlier than `since`. `claimed` is the start time of the work that the caller is
+    checking for a stall. Jobs that started later are ignored, because they are behind that work in
+    the queue. If `claimed` is None, all jobs count.
     """
     ahead = Job.objects.filter(started_at__lte=claimed) if claimed else Job.objects.all()
     done = ahead.filter(state=JobState.DONE, finished_at__gt=since)
@@ -87,8 +90,9 @@ def progress_stall(tournament: Tournament, since: datetime) -> Stall | None:
 def _timeout(tournament: Tournament, longest_job: float) -> timedelta:
     """Return the time that a tournament may go without progress before it counts as stalled.
 
-    The timeout allows for workers that report no progress until a job ends, and for time spent
-    waiting for remote hosts.
+    Some workers report no progress until a job ends. The timeout therefore grows with
+    `longest_job`, the duration in seconds of the tournament's longest job so far. It also includes
+    the time for which this server waits for remote hosts before playing a job itself.
     """
     timeout = max(PROGRESS_TIMEOUT, timedelta(seconds=SLOW_FACTOR * longest_job))
     is_remote = (
@@ -131,9 +135,10 @@ def _describe_stall(tournament: Tournament, since: datetime) -> Stall:
 
 
 def ready_since(tournament: Tournament) -> datetime | None:
-    """Return the time at which a starting tournament stopped waiting for submission checks.
+    """Return the time at which a tournament became ready to start.
 
-    Return None if it is still waiting, or if no start was requested.
+    A tournament is ready once its start has been requested and the automatic checks of its
+    submissions have finished. Return None if the tournament is not ready.
     """
     asked_at = tournament.start_asked_at
     if asked_at is None or awaited_agents(tournament):

@@ -51,8 +51,10 @@ class Cell:
 
     @property
     def job(self) -> Job | None:
-        """The job that the cell links to: the latest finished job that is not annulled, or else the
-        first job.
+        """The job that this table cell links to, out of all jobs between the cell's two teams.
+
+        This is the latest finished job whose result has not been annulled. If there is no such job,
+        it is the first job.
         """
         done = [job for job in self.jobs if job.state == JobState.DONE and not job.annulled]
         return done[-1] if done else next(iter(self.jobs), None)
@@ -198,10 +200,10 @@ def _format_cell(cell: Cell | None, own: str, other: str) -> FormattedCell:
 
 
 def _deciding_score(cell: Cell) -> int:
-    """Return the score difference if it decided the cell's pairing, or else 0.
+    """Return the score difference between a table cell's two teams if it broke a tie, or else 0.
 
-    The score decides when both teams won the same number of matches. A cell that combines several
-    pairings always gives 0.
+    A tie means that both teams won the same number of matches in a pairing (one meeting of three
+    matches). Always return 0 if the teams have met more than once.
     """
     tally = cell.tally
     on_score = tally.jobs == 1 and tally.matches_won == tally.matches_lost

@@ -110,10 +110,11 @@ class History:
 
 
 def history(versions: Sequence[VersionRating], baselines: Sequence[TeamRating]) -> History | None:
-    """Build the rating history plot of a team's submissions, or return None if there are none.
+    """Build the plot of a team's rating history, or return None if `versions` is empty.
 
-    `versions` must be in the order in which they played. The plot includes up to three baselines,
-    those rated closest to the last submission.
+    `versions` contains the ratings of the team's submissions, in the order in which they played.
+    `baselines` contains the ratings of the course's reference opponents. For comparison, the plot
+    shows up to three baselines that are rated closest to the last submission.
     """
     if not versions:
         return None

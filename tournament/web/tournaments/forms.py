@@ -266,9 +266,9 @@ class TournamentForm(VisibilityForm):
 
     @property
     def worst_case(self) -> WorstCase:
-        """The tournament's worst-case running time with the values in the form.
+        """The tournament's worst-case running time, calculated from the values in the form.
 
-        A field without a valid number counts with its initial value.
+        If a field does not contain a valid number, its initial value is used instead.
         """
         limits = {name: self._number(name) for name in LIMITS}
         jobs, length = self._schedule().jobs(*self._teams()), int(self._number("length"))
@@ -276,8 +276,10 @@ class TournamentForm(VisibilityForm):
 
     @cached_property
     def ready_teams(self) -> tuple[int, int]:
-        """The numbers of student teams and of baseline opponents that are ready to play in the
+        """`(number of student teams, number of baseline teams)` that are ready to play in the
         sandbox.
+
+        A baseline team is a reference opponent that the course provides.
         """
         ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
         has_one = Exists(ready.filter(team=OuterRef("pk")))
@@ -317,8 +319,8 @@ class TournamentForm(VisibilityForm):
     def _check_start(self, data: dict[str, Any]) -> None:
         """Validate the deadline and the number of teams for a tournament that starts automatically.
 
-        These problems must be caught in the form, because nobody reviews the plan before an
-        automatic start.
+        These problems must be caught in the form, because no instructor reviews the tournament
+        again before an automatic start.
         """
         if data.get("starts_itself") and data.get("submissions_close_at", True) is None:
             self.add_error("submissions_close_at", "An automatic start needs a deadline.")

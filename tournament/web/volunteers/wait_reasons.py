@@ -2,8 +2,8 @@
 
 They mirror the scheduler's rules:
 
-- Each volunteer gets one result per workunit. If that attempt fails, the volunteer may get another
-  after a delay.
+- Each volunteer gets one attempt at a workunit. If that attempt fails, the volunteer may get
+  another after a delay.
 - A host never gets a workunit in which its owner's team plays.
 - Work that is reserved for trusted hosts is not sent to other hosts.
 """
@@ -23,10 +23,10 @@ _LOST = frozenset({Phase.BROKEN, Phase.MISSED, Phase.LEFT, Phase.UNNEEDED})
 
 @dataclass(frozen=True)
 class Attempt:
-    """One BOINC result of a workunit.
+    """One attempt to compute a workunit, which BOINC calls a result.
 
-    `owner` is the user ID of the host's owner, or 0 for this server. `for_trusted` is True if only
-    a trusted host may compute the result.
+    `owner` is the user ID of the volunteer whose host got the attempt, or 0 for this server.
+    `for_trusted` is True if the attempt is reserved for a trusted host.
     """
 
     phase: Phase

@@ -113,9 +113,13 @@ def find(expression: str, columns: str) -> list[int]:
 
 
 def find_headings(expression: str) -> list[tuple[int, str]]:
-    """Return a (section number, heading) pair for each heading that matches an FTS5 query.
+    """Return a (section number, heading) pair for each heading that matches `expression`.
 
-    A section's example questions, and the identifiers that its tables define, count as headings.
+    `expression` is an SQLite full-text (FTS5) query. Besides a section's title, these count as its
+    headings:
+
+    - the example questions that `questions.toml` lists for the section
+    - the identifiers in the first column of the section's tables
     """
     return _execute("SELECT location, heading FROM headings WHERE headings MATCH ?", expression)
 
@@ -157,10 +161,11 @@ def synonyms_of(phrase: str) -> list[str]:
 
 
 def excerpt(passage_id: int, expression: str) -> SafeString:
-    """Return an excerpt of a passage as HTML, with the matches of an FTS5 query marked.
+    """Return an HTML excerpt of a passage (a paragraph, list item, table row or code sample).
 
-    A short passage, such as the first step of a list, continues with the passages after it. A
-    table row is complete in itself.
+    Words that match `expression`, an SQLite full-text query, are highlighted. If the excerpt is too
+    short, the next passages of the same section are appended. An excerpt of a table row is never
+    extended.
     """
     first, text = passages()[passage_id], _snippet(passage_id, expression)
     for number, passage in enumerate(passages()[passage_id + 1 :], passage_id + 1):

@@ -126,9 +126,9 @@ def _correction(word: str) -> str:
 
 
 def _split(word: str) -> str:
-    """Split a compound such as "filename" into two indexed words.
+    """Split a compound word in two, so that "filename" becomes "file name".
 
-    Return "" if that is not possible.
+    Return "" unless the word can be split into two words that are both in the search index.
     """
     cuts = range(_MIN_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1)
     candidates = ([word[:cut].lower(), word[cut:].lower()] for cut in cuts)

@@ -74,9 +74,11 @@ class _Matches:
 
 
 def _heading_fit(heading: str, unmatched: str, typed: set[str]) -> float:
-    """Score how closely a heading fits the question.
+    """Score how closely a heading in the guide fits the user's search question.
 
-    The score is higher if the heading has few unmatched keywords and is phrased like the question.
+    `unmatched` is the heading without the words that the search matched. `typed` is the set of
+    words in the question. The score is higher if `unmatched` has few keywords, and if the heading
+    shares many words with `typed`.
     """
     precision = 1 - len(keywords(unmatched)) / max(1, len(keywords(heading)))
     own = set(words(heading.replace(WORD_SEPARATOR, "").lower()))
@@ -148,10 +150,11 @@ def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
 
 
 def _importance(term: Term, sections: int) -> float:
-    """Return the importance of a search term, which is lower the more sections contain the term.
+    """Return the importance of a search term that occurs in `sections` sections of the guide.
 
-    This is a flattened inverse document frequency. The guide is so short that many everyday words
-    are rare in it, and they would otherwise outweigh the topic of the question.
+    Rare terms are more important, but a square root limits their advantage. The guide is so short
+    that many everyday words are rare in it. Without the square root, these words would outweigh the
+    topic of the question.
     """
     rarity = math.log(1 + len(index.locations()) / (1 + sections))
     return math.sqrt(rarity) * (_IDENTIFIER if term.identifier else 1.0)
@@ -167,8 +170,10 @@ def _find(term: Term, columns: str) -> dict[int, float]:
 
 
 def _variants(term: Term) -> list[tuple[str, float]]:
-    """Return the term's (FTS5 expression, weight) pairs.
+    """Return the (full-text query, weight) pairs with which to search for a term.
 
-    The exact expression comes last, so that its weight overrides the weight for synonyms.
+    One query matches the term as it was typed. If the term has synonyms, another query with a lower
+    weight matches both the term and its synonyms. The exact query comes last, because callers keep
+    the last weight when both queries match the same text.
     """
     return [*([(term.expression, _SYNONYM)] if term.synonyms else []), (term.exact, 1.0)]

@@ -79,8 +79,9 @@ def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -
 @require_safe
 @requires(Resource.GIF)
 def gif_fragment(request: HttpRequest, pk: int) -> HttpResponse:
-    """Render the GIF of the match that represents a pairing, as a fragment for the
-    results table.
+    """Render the GIF of one of a job's matches, as an HTML fragment for the results table.
+
+    Respond with 404 if none of the matches has a GIF.
     """
     found = get_job(request, pk)
     gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()

@@ -101,9 +101,11 @@ def live_standings(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
-    """Render the live list of submission checks that the tournament's start is waiting for.
+    """Render the submission checks that must finish before a tournament starts, as an HTML
+    fragment.
 
-    Once the wait is over, the fragment reports that the page is out of date.
+    The browser polls this view. Once the tournament has started, the fragment makes the whole page
+    reload.
     """
     tournament = get_tournament(request, slug)
     awaited = [entrant for entrant in entrants_of(tournament) if entrant.is_awaited]

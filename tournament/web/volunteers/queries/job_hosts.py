@@ -45,12 +45,13 @@ class HostDescription:
 class JobAttempts:
     """The attempts by volunteers' hosts to compute a job since it was last requeued.
 
+    - `lines` has a (BOINC result, host) pair for each attempt.
     - `canonical_result` is the primary key of the BOINC result that decided the job, or 0.
-    - `waits_for` names the kind of computer that must still confirm an unconfirmed result, or is
-      "".
-    - `server_note` explains that this server took the job back to play it itself, or is "".
-    - `recorded_hosts` lists the hosts that agreed on the result. It is used once the attempts have
-      been deleted.
+    - `waits_for` describes the computer that must still confirm a returned result, such as "a
+      second computer". It is "" if no result needs confirmation.
+    - `server_note` is a message saying that this server took over the job, or "".
+    - `recorded_hosts` lists the hosts that agreed on the job's outcome. This list replaces `lines`
+      after the job's BOINC records have been deleted.
     """
 
     lines: list[tuple[ResultRow, HostDescription]] = field(default_factory=list)

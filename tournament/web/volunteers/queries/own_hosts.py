@@ -52,8 +52,9 @@ class HostRow:
 
 
 def devices_of(user: User) -> list[Device]:
-    """Return the user's devices whose keys are not revoked, annotated with
-    `host_count`. One query.
+    """Return the user's BOINC account keys (`Device` rows) that are not revoked. One query.
+
+    Each row is annotated with `host_count`, the number of hosts attached with that key.
     """
     found = Device.objects.filter(user=user, revoked_at=None)
     return list(found.annotate(host_count=Count("hosts", filter=Q(hosts__merged_into=0))))

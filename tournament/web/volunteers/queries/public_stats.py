@@ -83,9 +83,10 @@ def platforms() -> list[str]:
 
 
 def platform_details() -> list[Platform]:
-    """Return the published platforms with their counts of confirmed hosts. Two queries.
+    """Return the BOINC platforms for which this site publishes the volunteer app. Two queries.
 
-    Platforms that are known to work come first.
+    Each platform comes with the number of its hosts that have returned a valid result. Platforms
+    that are known to work come first.
     """
     confirmed_hosts = Host.objects.filter(
         user__isnull=False, merged_into=0, distrusted="", valid__gt=0

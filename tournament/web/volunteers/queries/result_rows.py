@@ -49,9 +49,9 @@ class ResultRow:
 
     @property
     def error_output(self) -> str:
-        """The end of the program's error output if the result failed or was rejected.
+        """The end of the volunteer app's stderr if the result failed or was rejected, or else "".
 
-        Load the result with its `stderr` field.
+        To avoid an extra query, do not defer the `stderr` field when loading the result.
         """
         return self.result.stderr[-MAX_ERROR_OUTPUT:] if self.phase in FAILED_PHASES else ""
 
@@ -77,9 +77,9 @@ def build_result_row(result: Result, job: Job | None = None) -> ResultRow:
 
 
 def build_result_rows(results: Iterable[Result]) -> list[ResultRow]:
-    """Build the display rows for results, including their jobs. One query.
+    """Build a table row for each BOINC result, including its tournament job. One query.
 
-    Load the results with their `workunit`.
+    To avoid further queries, the caller must load `results` with `select_related("workunit")`.
     """
     rows = list(results)
     jobs = jobs_by_key(row.workunit.key for row in rows)

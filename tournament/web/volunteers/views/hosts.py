@@ -59,9 +59,10 @@ def live_host(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def _list_introduction() -> str:
-    """Return the introduction to the list of hosts, which explains how current the list is.
+    """Return the text above a volunteer's list of hosts, which warns that the list may be outdated.
 
-    A BOINC client reports its progress periodically, but does not report that a job was paused.
+    BOINC clients report their progress only periodically. They never report that a job was paused,
+    so a paused job is still shown as running.
     """
     poll = format_duration(settings.VOLUNTEER_POLL)
     return (
