@@ -68,8 +68,11 @@ def native_app(wasmtime: str = WASMTIME) -> str:
 
 
 def programs() -> dict[str, tuple[str, ...]]:
-    """Return a dict from the BOINC app name of a job to the apps that can play the job, preferred
-    app first.
+    """Return a dict that lists the BOINC apps that can play each kind of job.
+
+    Jobs are submitted under one BOINC app name per game engine version, and those names are the
+    keys. Each value has the names of the apps that a host may run for such a job, preferred app
+    first.
     """
     native = native_app()
     return {

@@ -40,8 +40,11 @@ def admitted_to(course: AnyCourse) -> Q:
 def visible_to(course: AnyCourse) -> Q:
     """Return a filter for rows whose `user` is visible to this course's instructors.
 
-    The filter excludes users who are enrolled only in other active courses, unless they may compute
-    for this course.
+    A user is visible in any of these cases:
+
+    - The user may compute for this course.
+    - The user is enrolled in this course, and the course is not archived.
+    - The user is not enrolled in any unarchived course.
     """
     enrolled = Enrolment.objects.filter(has_left=False, course__archived_at=None)
     own = enrolled.filter(course=course).values("user")

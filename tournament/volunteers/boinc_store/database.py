@@ -56,10 +56,11 @@ _MAX_FLOAT = 1e300  # databases cannot store infinity
 
 
 class _DatabaseUnavailable(StoreUnavailable, OperationalError):
-    """A database error that is both the store's StoreUnavailable and Django's OperationalError.
+    """A database error that is both the BOINC store's `StoreUnavailable` and Django's
+    `OperationalError`.
 
-    The original arguments are kept, so that `transactions` can detect whether a lock conflict ended
-    the transaction.
+    Its `args` are copied from the original error. `tournament.core.database.transactions` reads the
+    error code in `args` to detect whether a lock conflict ended the transaction.
     """
 
 
@@ -124,8 +125,10 @@ class SiteDatabase(Database):
         return f" {connection.ops.for_update_sql(skip_locked=skip)}"
 
     def place(self, number: int) -> None:
-        """Return None instead of a position for an input file, because the site orders a workunit's
-        files by their IDs.
+        """Return None, because the site does not store an input file's index (`number`) within its
+        workunit.
+
+        The site orders a workunit's input files by their IDs instead.
         """
 
     def converter_for(self, kind: type, name: str) -> Convert:

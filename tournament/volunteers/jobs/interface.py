@@ -38,12 +38,16 @@ VOLUNTEER_INTERFACES = ("boinc", "fallback")
 
 
 def volunteer_interface(name: str, *, workers: int, checker: Validator) -> BoincInterface:
-    """Create the PyMW interface for a site with volunteers and `workers` local processes.
+    """Create the PyMW interface that shares jobs between volunteer hosts and `workers` local
+    processes.
 
-    The local processes immediately take jobs that must stay on this server or that no published
-    program can play. If `name` is "fallback", they also take jobs that no host accepts within
-    `VOLUNTEER_PATIENCE` seconds. If `name` is "boinc", the only other jobs they take are those that
-    hosts have failed or missed too often.
+    `checker` validates the hosts' outputs. The local processes take these jobs:
+
+    - Jobs that must stay on this server.
+    - Jobs that no published version of the volunteer app can play.
+    - Jobs on which hosts have failed or timed out too often.
+    - Jobs that no host accepts within `VOLUNTEER_PATIENCE` seconds. This applies if `name` is
+      "fallback", but not if it is "boinc".
     """
     cancel_orphaned_workunits()
     timeout = float(settings.VOLUNTEER_PATIENCE) if name == "fallback" else math.inf

@@ -20,11 +20,15 @@ from .workunit_terms import terms_of
 
 
 def official_interface(*, workers: int, nice: int, checker: Validator) -> FallbackInterface:
-    """Create the interface to the external BOINC project, with `workers` local fallback processes.
+    """Create the PyMW interface that sends jobs to an external BOINC project.
 
-    The project's hosts are untrusted, so `VOLUNTEER_QUORUM` of them must agree, and a job whose
-    result blames a team for a fault is re-run on this server. This server also plays jobs that may
-    not leave it, and jobs that no host accepts within `VOLUNTEER_PATIENCE` seconds.
+    The project's hosts are untrusted, so `checker` validates their outputs and `VOLUNTEER_QUORUM`
+    hosts must agree. This server runs `workers` processes, with the Unix niceness `nice`, for these
+    jobs:
+
+    - Jobs that must stay on this server.
+    - Jobs that no host accepts within `VOLUNTEER_PATIENCE` seconds.
+    - Jobs that are re-run because a host's result blames a team for an agent error.
 
     Raise InterfaceException if the project does not accept jobs from this site.
     """

@@ -91,11 +91,13 @@ def _match_content(match: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _without_hint(log: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a team's match log without the hint that explains its error, because releases word
-    hints differently.
+    """Return a copy of a team's match log with a blank hint.
 
-    Hosts therefore need not agree on the hint. A host still cannot forge a hint, because a result
-    that blames a team is accepted only from this server or a trusted host.
+    The hint is the text that explains an agent error.
+
+    The wording of hints varies between software releases, so hints are ignored when hosts' results
+    are compared. This does not let an untrusted host forge a hint, because a result with an agent
+    error is accepted only from this server or a trusted host.
     """
     fault = log["fault"]
     return {**log, "fault": fault and {**fault, "hint": ""}}

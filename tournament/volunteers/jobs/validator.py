@@ -55,10 +55,11 @@ def wait_for_finding(check: Future[Finding]) -> Finding:
 
 
 def _specs(keys: Collection[str]) -> dict[str, Any]:
-    """Return a dict from task key to job spec, omitting tasks whose job no longer exists.
+    """Return a dict from PyMW task key to job spec, omitting tasks whose job no longer exists.
 
-    The requeue counter after the "#" in a task key is ignored. A requeued job normally keeps its
-    spec, so outputs computed earlier are still valid.
+    A task key has the form "JOB_KEY#N", where N is a counter that can increase when the job is
+    requeued. N is ignored here. Requeuing normally leaves the spec unchanged, so outputs computed
+    before the requeue can still be validated against it.
     """
     job_of = {key: key.rpartition("#")[0] for key in keys}
     jobs = Job.objects.filter(key__in=set(job_of.values()))

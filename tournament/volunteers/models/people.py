@@ -14,11 +14,13 @@ NONCE = 32
 
 
 class Volunteer(models.Model):
-    """The volunteer profile of a user who donates computing time, created on first use.
+    """The profile of a user who donates computing time, created on first use.
 
-    `admitted` is true if at least one of `courses` has admitted the user. Instructors need no
-    admission to their own courses. The password for attaching by email is derived from `nonce` (see
-    `account_keys`).
+    - `courses` contains the courses that have admitted the user as a volunteer. Instructors need no
+      admission to their own courses.
+    - `admitted` is true if at least one course has admitted the user.
+    - `nonce` is a random string from which `account_keys` derives the user's BOINC password. A
+      BOINC client can attach to the project with that password and the user's email address.
     """
 
     user = models.OneToOneField(
@@ -50,9 +52,11 @@ class Volunteer(models.Model):
 
 
 class Device(models.Model):
-    """A revocable account key that one or more of a user's computers attach with.
+    """A revocable BOINC account key, with which one or more of a user's computers attach to the
+    project.
 
-    The key is derived from the primary key, the nonce and the site's secret (see `account_keys`).
+    The account key is not stored. The `account_keys` module derives it from this row's ID, the
+    random `nonce` field and the site's secret.
     """
 
     user = models.ForeignKey(
@@ -77,8 +81,10 @@ class Device(models.Model):
 
     @property
     def label(self) -> str:
-        """The name to display.
+        """The device's name for display.
 
-        `BY_EMAIL` is stored in existing rows, so that constant cannot change.
+        The device for computers that attach by email address has the constant `BY_EMAIL` as its
+        name. Existing rows contain that text, so it cannot change, and this property corrects its
+        spelling instead.
         """
         return "Attached by email" if self.is_by_email else self.name

@@ -16,18 +16,20 @@ from tournament.volunteers.states import Outcome, ServerState
 def lock_hosts(**filters: Any) -> None:
     """Lock the matching hosts, so that they receive no work until the transaction ends.
 
-    Call this first in the transaction. Work that is being assigned concurrently is then visible to
-    later queries, and the hosts learn of any change only after the commit.
+    Call this first in the transaction. If the BOINC scheduler is assigning work to one of the
+    hosts, this call waits for it to finish, so later queries see that work. New requests from the
+    hosts wait for the lock, so the hosts see the transaction's changes only after the commit.
     """
     lock_rows(Host.objects.filter(**filters))
 
 
 def abandon_results(*conditions: Q, **filters: Any) -> int:
-    """Abandon the matching results in progress, and return their number.
+    """Abandon the matching BOINC results that hosts are still computing, and return their number.
 
-    Their workunits go to other hosts, and no host is penalised. A report that still arrives is
-    treated like any other late report. Workunits are locked before their results, following the
-    usual lock order.
+    The results' workunits go to other hosts, and no host is penalised. If a host reports an
+    abandoned result anyway, the report is treated as having missed its deadline.
+
+    To avoid deadlocks, workunits are locked before their results, as everywhere else.
     """
     now = time.time()
     in_progress = Result.objects.filter(server_state=ServerState.IN_PROGRESS, deadline__gt=now)

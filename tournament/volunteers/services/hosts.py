@@ -121,9 +121,10 @@ def restore(*, host: Host, actor: Actor) -> None:
 
 
 def _jobs_for_tasks(task_keys: set[str]) -> list[Job]:
-    """Return the jobs that these task keys belong to, and lock their tournaments.
+    """Return the jobs that these PyMW task keys belong to, and lock the jobs' tournaments.
 
-    Unfinished jobs are included, because a workunit's result may be just about to be stored.
+    Unfinished jobs are included too. BOINC may already have accepted a result for such a job, which
+    the master is about to store.
     """
     keys = {key.rpartition("#")[0] for key in task_keys}
     jobs = Job.objects.filter(key__in=keys, state__in=REQUEUEABLE_STATES).select_related(

@@ -26,11 +26,16 @@ class CannotRelease(Exception):
 
 
 def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.AppVersion]:
-    """Publish a signed volunteer app for all its platforms at once, under one version number.
+    """Publish the signed volunteer app in the folder `worker` for all its platforms at once.
 
-    `number` defaults to the next version number for those platforms. A single-file app comes from
-    an older release and is published only for that release's jobs. Raise CannotRelease if a file is
-    not signed with the current key, or if the version already exists.
+    All platforms get the version `number`, which defaults to the next version number for those
+    platforms.
+
+    Older releases of this software built the app as a single file with the game engine inside. Such
+    an app is published only for the engine versions of those releases (`LEGACY_APPS`).
+
+    Raise CannotRelease if a file is not signed with the current key, or if the version already
+    exists.
     """
     latest = AppVersion.objects.filter(platform__in=worker.files).values_list("number", flat=True)
     number = number or next_number(latest)
@@ -67,12 +72,17 @@ def deprecate(*, number: int, platform: str = "") -> int:
 
 
 def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool = False) -> int:
-    """Switch to a new public key, and return the number of app versions that this deprecates.
+    """Replace the public key that verifies the volunteer app, and deprecate the app's published
+    versions.
 
-    A client that trusts a previous key accepts the new key only with an introduction, which is a
-    signature made with the previous key. Raise CannotRelease if there is no introduction by the
-    current key. Pass `forget` to switch anyway, in which case clients that trust the current key
-    must attach again.
+    Return the number of versions deprecated.
+
+    A BOINC client that trusts an old key accepts `public_key` only if `public_key` has been signed
+    with that old key. `introductions` contains such signatures.
+
+    Raise CannotRelease if none of the signatures was made with the key being replaced. Pass
+    `forget=True` to switch anyway. Clients that trust the replaced key must then attach to the
+    project again.
     """
     current = keyring()
     if current.public_key.strip() == public_key.strip():

@@ -143,16 +143,17 @@ class UploadForm(forms.Form):
 
     @property
     def skippable_suffixes(self) -> str:
-        """The space-separated suffixes of files that the upload script may leave out.
+        """The space-separated suffixes of files that the browser's JavaScript may leave out of an
+        upload.
 
-        The script still sends such a file if the team's code refers to it.
+        Such a file is still uploaded if the team's code refers to it.
         """
         return " ".join(sorted({*ATTACHMENT_SUFFIXES, ".exe", ".dll"}))
 
     @property
     def junk_folders(self) -> str:
-        """The space-separated names of folders that the upload script ignores in a dropped folder
-        or zip.
+        """The space-separated names of folders that the browser's JavaScript skips when a user
+        uploads a folder or zip file.
         """
         return " ".join(sorted(JUNK_FOLDERS))
 

@@ -24,11 +24,12 @@ LOCAL_TEAM_FOLDER = "myteam"  # the name that the guide uses for a team's folder
 class TrialProgress:
     """Template data for the trial matches that a submission plays after its upload.
 
-    - `steps` has one item per match, for the `report_steps` component.
+    - `steps` has one item per match, for the template `components/report_steps.html`.
     - `faults` lists the distinct agent errors.
-    - `waiting_for` names the work that has priority while the trial is queued.
-    - `live` is True if the page should poll for updates. It is False while the trial is queued
-      behind a tournament.
+    - `waiting_for` describes any higher-priority work, such as a tournament, that keeps the matches
+      queued. It is "" if they are not queued.
+    - `live` is True if the page should poll for updates. It is False once the matches are over, and
+      while they are queued behind a tournament.
     """
 
     steps: list[dict[str, Any]]

@@ -65,10 +65,10 @@ def master_page(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def project_config(request: HttpRequest) -> HttpResponse:
-    """Return the project's name and supported platforms as XML.
+    """Return the BOINC project's name, URL and supported platforms as XML.
 
-    The master URL in the reply follows the path of the request, so that a client does not attach to
-    the project twice under different URLs.
+    Clients can reach the project at both `/` and `/boinc/`. The reply has whichever URL the client
+    used, so that the client does not attach twice under different URLs.
     """
     usable = AppVersion.objects.workers().order_by("platform")
     names = usable.values_list("platform", flat=True).distinct()

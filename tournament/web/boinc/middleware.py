@@ -56,7 +56,8 @@ class BoincMiddleware:
 def is_boinc_path(path: str) -> bool:
     """Return True if the path is an endpoint for BOINC clients.
 
-    No other URL on the site ends in `.php`.
+    This is any path that starts with `/boinc/` or ends in `.php`. Only BOINC's endpoints use that
+    suffix on this site.
     """
     return path.startswith(PREFIX) or path.endswith(".php")
 

@@ -24,8 +24,8 @@ def scheduler(request: HttpRequest) -> HttpResponse:
     """Handle a BOINC scheduler request. A body that is too large gets a 413 response.
 
     If too many uploads are in progress or the client sends too slowly, the response is a normal
-    scheduler reply that asks the client to retry later. An HTTP error would make the client wait
-    longer after each attempt.
+    scheduler reply that asks the client to retry later. An HTTP error is avoided in these cases,
+    because BOINC clients lengthen their retry delay after every HTTP error.
     """
     if (declared_length(request) or 0) > MAX_REQUEST_BYTES:
         return plain_response(

@@ -1,10 +1,11 @@
 """Permission checks for views, and the messages that explain why a visitor must sign in.
 
-A view sets its message through `requires`, or with a separate decorator:
+A view sets its message through the `requires` decorator, or with a separate decorator:
 
     @sign_in_reason("Reports are for the members of a team.")
 
-The sign-in and sign-up pages look the message up from their `next` URL, so both can show it.
+The sign-in and sign-up pages both show the message of the view that their `?next=` parameter points
+to.
 """
 
 from __future__ import annotations

@@ -103,8 +103,12 @@ def _course_id_of_object(request: HttpRequest) -> int | None:
 def _default_access(request: HttpRequest) -> CourseAccess:
     """Return the user's access to the default course, for a URL that does not identify a course.
 
-    The order of preference is an active course of the user's, the active course visited last, an
-    archived course of the user's, and the oldest active course.
+    The default course is chosen in this order of preference:
+
+    - An active course that the user is enrolled in.
+    - The course visited last, if it is active.
+    - An archived course that the user is enrolled in.
+    - The oldest active course.
     """
     last = request.COOKIES.get(COOKIE) if request.method in ("GET", "HEAD") else None
 

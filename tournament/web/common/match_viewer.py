@@ -82,7 +82,9 @@ def viewer_for(
 ) -> Viewer:
     """Return the URLs from which the replay viewer loads a match.
 
-    The URL names are `url_prefix` followed by "film", "proof" or "notes".
+    Each URL is built with Django's `reverse` and `url_args`. Its URL name is `url_prefix` plus a
+    suffix: "film" for the playback, "proof" for the verification data, or "notes" for a team's
+    debug log.
     """
     teams = {side: log.team for side, log in match.logs.items()}
     return Viewer(

@@ -33,10 +33,12 @@ class _NumberText(forms.IntegerField):
         return format_number(number)
 
     def resolve(self, text: str, small: Decimal, large: Decimal) -> Decimal:
-        """Choose between the decimal (`small`) and the thousands (`large`) reading of text like
-        `1.200`.
+        """Interpret text like `1.200`, which can mean 1.2 (`small`) or 1200 (`large`).
 
-        Return `small`, or raise `ValidationError` if the text could plausibly mean either number.
+        Return `small`, except in two ambiguous cases that raise `ValidationError`:
+
+        - The text contains a comma.
+        - The text ends in 0, and `large` does not exceed the field's maximum.
         """
         limit: Any = self.max_value
         could_be_large = text.endswith("0") and (limit is None or large <= limit)

@@ -39,9 +39,11 @@ class SignInMiddleware:
 def _return_url(request: HttpRequest) -> str:
     """Return the URL to go back to after signing in, for a form posted while signed out.
 
-    This is normally the referring page. The *My team* URL is used if the referrer is not on this
-    site, or if it is below `/my-team/`, where a page with form errors has a URL that accepts only
-    POST.
+    This is normally the referring page. The *My team* page is used instead in two cases:
+
+    - The referrer is not on this site.
+    - The referrer is below `/my-team/`. Forms with errors are shown there at URLs that accept only
+      POST, so a redirect to such a URL would fail.
     """
     referrer = urlsplit(request.headers.get("Referer", ""))
     is_same_site = referrer.netloc == request.get_host()

@@ -33,10 +33,12 @@ class TimeUse:
 
     @classmethod
     def of_match(cls, evidence: Mapping[str, Any], starter: int, side: str) -> TimeUse | None:
-        """Build a `TimeUse` for one side from the instruction counts in a replay's `evidence`
-        section.
+        """Build a `TimeUse` for one side (red or blue) from the `evidence` section of a match's
+        replay.
 
-        Return None if instructions were not counted in that match.
+        Times are calculated from the number of WebAssembly instructions that the agents executed.
+        Return None if the match has no such counts. `starter` is the index of the agent that moved
+        first.
         """
         fuel = evidence["fuel"]
         if fuel is None:
@@ -70,10 +72,16 @@ class TimeUse:
 
 @dataclass(frozen=True)
 class Line:
-    """A labelled horizontal line in the time plot. `kind` is "grid", "warning" or "move".
+    """A labelled horizontal line in the plot that shows each move's duration as a dot.
 
-    Grid labels are shown beside the plot and limit labels above it, so that no label covers the
-    dots, however close the limits are to each other or to the dots.
+    `kind` is one of:
+
+    - "grid" for a grid line, which is labelled beside the plot.
+    - "warning" for the duration above which a move gets a warning.
+    - "move" for the maximum duration of a move.
+
+    The last two kinds are labelled above the plot, so that their labels never cover the dots or
+    each other.
     """
 
     y: float
@@ -147,11 +155,12 @@ class Scale:
 
     @classmethod
     def of(cls, use: TimeUse) -> Scale:
-        """Return a scale that covers all of the team's moves and the time limits.
+        """Return a time axis that covers the durations of a team's moves and the time limits per
+        move.
 
-        The scale starts at the power of ten below the fastest move, and at least a factor of ten
-        below the warning limit. This keeps the dots distinguishable from the limit lines when a
-        team is close to the limits.
+        The axis starts at the power of ten below the fastest move. It starts no higher than a tenth
+        of the duration at which a move gets a warning. Moves that are close to the limits can then
+        still be distinguished from the lines that mark the limits.
         """
         moves = [seconds for *_, seconds in use.moves]
         below = min(*moves, use.limits["warning"] / 10)

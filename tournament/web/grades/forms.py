@@ -135,10 +135,11 @@ class GradebookUploadForm(forms.Form):
 
 
 class FillForm(forms.Form):
-    """Options for filling grades into an uploaded gradebook, such as the column and the maximum.
+    """Options for filling grades into an uploaded gradebook, such as the column to fill and the
+    maximum points.
 
-    The gradebook itself is sent back in a signed, hidden field. The constructor raises BadSignature
-    if that field is missing.
+    The form carries the gradebook's contents between requests in a signed, hidden field. The
+    constructor raises BadSignature if that field is missing.
     """
 
     # The required fields depend on the chosen column, so only the server checks them.

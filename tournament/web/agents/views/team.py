@@ -179,8 +179,9 @@ def status_context(
 def active_submission_context(team: Team) -> dict[str, Any]:
     """Return the template context for the submission that plays in the team's next tournaments.
 
-    If the team chose that submission by hand, `passed_over` is the newest ready submission, which
-    would otherwise play.
+    The key `playing` has that submission. By default it is the team's newest submission that is
+    ready to play. If the team chose a submission by hand, the key `passed_over` has the default
+    submission. Otherwise `passed_over` is None.
     """
     playing = selectors.playing_agent(team)
     was_chosen = playing is not None and playing.chosen == playing.pk

@@ -243,9 +243,9 @@ def date_and_time(moment: datetime) -> str:
 
 @register.filter
 def closing_time(deadline: datetime) -> datetime:
-    """Return the first instant at which a submission misses the deadline.
+    """Return the instant at which submissions close, which countdowns run to.
 
-    Countdowns run until then.
+    A deadline includes its whole minute, so a deadline of 23:59 closes at midnight.
     """
     return deadlines.minute_of(deadline) + deadlines.MINUTE
 
