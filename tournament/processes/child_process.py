@@ -63,8 +63,9 @@ class Child:
             return None
 
     def terminate(self) -> None:
-        """Send SIGTERM to the process but not to its group, so that it can stop its children in
-        order.
+        """Send SIGTERM to the process only, not to its whole process group.
+
+        This lets the process stop its own children in order.
         """
         self._process.terminate()
 

@@ -52,7 +52,11 @@ def bring_up_to_date(write: Callable[[str], object]) -> None:
 
 
 def _back_up_sqlite(first_migration: str) -> Path:
-    """Copy the SQLite file within its folder, once per upgrade, and return the path of the copy."""
+    """Back up the SQLite database file in the same folder, and return the path of the backup.
+
+    The backup is named after `first_migration`, the first migration that is about to be applied. An
+    existing backup with that name is not overwritten.
+    """
     original = Path(connection.settings_dict["NAME"])
     copy = original.with_name(f"{original.stem}-before-{first_migration}{original.suffix}")
     if not copy.exists():

@@ -59,9 +59,10 @@ class NumpyBuilder:
         forget()
 
     def start_if_requested(self) -> None:
-        """Start the build if it has been requested and is not already running.
+        """Start building the sandbox image with numpy, if a build is requested and none is running.
 
-        The calling thread must stay alive, because the build process is terminated when it exits.
+        Call this from a long-lived thread. If the calling thread exits, the kernel terminates the
+        build process.
         """
         if self._building is not None and self._building.poll() is None:
             return

@@ -1,6 +1,7 @@
 """Registration of all background work, emails and signal handlers when Django starts.
 
-The models are in lower layers than the code that processes them, so their apps cannot do this.
+Each registration links a model to the function that processes its rows. A model's own app cannot do
+this, because the site's layering rules forbid that app to import the function.
 """
 
 from __future__ import annotations
@@ -67,9 +68,10 @@ def register_work() -> None:
 
 
 def connect_signals() -> None:
-    """Connect the signal handlers.
+    """Connect the site's `post_migrate` and `post_save` handlers.
 
-    Django sends `post_migrate` only for apps that have models, so this app cannot be the sender.
+    This app has no models, so Django never sends `post_migrate` for it. The handlers therefore
+    listen for the `post_migrate` signals of other apps.
     """
     post_migrate.connect(_restore_first_course, sender=apps.get_app_config("courses"))
     post_migrate.connect(_store_missing_totals, sender=apps.get_app_config("standings"))
@@ -79,7 +81,8 @@ def connect_signals() -> None:
 def _restore_first_course(*, plan: Any = None, **_: Any) -> None:
     """Recreate the site's default course after `manage.py flush` has emptied the database.
 
-    `flush` is recognised by sending `post_migrate` without a migration plan.
+    Both `migrate` and `flush` send the `post_migrate` signal that calls this handler. Only
+    `migrate` passes a `plan`, so the handler acts when `plan` is None.
     """
     if plan is None:
         Course.objects.get_or_create(pk=FIRST, defaults={"name": "Pacman", "slug": "first"})

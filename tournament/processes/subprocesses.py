@@ -21,7 +21,8 @@ def start(
 ) -> subprocess.Popen[bytes]:
     """Start a child in a new session. The child gets SIGTERM when this process dies for any reason.
 
-    Call this from the main thread, because the kernel watches the thread that forked.
+    Call this from the main thread. Linux sends the signal as soon as the thread that started the
+    child exits, even if the rest of this process is still running.
     """
     return subprocess.Popen(  # noqa: S603 - our own argv, no shell
         argv,

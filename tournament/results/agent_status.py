@@ -33,9 +33,14 @@ Counts = tuple[int, int, int]  # (submission ID, matches played, matches forfeit
 
 
 def display_status(agent: Agent, failing: Collection[int]) -> str:
-    """Return the status to display for a submission: `CHECK_FAILED`, `FAILING` or its state.
+    """Return the status to display for a submission.
 
-    `failing` contains the primary keys of the submissions that often forfeit.
+    The status is the first of these that applies:
+
+    - `CHECK_FAILED`, if a server error broke the automatic test of the upload.
+    - `FAILING`, if the submission is ready to play but often forfeits matches. `failing` contains
+      the primary keys of the submissions that often forfeit.
+    - The submission's own `state`.
     """
     check = getattr(agent, "check_row", None)
     if check is not None and check.state == WorkState.FAILED:

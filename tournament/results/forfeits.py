@@ -83,8 +83,9 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
 def in_trial(agent: Agent) -> ForfeitSummary | None:
     """Summarise a submission's forfeits in the trial matches played after its upload.
 
-    Returns None if it had no forfeits, or once it has visible forfeits in a real tournament. Takes
-    at most one query if `agent.trial` is already loaded.
+    Returns None if the submission forfeited no trial match. Also returns None once it has forfeited
+    a tournament match whose result is public. Takes at most one query if `agent.trial` is already
+    loaded.
     """
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
@@ -101,8 +102,10 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
 
 
 def _replay_url(page: str, match: list[int], move: int) -> str:
-    """Return the URL that opens a replay at `move`, or "" if `match` (the URL
-    arguments) is empty.
+    """Return the URL that opens a match's replay at move number `move`.
+
+    `page` is the name of a URL pattern, and `match` is the list of arguments for that pattern.
+    Returns "" if the list is empty.
     """
     return f"{reverse(page, args=match)}#move={move}" if match else ""
 

@@ -133,9 +133,10 @@ def _update_team_totals(
 
 
 def _merge(table: Numbers, other: Mapping[str, Any], change: Any) -> None:
-    """Add the per-opponent tallies in `other` to `table`, or subtract them, as `change` dictates.
+    """Add the per-opponent tallies in `other` to `table`, or subtract them from it.
 
-    An opponent with no jobs left is removed from `table`.
+    `change` is `operator.add` or `operator.sub`. An opponent whose number of pairings drops to 0 is
+    removed from `table`.
     """
     for key, numbers in other.items():
         table[key] = list(map(change, table.get(key, ZERO_TALLY), numbers))

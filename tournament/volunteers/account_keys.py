@@ -22,9 +22,10 @@ _GROUPS, _GROUP_LENGTH = 4, 5
 
 
 def project_secret() -> bytes:
-    """Return the secret for BOINC tokens, random choices and account keys.
+    """Return the BOINC project's secret HMAC key, which is derived from `SECRET_KEY`.
 
-    The secret is derived from `SECRET_KEY` but differs from it.
+    The key signs upload and download URLs and generates volunteers' account keys and passwords. It
+    also seeds the server's random decisions, such as which results to double-check.
     """
     return _hmac(settings.SECRET_KEY.encode(), "tournament.volunteers").digest()
 

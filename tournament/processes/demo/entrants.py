@@ -55,7 +55,8 @@ def ensure_entrants(names: list[str]) -> None:
 def archive_of(name: str) -> TeamArchive:
     """Return a sample team's code as an archive that is ready for upload.
 
-    A deliberately faulty team is wrapped so that it fails only after the automatic upload check.
+    Some sample teams are deliberately faulty. Their archives get a wrapper module that delays the
+    failure, so that they pass the short test match on upload and then forfeit real matches.
     """
     archive = find_team(name)
     if name not in BAD_TEAMS:

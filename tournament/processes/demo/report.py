@@ -62,8 +62,9 @@ def format_duration(tournament: Tournament) -> str:
 def verification_lines(tournament: Tournament) -> list[str]:
     """Return the lines of text that explain how to verify the tournament's results.
 
-    They give the runtime image, a fingerprint of all results and a command that verifies one match.
-    For a backend other than `wasm`, they only warn that results may vary.
+    The lines name the sandbox build that ran the matches, a hash of all results and a command that
+    verifies one match. If the matches ran outside the WebAssembly sandbox, a single line warns that
+    results may vary between runs.
     """
     if tournament.backend != Backend.WASM:
         return [

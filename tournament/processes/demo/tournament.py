@@ -35,9 +35,10 @@ def latest() -> Tournament | None:
 
 
 def ensure_started(*, again: bool, length: int) -> Tournament:
-    """Return the latest demo tournament, creating and starting it if necessary.
+    """Return the latest demo tournament, starting it if it is still a draft.
 
-    With `again`, a new tournament is created if the latest one has finished.
+    A new tournament is created if none exists, or if `again` is true and the latest one has
+    finished. `length` is the new tournament's limit on moves per match.
     """
     found = latest()
     if found is None or (again and found.state == TournamentState.FINISHED):

@@ -69,9 +69,10 @@ def _oidc(app: Mapping[str, Any]) -> Iterator[CheckMessage]:
 
 
 def _credentials(app: Mapping[str, Any], discovery: Mapping[str, Any]) -> Iterator[CheckMessage]:
-    """Check the site's client credentials by redeeming a made-up authorisation code.
+    """Check that the OpenID provider accepts the site's client ID and secret.
 
-    A provider that accepts the credentials rejects only the code.
+    The check tries to redeem a made-up authorisation code, so the request is expected to fail. The
+    provider's error shows whether it rejected the credentials or only the code.
     """
     from tournament.classroom.sso import token_endpoint
 

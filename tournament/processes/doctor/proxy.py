@@ -144,8 +144,9 @@ def _check_scheme(seen: dict[str, Any]) -> Iterator[CheckMessage]:
 def _check_client_ip(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
     """Warn if the site cannot determine a visitor's real IP address.
 
-    `port` is the source port of the test request. If the site saw another port, the request came
-    through a proxy.
+    `doctor` has sent a test request to the site from the source port `port`. `seen` is the site's
+    report of how that request arrived. If the report has a different port, the request came through
+    a proxy.
     """
     if settings.SECURE_PROXY_SSL_HEADER:
         wrong = seen["address"] == FORGED_IP or not seen["forwarded"]

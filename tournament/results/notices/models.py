@@ -13,11 +13,13 @@ MAX_SENTENCE = 600
 
 
 class Notice(models.Model):
-    """A notification for one user, who receives at most one notification per `key`.
+    """A notification for one user.
 
-    A notice is written in the same transaction as the event that it reports. Its foreign keys have
-    no database constraints, so writing it locks no other rows. The rows that it refers to are never
-    deleted.
+    `key` identifies the event that the notice reports. A user receives at most one notice per key.
+
+    A notice is written in the same transaction as its event. Its foreign keys have no database
+    constraints, so writing a notice locks no other rows. Omitting the constraints is safe because
+    the referenced rows are never deleted.
     """
 
     user = models.ForeignKey(

@@ -45,8 +45,10 @@ def notify_users(
 ) -> None:
     """Store a notification for each user, and queue emails for the users who subscribe to them.
 
-    `notifications` is keyed by user ID. A user never receives the same key twice. With
-    `update_existing`, an existing notification gets the new text instead, and no email is sent.
+    `notifications` maps user IDs to notifications. Each notification has a `key` that identifies
+    the event it reports. A user who already has a notification with that key gets no second
+    notification and no email. With `update_existing`, the text of that user's existing notification
+    is updated.
     """
     notifications = {
         user: replace(one, sentence=one.sentence[:MAX_SENTENCE])
@@ -80,7 +82,9 @@ def notify_users(
 def _reports_a_change(stored: str, new: str) -> bool:
     """Return True if a notification's new text differs in substance from its stored text.
 
-    If the stored text has the wording of an earlier release, only the numbers are compared.
+    Earlier releases worded notifications of a team's rank differently, and rewording alone is not a
+    change. If `stored` has that old wording, only the numbers that appear in the two texts are
+    compared.
     """
     if _OLD_RANK_WORDING.match(stored):
         return sorted(re.findall(r"\d+", stored)) != sorted(re.findall(r"\d+", new))

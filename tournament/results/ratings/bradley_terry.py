@@ -1,9 +1,12 @@
 """The Bradley-Terry model with Davidson's extension for draws, which estimates player strengths.
 
 The module fits strengths and standard errors to wins, draws and losses, without using the database.
-Unlike Elo and similar systems, the result does not depend on the order of the matches. Newton's
-method updates all players at once, because a term's submissions form a long chain along which
-updating one player at a time would converge slowly.
+Unlike Elo and similar systems, the result does not depend on the order of the matches.
+
+The fit uses Newton's method, which updates all players at once. The players are submissions, and
+each meets only submissions from the same part of the term. Early and late submissions are thus
+linked only through many opponents in between, so updating one player at a time would converge
+slowly.
 """
 
 from __future__ import annotations
@@ -113,12 +116,15 @@ class Fit:
         self.strengths = dict(zip(self._players, map(Strength, means, errors), strict=True))
 
     def relative_to(self, field: Weights) -> dict[int, Strength]:
-        """Return the strengths, with standard errors for comparing each player with a reference
-        group.
+        """Return each player's strength, with a standard error that is valid for comparing the
+        player with a reference group.
 
-        `field` maps the players of that group to their weights in its mean strength. A player may
-        have met the group only indirectly, or not at all. Each error therefore grows by how far the
-        player's opponents move relative to the group when all results are randomly perturbed.
+        `field` maps the group's players to their weights in the group's mean strength.
+
+        A player's opponents may have played the group rarely or never, which makes the comparison
+        less certain. To measure this, the method adds random noise to all results several times.
+        The further the noise shifts the opponents' strengths relative to the group's mean, the more
+        the player's standard error is increased.
         """
         weights, moved, rng = self._as_vector(field), [0.0] * len(self._players), Random(0)  # noqa: S311
         for _ in range(_PERTURBATIONS):
@@ -145,9 +151,14 @@ class Fit:
         return [weights.get(player, 0.0) for player in self._players]
 
     def _newton(self, means: Sequence[float], draws: int) -> tuple[list[float], float]:
-        """Return the Newton steps for the strengths and for the logarithm of the draw parameter.
+        """Compute one iteration of Newton's method, starting from the current strengths, `means`.
 
-        Also stores the information matrix at `means` in `_links` and `_information`.
+        `draws` is the total number of drawn matches. Returns the change to each strength, and the
+        change to the logarithm of `self.drawing` (the tendency to draw).
+
+        Also stores the information matrix, which holds the negated second derivatives of the
+        log-probability that the fit maximises. Its diagonal goes into `_information`. Its other
+        entries go into `_links`, with their signs reversed.
         """
         slopes, crossed = [-mean / PRIOR**2 for mean in means], [0.0] * len(means)
         draws_slope, draws_information = (
@@ -174,8 +185,10 @@ class Fit:
         return [own - step * tied for own, tied in zip(alone, along, strict=True)], step
 
     def _opponent_sums(self, values: list[float]) -> list[float]:
-        """Return, for each player, the sum of its opponents' `values` weighted by pair
-        information.
+        """Return, for each player, a weighted sum of its opponents' `values`.
+
+        `values` has one number per player. An opponent's weight, from `_links`, is the variance of
+        the player's total score against that opponent.
         """
         value_of, rows = values.__getitem__, zip(self._links, self._opponents, strict=True)
         return [sum(map(mul, links, map(value_of, met))) for links, met in rows]
@@ -192,9 +205,11 @@ class Fit:
         return slopes
 
     def _solve(self, slopes: list[float], tolerance: float) -> list[float]:
-        """Solve `information matrix * steps = slopes` by conjugate gradients, and return the steps.
+        """Solve the linear system `M * steps = slopes` by conjugate gradients, and return `steps`.
 
-        The iteration stops when the norm of the residual is at most `tolerance`.
+        Both vectors have one number per player. `M` is the matrix of negated second derivatives
+        that `_newton` last stored. The iteration stops when the length of the vector
+        `slopes - M * steps` is at most `tolerance`.
         """
         information, steps, residual = self._information, [0.0] * len(slopes), slopes
         direction = [rest / own for rest, own in zip(residual, information, strict=True)]

@@ -33,8 +33,10 @@ class Refresh(Work):
 
 
 class TournamentRating(models.Model):
-    """One finished, public tournament's data for the rating model, and its teams'
-    plausible ranks.
+    """The match outcomes of one finished, public tournament, stored as input for computing ratings.
+
+    The row also stores the best and worst rank that each team could plausibly have had, allowing
+    for chance.
     """
 
     tournament = models.OneToOneField(

@@ -1,8 +1,13 @@
 """The input to the rating model: match outcomes, grouped by pair of submissions.
 
-Each match is stored as a short string, its mark. A mark contains the outcome for the first
-submission, that submission's side and a fingerprint of the moves. A match that the same pair
-repeats move for move therefore counts only once, across all tournaments.
+Each match is stored as a short string, called its mark. A mark has three parts:
+
+- The outcome for the pair's first submission.
+- The colour that the first submission played, red or blue.
+- A hash of the moves.
+
+A pair's matches with the same colour and hash count only once, even if they were played in
+different tournaments.
 """
 
 from __future__ import annotations
@@ -27,9 +32,11 @@ _MATCH = ("pk", "job", "red_is_first", "winner", "ruling", "end", "fingerprint")
 
 
 def pairs_of(tournament: Tournament) -> Pairs:
-    """Return the outcomes of the tournament's counted matches, grouped by pair of submissions.
+    """Return the outcomes of a tournament's matches, grouped by pair of submissions.
 
-    Rulings on disputes are applied, and hidden results are included. Takes three queries.
+    Annulled and void matches are left out, as are the matches of withdrawn or disqualified teams.
+    An instructor's ruling on a match replaces its original outcome. Results that are still hidden
+    from students are included. Takes three queries.
     """
     agents = dict(tournament.entries.filter(state=EntryState.ACTIVE).values_list("pk", "agent"))
     done = Job.objects.filter(VALID, tournament=tournament).order_by()
@@ -66,8 +73,9 @@ def count_outcomes(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[i
 def count_job_outcomes(jobs: Iterable[JobResult]) -> dict[tuple[int, int], list[int]]:
     """Return match `[wins, draws, losses]` for each pair of tournament entries that met in `jobs`.
 
-    The wins and losses are those of the pair's first entry. The code that pairs teams for a new
-    round uses this function, because it does not need to load individual matches.
+    The wins and losses are those of the pair's first entry. The counts come from each job's totals,
+    so no individual matches are loaded. This makes the function cheap enough for pairing teams in a
+    new round.
     """
     found: defaultdict[tuple[int, int], list[int]] = defaultdict(lambda: [0, 0, 0])
     for job in jobs:

@@ -1,8 +1,9 @@
 """The background work that recomputes a course's ratings.
 
-A tournament's matches are read only when the tournament has changed. Strengths are fitted to the
-combined results of all tournaments, so their differences do not depend on the order in which
-results were added, removed or changed.
+A tournament's matches are read again only when that tournament has changed. The submissions'
+strengths are then fitted to the combined results of all tournaments. The gap between two
+submissions' strengths therefore does not depend on the order in which results were added, removed
+or changed.
 """
 
 from __future__ import annotations

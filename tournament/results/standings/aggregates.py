@@ -26,10 +26,14 @@ _PLAYED = ("first", "second", "outcome", "score", "first_wins", "second_wins", "
 
 
 def counted_results(*tournaments: Tournament) -> list[JobResult]:
-    """Return the results of the jobs that count in the given tournaments.
+    """Return the results of the jobs (pairings of two teams) that count towards the standings of
+    the given tournaments.
 
-    Takes two queries. A join is avoided, because the database might start it by scanning all
-    entries.
+    A job counts if it is finished, was not annulled, and neither team was withdrawn or
+    disqualified.
+
+    Takes two queries, one for jobs and one for tournament entries. Joining the two tables could
+    make the database scan the entries of every tournament.
     """
     entries = Entry.objects.filter(tournament__in=tournaments, state=EntryState.ACTIVE)
     active = set(entries.order_by().values_list("pk", flat=True))
@@ -43,9 +47,12 @@ def job_result(job: Job) -> JobResult:
 
 
 def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
-    """Yield `(opponent's team ID, tally)` for each valid result of the given tournament entries.
+    """Yield `(opponent's team ID, tally)` for each finished pairing of the given tournament
+    entries.
 
-    The tally is from the given entry's point of view. Takes two queries.
+    The tally is the pairing's result from the given entry's point of view. Annulled pairings,
+    hidden results and pairings with a withdrawn or disqualified team are left out. Takes two
+    queries.
     """
     counted = Job.objects.filter(COUNTED, public_jobs()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):

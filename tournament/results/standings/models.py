@@ -16,7 +16,8 @@ from tournament.results.standings.points import Tally
 class Totals(models.Model):
     """Abstract base model that stores a team's `Tally` (wins, draws and score) as columns.
 
-    `against` maps each opponent's team ID to the `Tally.numbers` achieved against that opponent.
+    `against` maps each opponent's team ID to the team's tally against that opponent. Each of those
+    tallies is stored as a list of its field values.
     """
 
     jobs = models.PositiveIntegerField(default=0)

@@ -1,11 +1,13 @@
 """The scoring and ranking rules, as pure functions that do not use the database.
 
-A job (a pairing of three matches) is worth three points to its winner, or one point to each team in
-a draw. A job is void if both agents failed to load in all three matches. A void job is worth no
-points, so not playing is never better than losing.
+A job is a pairing of two teams for three matches. Its winner gets three points, and a draw gives
+each team one point.
 
-Forfeits need no rule in this module. The forfeiting team's match score is already its score on the
-board or -1, whichever is lower.
+A job is void if both teams' code failed to load in all three matches. A void job gives no points,
+unlike a draw. Otherwise a team could earn more by not playing than by losing.
+
+Forfeits need no rule in this module, because a match's recorded score already reflects them. A team
+that forfeits is recorded with a score of -1, or with its actual score if that is lower.
 """
 
 from __future__ import annotations
@@ -21,8 +23,10 @@ DRAW_POINTS = 1
 
 @dataclass
 class Tally:
-    """A team's results, summed over its pairings (`jobs`). `score` is the team's score
-    difference.
+    """A team's results, summed over its pairings with other teams.
+
+    `jobs` is the number of pairings. `score` is the sum of the team's match scores, which are
+    positive when the team led and negative when it trailed.
     """
 
     jobs: int = 0
@@ -122,9 +126,12 @@ def rank(
 ) -> list[RankedTeam]:
     """Sort the teams from best to worst, set their `rank` and return them.
 
-    Teams are compared first by `strengths`, if given. Next come points, opponents' points, pairings
-    won, score difference and matches won. With `by_average`, those five are replaced by the points,
-    wins and score difference per pairing.
+    `strengths`, if given, maps each team's `key` to its rating, and ratings are compared first. The
+    remaining criteria are, in order:
+
+    - By default: points, the total points of the team's opponents, pairings won, score difference
+      and matches won.
+    - With `by_average`: points per pairing, wins per pairing and score difference per pairing.
 
     Tied teams share a rank and are ordered by name. The ranks after a tie are skipped, as in 1, 2,
     2, 4.

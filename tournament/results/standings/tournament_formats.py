@@ -68,8 +68,8 @@ def group_tallies(
 ) -> defaultdict[int, Tally]:
     """Return each team's group-stage tally, keyed by tournament entry ID.
 
-    A pairing against a removed team counts as a win. If that pairing was played and won, its score
-    still counts.
+    A team is credited with a win for each pairing against a withdrawn or disqualified opponent. If
+    the team had actually played and won that pairing, it also keeps the score that it earned.
     """
     early = [job for job in jobs if job.round <= tournament.rounds]
     table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
