@@ -14,7 +14,7 @@ from pacman_engine.agent_api.reflex_agents import DefensiveReflexAgent, Offensiv
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.replay import resimulate
 from pacman_engine.rules import MODERN
-from pacman_engine.shared_rng import SharedRngGame
+from pacman_engine.shared_rng_game import SharedRngGame
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import find_team
 

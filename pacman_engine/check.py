@@ -24,7 +24,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
-from pacman_engine.check_layouts import OPEN_FIELD, layouts_to_try, may_depend_on_layout
+from pacman_engine.check_layout_selection import OPEN_FIELD, layouts_to_try, may_depend_on_layout
 from pacman_engine.check_report import FORMAT, STEPS, Report, Reporter
 from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import FaultKind, Side
@@ -35,13 +35,13 @@ from pacman_engine.replay import Replay
 from pacman_engine.rules import Rules
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener, require_backend
-from pacman_engine.teams.check_teams import IdleTeam, RecordingOpener, TimeUsage
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.missing_modules import (
     missing_in_sandbox_note,
     unused_imports_note,
 )
 from pacman_engine.teams.diagnosis.native_only import native_modules
+from pacman_engine.teams.helper_teams import IdleTeam, RecordingOpener, TimeUsage
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files

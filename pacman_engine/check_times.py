@@ -7,7 +7,7 @@ from statistics import fmean, median
 from typing import Any
 
 from pacman_engine.state import AGENTS
-from pacman_engine.teams.check_teams import TimeUsage
+from pacman_engine.teams.helper_teams import TimeUsage
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trial_text import ordinal
 

@@ -16,9 +16,9 @@ from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.rerun import with_evidence
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import RecordingOpener
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.missing_modules import unused_imports_note
+from pacman_engine.teams.helper_teams import RecordingOpener
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.canonical_zip import TeamArchive

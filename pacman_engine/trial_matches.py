@@ -28,8 +28,8 @@ from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import End, Replay
 from pacman_engine.rerun import with_evidence
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pacman_engine.trial_text import (

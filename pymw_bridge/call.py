@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pymw_bridge.child.locks import dumps_with_locks
+from pymw_bridge.child.lock_pickling import dumps_with_locks
 from pymw_bridge.errors import BadExecutable, TaskException
 from pymw_bridge.shipping.fingerprint import source_fingerprint
 from pymw_bridge.shipping.rng_streams import find_rngs, pickle_with_streams

@@ -26,11 +26,7 @@ from pymw_bridge.atomic_file import (  # noqa: E402
     PUBLIC,
     write_atomically,
 )
-from pymw_bridge.boinc.worker_folder import (  # noqa: E402
-    MANIFEST_NAME,
-    WorkerFile,
-    WorkerFolder,
-)
+from pymw_bridge.boinc.worker_build_folder import MANIFEST_NAME, WorkerFile, WorkerFolder
 from pymw_bridge.interpreter.constants import WASMTIME  # noqa: E402
 
 NAME = "pyboinc"

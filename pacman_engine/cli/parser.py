@@ -390,13 +390,17 @@ def _add_image(commands: Commands) -> None:
         commands,
         "image",
         "Build, list or locate the sandbox's runtime images.",
-        _lazy("image", "build"),
+        _lazy("runtime_image", "build"),
     )
     actions = parser.add_subparsers(dest="action", required=True, metavar="ACTION")
     for name, run, what in (
-        ("build", _lazy("image", "build"), "Build this engine's runtime image if it is missing."),
-        ("list", _lazy("image", "show"), "List the runtime images on this computer."),
-        ("path", _lazy("image", "path"), "Print the path of this engine's runtime image."),
+        (
+            "build",
+            _lazy("runtime_image", "build"),
+            "Build this engine's runtime image if it is missing.",
+        ),
+        ("list", _lazy("runtime_image", "show"), "List the runtime images on this computer."),
+        ("path", _lazy("runtime_image", "path"), "Print the path of this engine's runtime image."),
     ):
         parser = actions.add_parser(name, help=what, description=what)
         parser.set_defaults(run=run)

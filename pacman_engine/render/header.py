@@ -10,7 +10,7 @@ from PIL import Image, ImageDraw
 from pacman_engine.faults import Side
 from pacman_engine.render.canvas import Patch
 from pacman_engine.render.palette import Ink, ramp
-from pacman_engine.render.text import printable, text_mask, text_width, truncate_to_width
+from pacman_engine.render.text_drawing import printable, text_mask, text_width, truncate_to_width
 
 HEADER_HEIGHT = 48
 MARGIN = 8

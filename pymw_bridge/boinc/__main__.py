@@ -19,7 +19,7 @@ from pymw_bridge.boinc.standalone import commands
 from pymw_bridge.boinc.standalone.commands import folder, whole_number
 from pymw_bridge.boinc.standalone.project import ProjectError, default_folder
 from pymw_bridge.boinc.store import StoreUnavailable
-from pymw_bridge.boinc.worker_folder import DEFAULT_PLATFORM, UnusableFolder
+from pymw_bridge.boinc.worker_build_folder import DEFAULT_PLATFORM, UnusableFolder
 from pymw_bridge.errors import InterfaceException
 
 __all__ = ["main"]

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pymw_bridge.boinc.rows import AppFile, AppVersion
 from pymw_bridge.boinc.transfer.tokens import public_name
-from pymw_bridge.boinc.worker_folder import WorkerFile, WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFile, WorkerFolder
 
 __all__ = ["next_number", "versions_of"]
 

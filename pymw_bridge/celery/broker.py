@@ -16,7 +16,7 @@ try:
     from celery import Celery
     from kombu import Connection
 
-    from pymw_bridge.celery import connections
+    from pymw_bridge.celery import connection_settings
 except ImportError as error:
     raise InterfaceException(
         "The 'celery' interface needs the celery package, and the redis package for a Redis"
@@ -65,10 +65,13 @@ class Broker:
         # File chunks can be slow to transfer, and `Transport` checks the connection with echo
         # messages.
         if "socket_timeout" in options:
-            options |= {"socket_timeout": connections.READ_TIMEOUT, "health_check_interval": 0}
+            options |= {
+                "socket_timeout": connection_settings.READ_TIMEOUT,
+                "health_check_interval": 0,
+            }
         return Connection(
             self.url,
-            connect_timeout=connections.CONNECT_TIMEOUT,
+            connect_timeout=connection_settings.CONNECT_TIMEOUT,
             heartbeat=0,
             transport_options=options,
         )
@@ -78,7 +81,7 @@ class Broker:
         # Disable fixups so that Celery does not interfere with a Django site in this process.
         app = Celery("pymw", broker=self.url, set_as_current=False, fixups=[])
         app.conf.update(
-            **connections.worker_settings(),
+            **connection_settings.worker_settings(),
             accept_content=["json"],
             broker_transport_options=self._options(),
             enable_utc=True,
@@ -92,7 +95,7 @@ class Broker:
         return app
 
     def _options(self) -> dict[str, Any]:
-        return connections.transport_options(self.url) or {"polling_interval": 0.01}
+        return connection_settings.transport_options(self.url) or {"polling_interval": 0.01}
 
 
 def get_broker(url: str | None, program: str) -> Broker:
@@ -110,7 +113,7 @@ def get_broker(url: str | None, program: str) -> Broker:
         )
     if not _PROGRAM_NAME.fullmatch(program):
         raise InterfaceException(f"the program name must be a single word, not {program!r}")
-    broker = Broker(connections.with_tls_verification(url), f"pymw-1-{program}-{WASMTIME}")
+    broker = Broker(connection_settings.with_tls_verification(url), f"pymw-1-{program}-{WASMTIME}")
     scheme = url.partition("://")[0]
     if scheme not in _SCHEMES:
         raise InterfaceException(

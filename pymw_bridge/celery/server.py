@@ -20,7 +20,7 @@ from typing import Any
 from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.boinc.tasks.outcome import TaskOutcome, outcome_of_document
 from pymw_bridge.boinc.tasks.payload import Packer
-from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.tasks.scheduling_terms import Terms
 from pymw_bridge.celery.jobs import Job
 from pymw_bridge.celery.messages import (
     CHUNK_SIZE,

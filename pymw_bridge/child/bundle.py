@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import sys
 
-from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.run import find_function
+from pymw_bridge.child.task_keywords import call_with_progress
 from pymw_bridge.child.wire import dump_result, loads
 
 TYPE_CHECKING = False
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from types import ModuleType
     from typing import Any
 
-    from pymw_bridge.child.progress import Report
+    from pymw_bridge.child.task_keywords import Report
 
 _MAX_CACHED_BUNDLES = (
     64  # Limits a worker's cache, because a program may send a new bundle with every task.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 
 from pymw_bridge.child.error_info import describe
-from pymw_bridge.child.progress import call_with_progress
+from pymw_bridge.child.task_keywords import call_with_progress
 from pymw_bridge.child.wire import dump_result, loads
 
 TYPE_CHECKING = False
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
-    from pymw_bridge.child.progress import Report
+    from pymw_bridge.child.task_keywords import Report
     from pymw_bridge.child.wire import Code
 
 

@@ -50,7 +50,9 @@ def dump_result(value: Any) -> bytes:
     try:
         return dumps(value)
     except TypeError:
-        from pymw_bridge.child.locks import dumps_with_locks  # slow to import and rarely needed
+        from pymw_bridge.child.lock_pickling import (
+            dumps_with_locks,  # slow to import and rarely needed
+        )
 
         return dumps_with_locks(value, (value,))
 

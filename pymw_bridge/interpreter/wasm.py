@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pymw_bridge.interpreter import code_cache, guest_thread, memory_limits
+from pymw_bridge.interpreter import code_cache, guest_thread, system_memory_check
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND, MEMORY, WASM_STACK
 from pymw_bridge.interpreter.engine import STORE_LIMITS, make_engine
 from pymw_bridge.interpreter.errors import ImageError, InterpreterError
@@ -46,7 +46,7 @@ def unavailable_reason() -> str | None:
         return f"wasmtime does not run on this machine: {error}."
     if not is_compatible(found):
         return f"wasmtime {found} is installed, but reproducible results require {RELEASE}."
-    return memory_limits.find_memory_limit()
+    return system_memory_check.find_memory_limit()
 
 
 class Guest:

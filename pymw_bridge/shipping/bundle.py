@@ -18,7 +18,7 @@ from collections.abc import Callable, Collection, Mapping
 from functools import lru_cache
 from typing import Any
 
-from pymw_bridge.child.locks import LOCKS
+from pymw_bridge.child.lock_pickling import LOCKS
 from pymw_bridge.errors import BadExecutable
 from pymw_bridge.shipping.free_names import global_names, global_names_by_phase
 from pymw_bridge.shipping.literals import REBUILD_HELPER_SOURCE, ExpressionWriter, Unsendable

@@ -11,7 +11,7 @@ import types
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from pymw_bridge.child.locks import LOCKS, PROCESS_BOUND
+from pymw_bridge.child.lock_pickling import LOCKS, PROCESS_BOUND
 from pymw_bridge.shipping.rng_streams import is_rng, is_seeded_rng_collection
 
 __all__ = ["REBUILD_HELPER_SOURCE", "ExpressionWriter", "Unsendable"]

@@ -17,7 +17,7 @@ import threading
 from functools import cache
 from typing import Any
 
-from pymw_bridge.child.locks import LockPickler
+from pymw_bridge.child.lock_pickling import LockPickler
 
 __all__ = [
     "KEEP_STATE",

@@ -22,10 +22,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.child.locks import LockPickler
+from pymw_bridge.child.lock_pickling import LockPickler
 from pymw_bridge.shipping.bundle import Bundle, reseed_statement
+from pymw_bridge.shipping.globals_snapshot import Snapshot
 from pymw_bridge.shipping.rng_streams import KEEP_STATE, find_rngs, next_seed
-from pymw_bridge.shipping.snapshot import Snapshot
 
 __all__ = ["Payload", "Shipment", "Shipper", "is_stdlib_module", "referenced_definitions"]
 

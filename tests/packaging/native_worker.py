@@ -9,7 +9,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from pymw_bridge.boinc.worker_folder import WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 
 PACKAGING = Path(__file__).resolve().parents[2] / "packaging" / "worker"
 LINUX = "x86_64-pc-linux-gnu"

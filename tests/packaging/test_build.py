@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import wasmtime
 
-from pymw_bridge.boinc.worker_folder import MANIFEST_NAME, UnusableFolder, WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import MANIFEST_NAME, UnusableFolder, WorkerFolder
 from pymw_bridge.interpreter.constants import WASMTIME
 
 from .native_worker import LINUX, PACKAGING, native_worker

@@ -446,7 +446,14 @@ def test_play_does_not_import_the_modules_of_other_commands(request):
     done = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True)
     loaded = done.stdout.split()
     assert "pacman_engine.referee" in loaded
-    others = ("agent_api.game_state", "check", "conformance", "shared_rng", "numpy_image", "render")
+    others = (
+        "agent_api.game_state",
+        "check",
+        "conformance",
+        "shared_rng_game",
+        "numpy_image",
+        "render",
+    )
     for other in (f"pacman_engine.{name}" for name in others):
         assert find_spec(other) is not None
         assert other not in loaded

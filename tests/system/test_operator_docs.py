@@ -103,7 +103,7 @@ def test_the_shell_wrapper_loads_the_same_settings_as_the_service(server: Server
 
 
 def test_the_settings_reference_lists_every_variable_that_the_site_reads():
-    files = ("settings.py", "core/sso_settings.py", "core/sso_membership.py")
+    files = ("settings.py", "core/sso_settings.py", "core/sso_access_rules.py")
     source = "".join((ROOT / "tournament" / name).read_text("utf-8") for name in files)
     names = set(re.findall(r'(?:env\.\w+|_required\w*|read_rules)\(\s*"([A-Z_]+)"', source))
     assert len(names) > 50

@@ -10,7 +10,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from tournament.core import env
 
-from . import sso_membership
+from . import sso_access_rules
 
 OIDC, SAML = "openid_connect", "saml"
 BASIC, POST = "client_secret_basic", "client_secret_post"
@@ -72,10 +72,10 @@ def providers() -> dict[str, Any]:
 
 def _oidc() -> dict[str, Any]:
     issuer = _required_url("OIDC_ISSUER").partition("/.well-known/")[0].rstrip("/")
-    required = sso_membership.oidc_rules(issuer)
+    required = sso_access_rules.oidc_rules(issuer)
     # Users of a public service choose their own usernames, so a username must not be used to link
     # an account to a roster entry.
-    login = "" if sso_membership.is_shared(issuer) else "preferred_username"
+    login = "" if sso_access_rules.is_shared(issuer) else "preferred_username"
     method = env.choice("OIDC_TOKEN_AUTH_METHOD", "auto", ("auto", BASIC, POST))
     return {
         "provider_id": "university",
@@ -94,9 +94,9 @@ def _oidc() -> dict[str, Any]:
     }
 
 
-def _account_hint(issuer: str, required: sso_membership.Rules) -> dict[str, str]:
+def _account_hint(issuer: str, required: sso_access_rules.Rules) -> dict[str, str]:
     """Return parameters that make Google offer the university account, not a personal one."""
-    if sso_membership.host_of(issuer) != sso_membership.GOOGLE or "hd" not in required:
+    if sso_access_rules.host_of(issuer) != sso_access_rules.GOOGLE or "hd" not in required:
         return {}
     return {"hd": required["hd"][0] if len(required["hd"]) == 1 else "*"}
 
@@ -105,7 +105,7 @@ def _saml() -> dict[str, Any]:
     names = (env.text("SAML_UID"), env.text("SAML_LOGIN", "uid"), env.text("SAML_EMAIL"))
     uid, login, email = (SHORT_NAMES.get(name, name) for name in names)
     required: dict[str, list[str]] = {}
-    for name, values in sso_membership.read_rules("SAML_REQUIRED_ATTRIBUTES").items():
+    for name, values in sso_access_rules.read_rules("SAML_REQUIRED_ATTRIBUTES").items():
         required.setdefault(SHORT_NAMES.get(name, name), []).extend(values)
     vouched = (
         env.flag("SAML_UID_IS_STABLE") and uid not in _FORBIDDEN_UIDS and "mail" not in uid.lower()

@@ -43,7 +43,7 @@ from tournament.domain.tournaments.states import (
 from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
 from tournament.pipeline.job_specs import with_new_seeds
 from tournament.results.notices.result_notifications import notify_job_change, notify_ranks
-from tournament.results.replays.services import render_all
+from tournament.results.replays.gif_rendering import render_all
 from tournament.results.totals import update_totals
 
 Actor = User | None

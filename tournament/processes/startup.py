@@ -27,7 +27,7 @@ from tournament.results.notices import mail as notifications
 from tournament.results.notices.models import NoticeMail
 from tournament.results.ratings import queue, recompute
 from tournament.results.ratings.models import Refresh
-from tournament.results.replays import services as gifs
+from tournament.results.replays import gif_rendering as gifs
 from tournament.results.replays.models import Gif
 from tournament.results.totals import store_missing_totals
 

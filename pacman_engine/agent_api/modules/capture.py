@@ -9,8 +9,7 @@ from pacman_engine.agent_api.agent_rules import COLLISION_TOLERANCE, AgentRules
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
 from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.capture_agent import Agent
-from pacman_engine.agent_api.directions import Actions, Directions
-from pacman_engine.agent_api.game_rules import (
+from pacman_engine.agent_api.capture_helpers import (
     DUMP_FOOD_ON_DEATH,
     KILL_POINTS,
     MIN_FOOD,
@@ -20,6 +19,7 @@ from pacman_engine.agent_api.game_rules import (
     halfGrid,
     halfList,
 )
+from pacman_engine.agent_api.directions import Actions, Directions
 from pacman_engine.agent_api.game_state import (
     SONAR_NOISE_RANGE,
     SONAR_NOISE_VALUES,

@@ -18,7 +18,7 @@ from types import ModuleType
 from typing import Any, Protocol
 
 from pymw_bridge.child.error_info import describe
-from pymw_bridge.child.progress import call_with_progress
+from pymw_bridge.child.task_keywords import call_with_progress
 from pymw_bridge.plain_json import check_plain
 
 HOME = "/home"

@@ -15,7 +15,7 @@ from pymw_bridge.boinc.official.staging import staged_name
 from pymw_bridge.boinc.scheduler.reply_builder import FLOPS
 from pymw_bridge.boinc.task_documents import IMAGE_NAME, RESULT_NAME, TASK_NAME
 from pymw_bridge.boinc.tasks.payload import Packer
-from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.tasks.scheduling_terms import Terms
 from pymw_bridge.task import Task
 
 __all__ = ["JobRequest", "build_job_request"]

@@ -23,7 +23,7 @@ from pymw_bridge.boinc.official.replies import BrokenReply, RequestRejected
 from pymw_bridge.boinc.official.staging import Staging
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 from pymw_bridge.boinc.tasks.payload import Packer
-from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.tasks.scheduling_terms import Terms
 from pymw_bridge.errors import WorkunitFailed
 from pymw_bridge.task import Task
 

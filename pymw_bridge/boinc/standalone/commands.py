@@ -19,7 +19,7 @@ from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project, ProjectError
 from pymw_bridge.boinc.standalone.releases import release as publish
 from pymw_bridge.boinc.standalone.routes import Router
-from pymw_bridge.boinc.worker_folder import WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 
 __all__ = [
     "add_device",

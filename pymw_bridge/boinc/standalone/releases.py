@@ -8,7 +8,7 @@ from pymw_bridge.boinc.releases import next_number, versions_of
 from pymw_bridge.boinc.rows import AppVersion
 from pymw_bridge.boinc.standalone.project import Project, ProjectError
 from pymw_bridge.boinc.transfer.compression import compress
-from pymw_bridge.boinc.worker_folder import WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 from pymw_bridge.interpreter.constants import WASMTIME
 
 __all__ = ["release"]

@@ -17,7 +17,7 @@ from typing import Any
 from pymw_bridge.boinc.functions.image import function_image, user_images_folder
 from pymw_bridge.boinc.functions.run import MAX_REPLY_LENGTH
 from pymw_bridge.boinc.task_documents import WorkunitDocument
-from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.tasks.scheduling_terms import Terms
 from pymw_bridge.call import Call
 from pymw_bridge.child.run import find_function
 from pymw_bridge.errors import BadExecutable, TaskException

@@ -8,8 +8,8 @@ from typing import Any
 
 from pymw_bridge.boinc.functions.run import run_function
 from pymw_bridge.boinc.task_documents import WorkunitDocument
-from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.run import find_function
+from pymw_bridge.child.task_keywords import call_with_progress
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.plain_json import check_plain

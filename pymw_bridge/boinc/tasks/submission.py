@@ -13,7 +13,7 @@ from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.task_documents import IMAGE_NAME, TASK_NAME
 from pymw_bridge.boinc.tasks.payload import Hashes, Packer
-from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.tasks.scheduling_terms import Terms
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name
 from pymw_bridge.boinc.validation.trust import needs_replay
 from pymw_bridge.interpreter.images import Image

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.fastpaths.binary import Kind, assemble, sections
-from pymw_bridge.interpreter.fastpaths.functions import replace_functions
+from pymw_bridge.interpreter.fastpaths.function_patcher import replace_functions
 from pymw_bridge.interpreter.fastpaths.module import Module
 
 __all__ = ["add_fast_paths", "key"]

@@ -18,7 +18,7 @@ from pathlib import Path
 from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.packages import compiler, headers, libraries
-from pymw_bridge.interpreter.packages.steps import atomic_folder, run
+from pymw_bridge.interpreter.packages.build_helpers import atomic_folder, run
 from pymw_bridge.interpreter.packages.tools import Tools, download_source
 from pymw_bridge.interpreter.recipe import BUILDER_VERSION
 

@@ -6,7 +6,7 @@ import os
 import sys
 from pathlib import Path
 
-from pymw_bridge.interpreter.packages.steps import atomic_folder, run
+from pymw_bridge.interpreter.packages.build_helpers import atomic_folder, run
 
 HERE = Path(__file__).parent
 # pip doubles the delay between retries, up to half a minute, so a short network outage does not

@@ -220,7 +220,7 @@ def test_importing_the_api_does_not_use_the_global_rng() -> None:
         "from pacman_engine.agent_api import importing; importing.install()\n"
         "import capture, captureAgents, baselineTeam, mazeGenerator, game, layout, textDisplay\n"
         "import captureGraphicsDisplay, keyboardAgents, distanceCalculator\n"
-        "import pacman_engine.shared_rng\n"
+        "import pacman_engine.shared_rng_game\n"
         "assert random.getstate() == before"
     )
     subprocess.run([sys.executable, "-c", code], check=True)

@@ -14,8 +14,8 @@ from hypothesis import strategies as st
 
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
 from pacman_engine.agent_api.boards import Layout
+from pacman_engine.agent_api.capture_helpers import halfGrid
 from pacman_engine.agent_api.from_engine_state import observed_state
-from pacman_engine.agent_api.game_rules import halfGrid
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.observation import observe
 from pacman_engine.rules import CLASSIC, MODERN, Rules, legal_actions, successor

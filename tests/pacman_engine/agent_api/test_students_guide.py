@@ -21,9 +21,9 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN, successor
 from pacman_engine.state import State
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import IdleTeam
 from pacman_engine.teams.diagnosis.fault_messages import readable_stderr
 from pacman_engine.teams.diagnosis.hints import hint_for
+from pacman_engine.teams.helper_teams import IdleTeam
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest.scheduler import BLOCKED_THREAD_MESSAGE

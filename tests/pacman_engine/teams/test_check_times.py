@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pacman_engine.check_times import slow_moves_warning, summarise_times
-from pacman_engine.teams.check_teams import TimeUsage
+from pacman_engine.teams.helper_teams import TimeUsage
 from pacman_engine.teams.limits import TimeLimits
 
 

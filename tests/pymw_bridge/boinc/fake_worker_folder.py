@@ -5,7 +5,7 @@ from __future__ import annotations
 from hashlib import sha256
 from pathlib import Path
 
-from pymw_bridge.boinc.worker_folder import WorkerFile, WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFile, WorkerFolder
 from pymw_bridge.interpreter.constants import WASMTIME
 
 

@@ -40,8 +40,8 @@ from pymw_bridge.boinc.tasks.project_resources import Resources, open_standalone
 from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
 from pymw_bridge.child.error_info import describe
-from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.run import find_function
+from pymw_bridge.child.task_keywords import call_with_progress
 from pymw_bridge.codec import ResultDocument, check_plain
 from pymw_bridge.interpreter.images import Image
 from tests.pymw_bridge.boinc.in_process_server import InProcessServer

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.fastpaths import add_fast_paths
-from pymw_bridge.interpreter.fastpaths.functions import replace_functions
+from pymw_bridge.interpreter.fastpaths.function_patcher import replace_functions
 from pymw_bridge.interpreter.fastpaths.module import Module
 
 from .guests import result_of

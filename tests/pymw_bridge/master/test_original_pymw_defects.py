@@ -40,7 +40,7 @@ def test_only_modules_for_local_child_processes_can_unpickle():
         "in_process.py",  # only writes pickles
         "shipping/shipment.py",  # only writes pickles
         "child/bundle.py",
-        "child/locks.py",  # only writes pickles
+        "child/lock_pickling.py",  # only writes pickles
         "child/main.py",
         "child/fork_server.py",
         "child/run.py",

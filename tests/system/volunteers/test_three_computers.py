@@ -16,7 +16,7 @@ import pytest
 
 from pymw_bridge.boinc.states import Outcome, ValidateState
 from pymw_bridge.boinc.transfer.tokens import public_name
-from pymw_bridge.boinc.worker_folder import WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 from tests.packaging.native_worker import LINUX
 from tests.pymw_bridge.boinc.real_client import RealClient, Task
 from tests.system.volunteers.client_helpers import attach, project_folder, task_in_progress

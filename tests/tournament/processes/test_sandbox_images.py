@@ -52,7 +52,7 @@ def test_other_backends_need_no_image(no_image, settings, monkeypatch, backend):
 MAKES_NUMPY = """
 import signal, sys
 from pacman_engine import numpy_image
-with numpy_image._work().building(None) as tell:
+with numpy_image._shared_build().building(None) as tell:
     tell(f"step {sys.argv[1:]}")
     signal.pause()
 """

@@ -21,9 +21,9 @@ from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.tournaments.models import Match
 from tournament.pipeline.controls import finish_if_complete
+from tournament.results.replays.front_page_gif import latest_gif
+from tournament.results.replays.gif_rendering import request_gif
 from tournament.results.replays.models import Gif
-from tournament.results.replays.selectors import latest_gif
-from tournament.results.replays.services import request_gif
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from django.utils import timezone
 from tournament.core.background import work
 from tournament.core.background.mail import UNDELIVERED, send_again
 from tournament.core.background.work import WorkState
-from tournament.domain.agents.people import invitation_text, unclaimed_entries
+from tournament.domain.agents.enrolled_people import invitation_text, unclaimed_entries
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import AnyCourse, InvitationMail
 

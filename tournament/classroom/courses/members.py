@@ -13,8 +13,8 @@ from tournament.classroom.teams import assignment
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
+from tournament.domain.agents.enrolled_people import team_of, unclaimed_entries
 from tournament.domain.agents.models import Membership
-from tournament.domain.agents.people import team_of, unclaimed_entries
 from tournament.domain.courses.enrolment import check_role_change, lock, sync_user_role
 from tournament.domain.courses.models import CourseRole, Enrolment, InvitationMail
 from tournament.domain.tournaments.models import Participant

@@ -10,7 +10,7 @@ from django.db.models import Exists, OuterRef, Q
 from django.db.models.lookups import GreaterThan
 
 from tournament.classroom.disputes.selectors import open_disputes
-from tournament.domain.agents.people import people
+from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.models import AuditEvent
 from tournament.domain.tournaments.selectors import TodoItem

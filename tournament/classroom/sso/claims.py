@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from tournament.classroom.rosters.row_parser import extract_email
-from tournament.core import sso_membership
+from tournament.core import sso_access_rules
 from tournament.core.errors import Refusal
 from tournament.core.sso_settings import ALIASES, GIVEN_NAME, IDENTIFIERS, MAIL, SURNAME
 
@@ -120,7 +120,7 @@ def from_saml(attributes: Mapping[str, list[Any]], settings: Mapping[str, Any]) 
 
 
 def _require(settings: Mapping[str, Any], received: Mapping[str, Any], setting: str) -> None:
-    if violation := sso_membership.violation(settings.get("required", {}), received):
+    if violation := sso_access_rules.violation(settings.get("required", {}), received):
         raise ClaimsRejected(NOT_A_MEMBER, f"{setting}: {violation}")
 
 

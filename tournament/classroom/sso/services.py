@@ -16,7 +16,7 @@ from tournament.classroom.courses.members import claim_roster_entry
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import Identity, User, no_address
-from tournament.domain.agents.people import unclaimed_entries
+from tournament.domain.agents.enrolled_people import unclaimed_entries
 from tournament.domain.courses.models import Course, Enrolment
 
 from .claims import Claims

@@ -17,8 +17,8 @@ from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import Invitation, Membership, Team
-from tournament.domain.agents.people import NOT_CLOSED, people
 from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course

@@ -18,7 +18,7 @@ from kombu import Connection
 from kombu.transport import TRANSPORT_ALIASES, filesystem
 from kombu.utils.json import dumps
 
-from pymw_bridge.celery.connections import with_tls_verification
+from pymw_bridge.celery.connection_settings import with_tls_verification
 from tournament.core import service_urls
 
 _FAILOVER_SEPARATOR = re.compile(r";(?=[a-z+]+://)")  # separates the URLs of failover brokers

@@ -7,7 +7,7 @@ from typing import Any
 
 from celery import Celery
 
-from pymw_bridge.celery.connections import worker_settings
+from pymw_bridge.celery.connection_settings import worker_settings
 from tournament.core.background import broker
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")

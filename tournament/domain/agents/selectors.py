@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from tournament.core.background.work import WorkState
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.people import people
+from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import FIRST, AnyCourse, Enrolment
 
 from .active_version import active_versions, by_priority

@@ -25,7 +25,7 @@ from tournament.domain.tournaments.states import JobState, JobWinner
 from tournament.domain.tournaments.transitions import move
 from tournament.results.fault_groups import source_location
 from tournament.results.notices.result_notifications import notify_repeated_errors
-from tournament.results.replays.services import request_gif
+from tournament.results.replays.gif_rendering import request_gif
 
 MAX_FAILURES = 3
 MAX_REASON_LENGTH = 500

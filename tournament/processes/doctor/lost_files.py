@@ -18,8 +18,8 @@ from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import requeue
+from tournament.results.replays.gif_rendering import regenerate_gif
 from tournament.results.replays.models import Gif
-from tournament.results.replays.services import regenerate_gif
 from tournament.volunteers.models import AppFile
 
 FILES: dict[str, tuple[type[Model], tuple[str, ...]]] = {

@@ -6,8 +6,8 @@ from typing import Any
 
 from django.utils import timezone
 
+from tournament.domain.agents.enrolled_people import NOT_CLOSED
 from tournament.domain.agents.models import Membership
-from tournament.domain.agents.people import NOT_CLOSED
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.courses.models import FIRST, TEACHING, AnyCourse, CourseRole, Enrolment
 from tournament.domain.tournaments.models import Participant, Tournament

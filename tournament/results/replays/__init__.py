@@ -1,4 +1,4 @@
 """Animated GIFs and stills of tournament matches, rendered in the background from replays.
 
-Start with `services.py`, which queues and renders the GIFs.
+Start with `gif_rendering.py`, which queues and renders the GIFs.
 """

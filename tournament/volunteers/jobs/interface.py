@@ -14,7 +14,7 @@ from django.conf import settings
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.functions.image import function_image
 from pymw_bridge.boinc.tasks.project_resources import Resources
-from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.tasks.scheduling_terms import Terms
 from pymw_bridge.boinc.transfer.uploads import discard
 from pymw_bridge.interfaces.boinc import BoincInterface
 from pymw_bridge.task import Task

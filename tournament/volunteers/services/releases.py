@@ -13,7 +13,7 @@ from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.releases import API_VERSION, next_number, versions_of
 from pymw_bridge.boinc.signing import UnusableKey, verify, verify_successor
 from pymw_bridge.boinc.transfer.compression import compress
-from pymw_bridge.boinc.worker_folder import WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 from tournament.core.files import store
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.keyring import Keyring, keyring, save_keyring

@@ -15,8 +15,8 @@ from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.upload.unzip import megabytes
 from tournament.classroom.teams.membership import MAX_MEMBERS
 from tournament.domain.accounts.names import clean_title
+from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import MAX_TEAM_NAME, Team
-from tournament.domain.agents.people import NOT_CLOSED, people
 from tournament.domain.agents.selectors import teams_matching
 from tournament.web.common.number_fields import IntegerField
 

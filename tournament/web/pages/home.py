@@ -20,7 +20,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.results.notices.selectors import unread
 from tournament.results.ratings.leaderboard import leaderboard
-from tournament.results.replays.selectors import latest_gif
+from tournament.results.replays.front_page_gif import latest_gif
 from tournament.results.standings.selectors import entries_of, history
 from tournament.web.agents.views.team import outcome_context, session_invitation_id, status_context
 from tournament.web.common.access import may

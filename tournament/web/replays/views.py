@@ -16,8 +16,8 @@ from tournament.core.files import store
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.visibility import public_jobs
+from tournament.results.replays.gif_rendering import regenerate_gif
 from tournament.results.replays.models import Gif
-from tournament.results.replays.services import regenerate_gif
 from tournament.web.common.access import requires
 from tournament.web.common.tournament_lookups import get_match
 

@@ -18,8 +18,8 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.replay import Winner, verify
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import IdleTeam
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
+from pacman_engine.teams.helper_teams import IdleTeam
 from tests.pacman_engine.teams.conftest import PREAMBLE, archive_of, assert_hint, attacker, setup
 from tests.timeouts import GENEROUS_LIMITS
 

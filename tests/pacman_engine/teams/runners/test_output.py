@@ -12,7 +12,7 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.replay import MAX_LENGTH
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.check_teams import IdleTeam
+from pacman_engine.teams.helper_teams import IdleTeam
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.output import CAPACITY, OUTPUT_BYTES, OutputByCall
 from tests.pacman_engine.teams.conftest import archive_of, setup

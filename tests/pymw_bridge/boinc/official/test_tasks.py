@@ -18,7 +18,7 @@ from pymw_bridge import (
 )
 from pymw_bridge.boinc.official import polling, reconcile
 from pymw_bridge.boinc.task_documents import pack_output
-from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.tasks.scheduling_terms import Terms
 from pymw_bridge.boinc.validation.output_check import Finding
 from pymw_bridge.codec import ResultDocument
 from tests.pymw_bridge.boinc.interface.conftest import wait_until

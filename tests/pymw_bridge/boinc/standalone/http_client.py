@@ -16,7 +16,7 @@ from pymw_bridge.boinc.rows import InputFile, Result, Workunit
 from pymw_bridge.boinc.standalone.releases import release
 from pymw_bridge.boinc.states import ClientState
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name
-from pymw_bridge.boinc.worker_folder import WorkerFolder
+from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 from tests.subprocesses import WAIT_TIMEOUT
 
 LINUX = "x86_64-pc-linux-gnu"

@@ -13,11 +13,11 @@ import pytest
 
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.packages import compiler, headers, numpy
-from pymw_bridge.interpreter.packages.steps import atomic_folder, run
+from pymw_bridge.interpreter.packages.build_helpers import atomic_folder, run
 
 STARTS_ANOTHER = """
 import sys
-from pymw_bridge.interpreter.packages.steps import run
+from pymw_bridge.interpreter.packages.build_helpers import run
 waits = "import os, time; print(os.getpid(), flush=True); time.sleep(900)"
 run([sys.executable, "-c", waits], {}, "It ended", lambda line: print(line, flush=True))
 """

@@ -138,7 +138,7 @@ def test_a_master_finishes_queued_practice_before_it_exits_when_idle(machine, ri
     master = Dispatcher(
         pymw=None, checker=None, owner=owner, workers=1, loop_tasks=[machine.master]
     )
-    master.rest = lambda seconds: machine.end()
+    master.wait = lambda seconds: machine.end()
     master.run(threading.Event(), until_idle=True)
     assert Practice.objects.get().state == "done"
 

@@ -29,7 +29,7 @@ from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.pipeline.submissions import checks
 from tournament.processes.checks import check_lab
-from tournament.results.replays.services import _render
+from tournament.results.replays.gif_rendering import _render
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pymw_bridge.celery import connections
+from pymw_bridge.celery import connection_settings
 from tests.certificate import certificate
 from tests.live_site import ROOT, Site
 from tests.pymw_bridge.celery.brokers import Redis
@@ -82,7 +82,7 @@ def _await_ready(site: Site, worker: Program, agents: int) -> None:
 def test_doctor_reports_whether_the_broker_is_reachable(redis: PrivateRedis, settings, monkeypatch):
     monkeypatch.setenv("SSL_CERT_FILE", str(redis.certificate))
     settings.CELERY_BROKER_URL = broker.validate_url("CELERY_BROKER_URL", redis.url)
-    settings.CELERY_BROKER_TRANSPORT_OPTIONS = connections.transport_options(redis.url)
+    settings.CELERY_BROKER_TRANSPORT_OPTIONS = connection_settings.transport_options(redis.url)
     [finding] = broker_check.findings()
     assert finding.id == "tournament.W020"
     assert PASSWORD not in finding.msg

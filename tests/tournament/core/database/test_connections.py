@@ -80,8 +80,8 @@ def test_waiting_threads_get_connections_in_fifo_order():
     for name in range(5):
         threads.append(threading.Thread(target=wait, args=(name,)))
         threads[-1].start()
-        with pool._change:
-            assert pool._change.wait_for(lambda now=name: len(pool._queue) > now, LONG_TIMEOUT)
+        with pool._condition:
+            assert pool._condition.wait_for(lambda now=name: len(pool._queue) > now, LONG_TIMEOUT)
     pool.release(only)
     for thread in threads:
         thread.join(LONG_TIMEOUT)

@@ -14,7 +14,7 @@ from django.core.management.base import BaseCommand, CommandError
 
 from pymw_bridge.boinc.rows import format_version
 from pymw_bridge.boinc.signing import SigningKey, UnusableKey
-from pymw_bridge.boinc.worker_folder import (
+from pymw_bridge.boinc.worker_build_folder import (
     DEFAULT_PLATFORM,
     MANIFEST_NAME,
     UnusableFolder,

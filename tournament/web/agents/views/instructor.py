@@ -18,8 +18,8 @@ from tournament.core.background import work
 from tournament.core.background.backlog import backlogs
 from tournament.core.files.downloads import download
 from tournament.domain.agents import selectors
+from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import Team
-from tournament.domain.agents.people import NOT_CLOSED, people
 from tournament.domain.permissions import Resource
 from tournament.results.agent_status import failing_ids
 from tournament.results.exports.tables import CONTENT_TYPES, write_course_people

@@ -15,8 +15,8 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
+from tournament.domain.agents.enrolled_people import unclaimed_entries_for
 from tournament.domain.agents.models import Agent, Membership, Team
-from tournament.domain.agents.people import unclaimed_entries_for
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.domain.permissions import Resource, allowed, require
 from tournament.domain.tournaments.selectors import recent_jobs

@@ -12,7 +12,7 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.courses import invitations, members
-from tournament.domain.agents.people import (
+from tournament.domain.agents.enrolled_people import (
     invitation_text,
     unclaimed_entries,
     unclaimed_entries_for,

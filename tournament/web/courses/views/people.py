@@ -16,7 +16,7 @@ from tournament.classroom.accounts import find_person
 from tournament.classroom.courses import invitations, members
 from tournament.classroom.privacy.deletion import delete_student
 from tournament.classroom.teams import assignment
-from tournament.domain.agents import people as people_queries
+from tournament.domain.agents import enrolled_people as people_queries
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import CourseRole, Enrolment, role_with_article
 from tournament.domain.permissions import Resource, require

@@ -21,8 +21,8 @@ from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.labels import end_label, fault_label, format_duration
 from tournament.domain.tournaments.models import Entry, Job, Match
 from tournament.domain.tournaments.states import JobWinner
+from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.replays.models import Gif
-from tournament.results.replays.services import get_or_queue_gif, render_now
 from tournament.web.common.access import may, requires
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
 from tournament.web.common.tournament_lookups import get_job

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pymw_bridge.interpreter import memory_limits
+from pymw_bridge.interpreter import system_memory_check
 
 ROOT = Path(__file__).resolve().parents[3]
 PROGRAM = """
@@ -31,12 +31,12 @@ def test_a_process_whose_memory_is_limited_runs_no_guests(limit, option):
 
 def test_a_process_without_memory_limits_may_run_guests():
     assert resource.getrlimit(resource.RLIMIT_AS)[0] == resource.RLIM_INFINITY
-    assert memory_limits.find_memory_limit() is None
+    assert system_memory_check.find_memory_limit() is None
 
 
 @pytest.mark.parametrize(("setting", "fit"), [("0\n", True), ("1\n", True), ("2\n", False)])
 def test_a_system_without_memory_overcommit_runs_no_guests(tmp_path, monkeypatch, setting, fit):
     file = tmp_path / "overcommit_memory"
     file.write_text(setting)
-    monkeypatch.setattr(memory_limits, "_OVERCOMMIT", file)
-    assert (memory_limits.find_memory_limit() is None) is fit
+    monkeypatch.setattr(system_memory_check, "_OVERCOMMIT", file)
+    assert (system_memory_check.find_memory_limit() is None) is fit
