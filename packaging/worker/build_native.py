@@ -22,11 +22,12 @@ sys.path[:0] = [str(HERE), str(ROOT)]
 
 from pinned import CACHE, CannotGet, compiler, library  # noqa: E402
 
-from pymw_bridge.atomic_file import (  # noqa: E402
-    PUBLIC,
-    write_atomically,
+from pymw_bridge.atomic_file import PUBLIC, write_atomically  # noqa: E402
+from pymw_bridge.boinc.worker_build_folder import (  # noqa: E402
+    MANIFEST_NAME,
+    WorkerFile,
+    WorkerFolder,
 )
-from pymw_bridge.boinc.worker_build_folder import MANIFEST_NAME, WorkerFile, WorkerFolder
 from pymw_bridge.interpreter.constants import WASMTIME  # noqa: E402
 
 NAME = "pyboinc"

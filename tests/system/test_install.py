@@ -124,8 +124,8 @@ def test_the_installed_package_plays_a_match_and_a_tournament(wheel, bin, home, 
     assert run(home, bin / "python", "-c", PYMW) == "1024\n"
     repacked = (
         "import django; django.setup(); from pathlib import Path\n"
-        "from tournament.web.pages import student_package as kit\n"
-        "Path('kit.whl').write_bytes(kit.packed())\n"
+        "from tournament.web.pages import student_package\n"
+        "Path('kit.whl').write_bytes(student_package.wheel_bytes())\n"
         "from tournament.web.guide.loader import load_page; assert load_page('api').chapters"
     )
     settings = {"DJANGO_SETTINGS_MODULE": "tournament.settings", **here}
