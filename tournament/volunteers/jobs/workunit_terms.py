@@ -46,7 +46,11 @@ def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
 
 
 def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
-    """Return the kind of hosts that may compute the tournament's jobs, or None for no hosts."""
+    """Return the group of hosts that may compute the tournament's jobs at the time `now`.
+
+    The group is either trusted hosts only or all volunteers' hosts. Return None if the jobs must
+    not be sent to any volunteer's host.
+    """
     if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
         return None
     if (tournament.computed_by == ComputedBy.PROJECT) is not uses_external_project():

@@ -76,7 +76,11 @@ class Device(models.Model):
 
     @property
     def is_by_email(self) -> bool:
-        """True if this device is shared by the user's computers that attached by email."""
+        """True if this account key is for computers that sign in with the user's email address and
+        password.
+
+        All such computers of one user share this key.
+        """
         return self.name == BY_EMAIL
 
     @property

@@ -1,4 +1,4 @@
-"""Creating and revoking devices, each of which has its own BOINC account key."""
+"""Creating and revoking BOINC account keys, which are stored as `Device` rows."""
 
 from __future__ import annotations
 
@@ -52,7 +52,9 @@ def revoke_device(*, device: Device) -> None:
 
 
 def device_for_email(*, user: User) -> Device:
-    """Get or create the device for the user's clients that attach by email address."""
+    """Get or create the account key (a `Device` row) for the user's BOINC clients that sign in with
+    an email address and password.
+    """
     return _get_or_create_device(user, BY_EMAIL)
 
 

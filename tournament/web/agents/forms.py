@@ -163,7 +163,11 @@ class UploadForm(forms.Form):
         return self.cleaned_data["file"]
 
     def reject(self, message: str, choices: Sequence[str] = ()) -> None:
-        """Add `message` as an error on the file field, and offer any `choices` as the main file."""
+        """Add `message` as an error on the file field.
+
+        Pass file names in `choices` if several files in the upload could be the team's main Python
+        file. The form then asks the user to pick one.
+        """
         self.add_error("file", ValidationError(message))
         if choices:
             self.choices = list(choices)

@@ -196,7 +196,11 @@ class FillForm(forms.Form):
 
     @classmethod
     def of(cls, sheet: Sheet, title: str) -> FillForm:
-        """Return the form for a newly uploaded gradebook, prefilled with safe defaults."""
+        """Return the form for a newly uploaded gradebook, prefilled with suggested values.
+
+        `title` is the assignment name, which is used to suggest the column that receives the
+        grades.
+        """
         column = suggest_column(sheet, title)
         data = QueryDict(mutable=True)
         data["sheet"] = signing.dumps(astuple(sheet), salt=_SALT, compress=True)

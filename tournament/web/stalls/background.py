@@ -93,11 +93,15 @@ def failures() -> list[Stall]:
 
 
 def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
-    """Return the backlog of one kind of background task, or None if no task is waiting.
+    """Return the backlog of one kind of background task, or None if the backlog is empty.
 
-    The backlog includes tasks that are due, and running tasks whose worker has died or whose lease
-    has expired. `empty_at` is the last time that the backlog was seen empty. The backlog's waiting
-    time starts no earlier than that.
+    The backlog consists of:
+
+    - queued tasks that are ready to run
+    - tasks marked as running whose worker has died or has not renewed its lease in time
+
+    The result's `since` is the creation time of the oldest of these tasks, or `empty_at` if that is
+    later. `empty_at` is the last time that the backlog was seen empty.
     """
     due = kind.due(kind.model._default_manager.filter(state=WorkState.QUEUED))
     found = due.aggregate(size=Count("pk"), oldest=Min("created_at"))

@@ -42,8 +42,11 @@ class Cell:
 
     @property
     def state(self) -> str:
-        """The most urgent state among this pair of teams' jobs, shown until the cell
-        has a result.
+        """The job state to show in this table cell until the cell's two teams have a result.
+
+        This is the first of these states that any job between the two teams has: undecided,
+        running, waiting, cancelled. An annulled job counts as cancelled. The value is "" if no job
+        has one of these states.
         """
         states = {JobState.CANCELLED if job.annulled else job.state for job in self.jobs}
         order = (JobState.UNDECIDED, JobState.RUNNING, JobState.WAITING, JobState.CANCELLED)
@@ -68,7 +71,10 @@ class Row:
 
 @dataclass(frozen=True)
 class CrossTable:
-    """One block of the cross-table. A cell is None where a team would meet itself."""
+    """One page of the table that shows each team's result against every other team.
+
+    A page has at most `BLOCK_SIZE` rows and columns. A cell is None where a team would meet itself.
+    """
 
     columns: list[StandingsLine]
     rows: list[Row]
@@ -81,7 +87,14 @@ def cross_table(
     row_block: int = 0,
     column_block: int = 0,
 ) -> CrossTable:
-    """Build one block of the cross-table from the rows of the standings, in two queries."""
+    """Build one page of the table that shows each team's result against every other team.
+
+    Two queries.
+
+    `lines` are the rows of the standings, one per team. They are split into blocks of `BLOCK_SIZE`
+    teams. `row_block` and `column_block` are the indexes of the blocks to use as the rows and as
+    the columns.
+    """
     rows = list(lines[row_block * BLOCK_SIZE : (row_block + 1) * BLOCK_SIZE])
     columns = list(lines[column_block * BLOCK_SIZE : (column_block + 1) * BLOCK_SIZE])
     jobs = _jobs(tournament, [*rows, *columns])

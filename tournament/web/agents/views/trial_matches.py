@@ -77,7 +77,12 @@ def _recorded_match(agent: Agent, number: int) -> dict[str, Any] | None:
 
 
 def _comparable_submissions(agent: Agent, found: dict[str, Any], number: int) -> Iterator[Agent]:
-    """Yield the team's other submissions that played the same trial match, newest first."""
+    """Yield the submissions that can be compared with the submission `agent`, newest first.
+
+    `found` is the report of `agent`'s trial match `number`. Another submission of the same team is
+    comparable if its trial match `number` has a replay and used the same layout, opponent, side and
+    seed.
+    """
     others = agent.team.agents.exclude(pk=agent.pk).select_related("trial")
     for other in others.order_by("-version"):
         other_match = _recorded_match(other, number)

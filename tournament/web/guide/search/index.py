@@ -125,7 +125,10 @@ def find_headings(expression: str) -> list[tuple[int, str]]:
 
 
 def unmatched_words(expression: str) -> dict[str, str]:
-    """Map each heading that matches an FTS5 query to its text with the matched words removed."""
+    """Search the guide's headings with the FTS5 query `expression`.
+
+    Return a dict from each matching heading to the same heading without the words that matched.
+    """
     rows = _execute(
         "SELECT heading, highlight(headings, 1, ?, ?) FROM headings WHERE headings MATCH ?",
         *(_OPEN, _CLOSE, expression),

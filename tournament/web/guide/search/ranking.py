@@ -66,8 +66,11 @@ class _Matches:
     """Maps each passage ID to a score for its suitability as the section's excerpt."""
 
     def score(self, fit: dict[str, float]) -> float:
-        """Return the summed weights of the section's text, its best heading and its
-        best passage.
+        """Return the section's relevance to the search question.
+
+        This is the sum of three scores: for the section's whole text, for its best heading and for
+        its best passage. `fit` maps each heading to a multiplier that is higher if the heading
+        resembles the question.
         """
         headings = (_HEADING * weight * fit[heading] for heading, weight in self.headings.items())
         return self.text + max(headings, default=0.0) + max(self.passages.values(), default=0.0)
@@ -116,7 +119,11 @@ def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list
 
 
 def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
-    """Add one term's matches to `sections`, and return the term's importance."""
+    """Search the guide for one term, and increase the score of each section that contains the term.
+
+    `sections` maps section IDs to their scores so far. Return the term's importance, a multiplier
+    that is higher for rare terms and for code identifiers.
+    """
     locations, passages = index.locations(), index.passages()
     headings = {
         row: weight
@@ -161,7 +168,11 @@ def _importance(term: Term, sections: int) -> float:
 
 
 def _find(term: Term, columns: str) -> dict[int, float]:
-    """Return the weight of the term in each passage that contains it."""
+    """Search the given `columns` of the full-text index for the term.
+
+    Return a dict from the ID of each matching passage to a ranking weight. The weight is 1, or less
+    if only a synonym matched or the passage is a code sample.
+    """
     return {
         passage: weight * (_CODE_SAMPLE if index.passages()[passage].is_code else 1.0)
         for expression, weight in _variants(term)

@@ -88,7 +88,11 @@ def standings_table(tournament: Tournament) -> Table:
 
 
 def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Table:
-    """Return one block of the tournament's cross-table."""
+    """Return one page of the table that shows each team's result against every other team.
+
+    The teams are split by rank into blocks of a fixed size. `row_block` and `column_block` are the
+    indexes of the blocks to use as the rows and as the columns.
+    """
 
     def make() -> str:
         lines = [line for line in standings(tournament) if line.rank is not None]

@@ -116,7 +116,7 @@ def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
-    """Show one block of the cross-table, with controls for choosing another block."""
+    """Show the paginated table of each team's result against every other team."""
     tournament = get_tournament(request, slug)
     all_blocks, rows, columns = _blocks(request, tournament)
     context = {

@@ -168,7 +168,12 @@ def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
 
 
 def _selected_device(request: HttpRequest, found: list[Device]) -> Device | None:
-    """Return the device selected by `?device=`, or else the last device if it is still unused."""
+    """Return the account key (a `Device` row) whose setup instructions the page should show.
+
+    `found` lists the user's keys, oldest first. Return the key whose ID is in the `device` query
+    parameter. Otherwise return the newest key, provided that no computer has used it yet and that
+    it is not the key for signing in by email address. Return None in all other cases.
+    """
     wanted = request.GET.get("device", "")
     named = [device for device in found if str(device.pk) == wanted]
     unused = [one for one in found[-1:] if one.last_seen is None and not one.is_by_email]
