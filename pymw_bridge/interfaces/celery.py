@@ -119,7 +119,10 @@ class CeleryInterface(RemoteInterface):
         self._wakes.replenish(self._tasks.waiting, self._tasks.request_count)
 
     def _check_for_workers(self) -> None:
-        """Raise `_NoWorkers` if tasks have waited too long without a request from any worker."""
+        """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long.
+
+        A worker is active when it runs a task or sends a request to the master.
+        """
         if not self._tasks.waiting or self._tasks.hosts:
             self._no_workers_since = time.monotonic()
         elif time.monotonic() - self._idle_since() > _NO_WORKER_TIMEOUT:

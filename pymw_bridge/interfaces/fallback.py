@@ -65,7 +65,10 @@ class FallbackInterface:
         self._watcher: threading.Thread | None = None
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Start the thread that watches for stuck tasks, if the first interface can report them."""
+        """Start a thread that watches the primary interface (`first`) for stuck tasks.
+
+        No thread is started if that interface has no `stalled` method.
+        """
         if callable(getattr(self._inner[0], "stalled", None)):
             self._watcher = threading.Thread(target=self._watch, name="pymw-fallback", daemon=True)
             self._watcher.start()
@@ -84,7 +87,10 @@ class FallbackInterface:
             self.execute_task(task, None)
 
     def execute_task(self, task: Task, worker: Any) -> None:
-        """Send a task to the first interface, or to the second if the task was already moved."""
+        """Send the task to the primary interface (`first`).
+
+        A task that has already been moved to the backup interface (`second`) is sent there instead.
+        """
         self._proxies.begin(task, self._second if task.moved else self._first)
 
     def kill_task(self, task: Task) -> bool:

@@ -66,7 +66,10 @@ class ProxyTasks:
             self._follow(task, proxy)
 
     def kill(self, task: Task) -> bool:
-        """Cancel the task's proxy and copy its output. Return False if there is none to cancel."""
+        """Cancel the task's proxy, and copy the proxy's stdout and stderr to the task.
+
+        Return False if the task has no proxy that can be cancelled.
+        """
         with self._lock:
             proxy = self._proxies.pop(task, None)
         if proxy is None or not proxy.cancel():

@@ -108,12 +108,19 @@ class SharedBuild:
             self._write(BuildStatus(Phase.WANTED, _STARTING_TEXT))
 
     def reset(self) -> None:
-        """Clear a recorded request or failure. Does nothing while the build is running."""
+        """Set the status back to `Phase.MISSING` (not built), unless the build is running.
+
+        This clears a recorded failure, or an earlier request to start the build.
+        """
         if not self._is_locked():
             self._write(BuildStatus(Phase.MISSING))
 
     def status(self) -> BuildStatus:
-        """Return the current status. A build whose process was killed counts as missing."""
+        """Return the build's current status.
+
+        If the building process was killed, the phase is `Phase.MISSING`, as if the build had never
+        started.
+        """
         recorded = self._read()
         if self._is_locked():
             return BuildStatus(

@@ -32,7 +32,7 @@ class OutputBuffer:
 
     @property
     def truncated(self) -> bool:
-        """True if bytes between the head and the tail have been dropped."""
+        """True if the output was too long to keep whole, so bytes from its middle were dropped."""
         self._shorten()
         return self._dropped > 0
 

@@ -147,7 +147,10 @@ class GridSimulatorInterface(SimulatorInterface):
     _last_end = 0.0
 
     def _simulate(self, task: Task, worker: VirtualHost) -> float:
-        """Occupy the worker for the CPU seconds that the task estimates, and return that number."""
+        """Simulate running the task on `worker`, and return the task's cost in CPU seconds.
+
+        The cost is the return value of the task's function.
+        """
         seconds = _cost(task, worker)
         with self._lock:
             begin = max(self.now, self._free_at[worker])
@@ -192,7 +195,10 @@ def _call_with_optional_number(function: Callable[..., Any], number: int) -> Any
 
 
 def _cost(task: Task, worker: VirtualHost) -> float:
-    """Call the task's function to get the CPU seconds that the task needs on this worker."""
+    """Return the CPU seconds that the task would need on this worker.
+
+    In a simulation, a task's function returns this number instead of a real result.
+    """
     function = task.executable
     if isinstance(function, str):
         function = find_function(function)

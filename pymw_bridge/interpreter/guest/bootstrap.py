@@ -73,7 +73,10 @@ class Machine:
         self.files.enter(HOME)
 
     def note(self, text: str) -> None:
-        """Send text to the host on the notes stream, which is separate from stdout and stderr."""
+        """Send debug data, such as an agent's drawings, out of the sandbox.
+
+        The data has its own output stream (number 3), separate from stdout and stderr.
+        """
         self._host.host_write(3, text)
 
     def freeze(self) -> None:

@@ -43,7 +43,11 @@ def prepare(poll: Callable[[int], int]) -> Callable[[bool], None]:
 
 
 def _make_callback(poll: Callable[[int], int], monitoring: Any) -> Callable[..., Any]:
-    """Return the monitoring callback, which usually only counts and occasionally calls `poll`."""
+    """Return a `sys.monitoring` callback that counts jumps and function calls.
+
+    From time to time, the callback passes `poll` the number of these events since the previous
+    poll. `poll` returns the number of events to skip before the next poll.
+    """
     left = step = rest = skipped = 1
 
     def tick(code: CodeType, offset: int, destination: int = 0) -> Any:

@@ -224,8 +224,10 @@ class Scheduler:
                 self.begin(job)
 
     def finish(self) -> None:
-        """Run all runnable emulated threads at the end of a request, before the agent's
-        next move.
+        """Run emulated threads until none of them can continue.
+
+        The guest calls this after each call into the agent's code, so that the threads run before
+        the agent's next move.
         """
         while (job := self._runnable()) is not None:
             try:
@@ -415,7 +417,11 @@ class Scheduler:
                 raise RuntimeError(BLOCKED_THREAD_MESSAGE)
 
     def record_failed_poll(self) -> None:
-        """Record that an event was polled while unset, and count busy-waiting as idle time."""
+        """Record that `Event.is_set` returned False, in order to detect busy-waiting.
+
+        If a thread polls in a tight loop while no timer is pending, the loop counts towards the
+        thread's limit on waiting time (`MAX_IDLE`).
+        """
         job = self.current
         if job is None or self.alarms.next is not None:
             return

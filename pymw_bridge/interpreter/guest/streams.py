@@ -10,7 +10,11 @@ _CHUNK_SIZE = 32 * 1024
 
 
 class HostStream(io.RawIOBase):
-    """Raw output stream that passes its bytes to `write(number, text)` as Latin-1 text."""
+    """Raw output stream that sends its bytes out of the sandbox.
+
+    The bytes are decoded as Latin-1 and passed to the callback `write`, together with the stream's
+    file descriptor, `number`.
+    """
 
     def __init__(self, number: int, write: Callable[[int, str], None]) -> None:
         self._number = number
@@ -23,7 +27,11 @@ class HostStream(io.RawIOBase):
         return self._number
 
     def write(self, data: Any, /) -> int:
-        """Send at most one chunk and return its length. The buffered writer sends the rest."""
+        """Send up to `_CHUNK_SIZE` bytes of `data`, and return the number of bytes sent.
+
+        The `io.BufferedWriter` that wraps this stream calls the method again with any remaining
+        bytes.
+        """
         piece = bytes(data[:_CHUNK_SIZE])
         self._write(self._number, piece.decode("latin-1"))
         return len(piece)

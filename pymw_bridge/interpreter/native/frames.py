@@ -35,7 +35,10 @@ class FrameBuffer:
         return len(self._bytes)
 
     def feed(self, piece: bytes) -> None:
-        """Append received bytes. The buffer never holds much more than one frame."""
+        """Append received bytes to the buffer.
+
+        Call `pop` after each `feed`, so that the buffer never holds much more than one frame.
+        """
         self._bytes += piece
 
     def pop(self) -> Any:

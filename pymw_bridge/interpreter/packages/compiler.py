@@ -72,7 +72,12 @@ def _is_left_out(argument: str) -> bool:
 
 
 def main(zig: str, kit: str, language: str, arguments: list[str]) -> int:
-    """Compile or link as the arguments request, and return the exit code."""
+    """Compile or link according to the compiler command line `arguments`. Return the exit code.
+
+    - `zig` is the path of the zig executable, which provides clang and the linker.
+    - `kit` is the folder with the headers and libraries of the sandbox's Python.
+    - `language` is "cc" or "c++".
+    """
     if "-Wl,--version" in arguments:
         print("LLD (compatible with GNU linkers)")
         return 0

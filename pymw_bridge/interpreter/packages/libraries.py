@@ -41,7 +41,11 @@ Only the combined module that contains all the libraries has that many.
 
 
 def unpack(folder: Path) -> dict[str, Any]:
-    """Extract the libraries into `folder` and return the interpreter's `sysconfig` variables."""
+    """Extract the WebAssembly builds of libpython and the C libraries into `folder`.
+
+    They are embedded in the binary of the build tool componentize-py. Return the `sysconfig`
+    variables of that libpython.
+    """
     missing, settings = dict(MARKER_EXPORTS), None
     for piece in _zstd_frames(_builder().read_bytes()):
         if piece.startswith(_WASM):

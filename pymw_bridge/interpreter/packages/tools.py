@@ -44,7 +44,11 @@ class Tools:
 
     @property
     def environment(self) -> dict[str, str]:
-        """Environment variables that make the tools available and put zig's cache next to them."""
+        """Environment variables for running the build tools.
+
+        They add the tools to `PATH` and `PYTHONPATH`, and put zig's cache next to the tools'
+        folder.
+        """
         cache = str(self.folder.with_name("cache"))
         return {
             "PATH": os.pathsep.join([str(self.folder / "bin"), os.environ.get("PATH", os.defpath)]),
