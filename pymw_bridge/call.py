@@ -273,7 +273,10 @@ def _dumps(content: tuple[Any, ...]) -> bytes:
 
 
 def _owner(target: _Target) -> Any:
-    """Return the object whose method the target calls, or None for a plain function."""
+    """Return the `self` object if the submitted callable `target` is a method.
+
+    Return None for a function that is imported or sent as source code.
+    """
     if target.first or target.code[0] != "pickle":
         return next(iter(target.first), None)
     function = target.function

@@ -27,13 +27,18 @@ _SYNCHRONISERS = (
 
 
 class LockPickler(pickle.Pickler):
-    """Pickler that replaces each lock with a new one. Objects that share a lock still do."""
+    """Pickler that replaces each lock with a new, unlocked lock.
+
+    Objects that share a lock before pickling share one new lock after unpickling.
+    """
 
     def __init__(self, file: io.BytesIO) -> None:
         super().__init__(file, pickle.HIGHEST_PROTOCOL)
 
     def reducer_override(self, thing: Any) -> Any:
-        """Reduce a lock to a call of its factory."""
+        """Pickle a lock as a constructor call, such as `threading.Lock()`, that creates
+        a new lock.
+        """
         kind = type(thing)
         if kind in LOCKS:
             return getattr(threading, LOCKS[kind]), ()

@@ -28,7 +28,10 @@ class Preloaded:
         self._modules: list[str] = []
 
     def load_if_requested(self) -> None:
-        """Import PyMW if a worker has reported using it. Called in the fork server."""
+        """Import PyMW in the fork server if an earlier worker has imported PyMW.
+
+        Workers that are forked afterwards start with PyMW already loaded.
+        """
         if self._tried or not self._requested[0]:
             return
         self._tried = True

@@ -13,7 +13,10 @@ if TYPE_CHECKING:
 def call_with_progress(
     function: Callable[..., Any], args: Any, kwargs: dict[str, Any], report: Report
 ) -> Any:
-    """Call `function`, passing `report` as `progress` if it has that keyword-only parameter."""
+    """Call `function` with `args` and `kwargs`.
+
+    If `function` has a keyword-only parameter named `progress`, also pass `progress=report`.
+    """
     return call_with(function, args, kwargs, {"progress": report})
 
 

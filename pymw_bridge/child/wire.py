@@ -92,7 +92,10 @@ def pack(message: tuple[Any, ...], path: str) -> bytes:
 
 
 def unpack(data: bytes | memoryview) -> Any:
-    """Unpickle a datagram created by `pack`, reading the message from its file if necessary."""
+    """Return the message in a datagram that `pack` created.
+
+    For a large message, the datagram holds only a file path. That file is read and then deleted.
+    """
     message = loads(data)
     if isinstance(message, tuple) and message[0] == _SPILLED:
         return loads(read_body(message[1]))

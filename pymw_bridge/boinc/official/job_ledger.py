@@ -99,7 +99,11 @@ class Ledger:
         return Attempt(next(self._numbers), prefix, number or last + 1, None)
 
     def spend(self, prefix: str, number: int) -> None:
-        """Record that a task's attempts up to `number` have ended without an outcome."""
+        """Record that a task's attempt numbers up to `number` are used up, so that its next attempt
+        gets a higher number.
+
+        `prefix` identifies the task, and is the start of all its job names.
+        """
         if len(self._spent) >= _MAX_SPENT_ENTRIES:
             self._spent.clear()  # safe, because the server rejects reused job names
         self._spent[prefix] = number

@@ -103,7 +103,10 @@ _MAX_INTERVAL = 60.0
 
 
 class PollInterval:
-    """Schedules polls at an adaptive interval. Polling takes at most half of the elapsed time."""
+    """Schedules polls of the server, and polls less often while no job changes state.
+
+    Unless `hurry` is called, the pause after a poll is at least as long as the poll took.
+    """
 
     def __init__(self, poll: float) -> None:
         self._poll = self._pause = poll

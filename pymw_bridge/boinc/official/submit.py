@@ -184,7 +184,10 @@ class BatchSubmitter:
     # Sending batches to the server.
 
     def _submit(self, plan: _Plan) -> bool:
-        """Submit a planned batch. Return False if the plan must be tried again."""
+        """Submit the jobs in `plan` to the server as one batch.
+
+        Return False if the caller must submit the same `plan` again.
+        """
         if not plan.sent:
             plan.requests = [
                 request for request in plan.requests if not request.task.state.terminal
@@ -235,8 +238,11 @@ class BatchSubmitter:
             self._bind(request.task, request.attempt)
 
     def _handle_rejection(self, plan: _Plan, refusal: str) -> bool:
-        """Handle the server's rejection of a batch. Return False if the plan must be
-        tried again.
+        """Handle the server's rejection of the batch of jobs in `plan`.
+
+        `refusal` is the server's error message.
+
+        Return False if the caller must submit the same `plan` again.
         """
         if "not in init state" in refusal:  # an earlier request was accepted
             existing = set(self._client.names(plan.batch))

@@ -105,7 +105,10 @@ class Element:
 
 
 def decoded(raw: str) -> str:
-    """Decode a string that has one character per byte as UTF-8, and remove control characters."""
+    """Decode `raw` as UTF-8 and remove control characters.
+
+    `raw` holds the undecoded bytes as a Latin-1 string, with one character per byte.
+    """
     return _CONTROL.sub("", raw.encode("latin-1", "replace").decode("utf-8", "replace"))
 
 

@@ -188,7 +188,11 @@ def _gather(
 def _tried_workunits(
     store: Store, page: Sequence[Assignment], host: Host, settings: ProjectSettings, now: float
 ) -> set[int]:
-    """Return the IDs of the workunits on this page that the host's owner has already tried."""
+    """Return the IDs of the workunits that the host must not get because the host or its owner has
+    had them before.
+
+    Only the workunits of the candidate assignments in `page` are checked.
+    """
     recipients = store.recipients([each.workunit.id for each in page]) if page else {}
     return {
         workunit

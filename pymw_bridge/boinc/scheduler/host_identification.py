@@ -34,7 +34,7 @@ class TooManyHosts(Exception):
 
 
 class Claim(Enum):
-    """The verdict on the host ID that a client sends."""
+    """The result of checking that a client really is the host whose ID it sends."""
 
     GENUINE = auto()
     NONE = auto()  # the ID is missing, unknown or belongs to another owner

@@ -95,8 +95,10 @@ class _FileDescriber:
             )
 
     def input_files(self, assignments: Iterable[Assignment]) -> Iterable[SentFile]:
-        """Yield each distinct input file of the workunits. A private file has one URL
-        per result.
+        """Yield each distinct input file of the assigned workunits.
+
+        A file marked `private` has one URL per result, because each URL contains that result's
+        download token.
         """
         files: dict[str, InputFile] = {}
         urls: dict[str, list[str]] = {}

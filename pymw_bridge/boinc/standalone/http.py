@@ -90,7 +90,7 @@ class ProjectServer(ThreadingMixIn, TCPServer):
         super().shutdown()
 
     def process_request_thread(self, request: Any, client_address: Any) -> None:
-        """Serve one connection, then release its slot."""
+        """Serve one connection, then stop counting it towards the limit on open connections."""
         try:
             super().process_request_thread(request, client_address)
         finally:

@@ -61,7 +61,10 @@ class Hosts(StoreMixin):
         return self._tables.hosts.first("id = ?", [host_id], lock_clause)
 
     def host_by_cpid(self, *, owner: int, cpid: str) -> Host | None:
-        """Return the owner's newest unmerged host with this cross-project ID, or None."""
+        """Return the owner's newest host with this BOINC cross-project ID, or None.
+
+        Hosts that have been merged into another host are ignored.
+        """
         return self._tables.hosts.first(f"owner = ? AND cpid = ? AND {_LATEST}", [owner, cpid])
 
     def host_like(self, host: Host) -> Host | None:

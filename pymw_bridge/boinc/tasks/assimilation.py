@@ -53,9 +53,10 @@ class Assimilator:
         return bool(dropped)
 
     def settle(self, now: float) -> bool:
-        """Deliver the outcomes of a limited number of finished workunits.
+        """Pass the value or error of each finished workunit to the task that is waiting for it.
 
-        Return True if there was any work.
+        One call handles a limited number of workunits. Return True if any workunit was passed to a
+        task or marked as assimilated.
         """
         settled = self._settle_ended(now)
         # Mark all of them, so that a retried task does not reattach to the workunit that failed.

@@ -85,7 +85,10 @@ class BulkSubmitter:
         return True
 
     def _existing_workunits(self, tasks: Sequence[Task]) -> dict[Task, Workunit]:
-        """Return a dict from each task to the existing workunit with the same key."""
+        """Find existing workunits by the tasks' idempotency keys (`Task.key`).
+
+        Return a dict from task to workunit, which omits tasks that have no match.
+        """
         keys = {task.key for task in tasks if task.key}
         found = self._store.workunits_by_key(keys) if keys else {}
         return {task: found[task.key] for task in tasks if task.key and task.key in found}

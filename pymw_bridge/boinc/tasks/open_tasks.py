@@ -129,7 +129,9 @@ class OpenTasks:
             return list(itertools.islice(self._dropped, limit))
 
     def ended(self, workunits: Iterable[int]) -> None:
-        """Record that these workunits, which `dropped` returned, have been cancelled."""
+        """Record that these workunits have been cancelled, so that `dropped()` stops returning
+        their IDs.
+        """
         with self._lock:
             for number in workunits:
                 self._dropped.pop(number, None)
@@ -169,8 +171,8 @@ class OpenTasks:
             return {n: task for n in workunits if (task := self._task_of.get(n)) is not None}
 
     def workunits(self) -> list[int]:
-        """Return the IDs of all workunits that have a task, in the order in which they
-        were bound.
+        """Return the IDs of all workunits that have a task, ordered by when each workunit was
+        linked to its task.
         """
         with self._lock:
             return list(self._task_of)

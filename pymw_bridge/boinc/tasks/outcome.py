@@ -46,7 +46,11 @@ _ERROR_TYPES: dict[str, type[TaskError]] = {
 
 @dataclass(frozen=True, slots=True)
 class TaskOutcome:
-    """The outcome of an attempt at a task: a value, or an error of type `kind` if that is set."""
+    """The outcome of one attempt at running a task.
+
+    If the attempt succeeded, `kind` is None and `value` is the task's return value. If it failed,
+    `kind` is the exception class to report.
+    """
 
     stdout: str = ""
     stderr: str = ""

@@ -97,7 +97,11 @@ class _Group:
 
     @property
     def best(self) -> Result:
-        """The preferred canonical result: the server's, then a trusted host's, then the oldest."""
+        """The result in this group that is the best choice for the canonical result.
+
+        Results computed on the server are preferred, followed by results from trusted hosts. Ties
+        go to the oldest result.
+        """
         server = [result for result in self.results if result.owner == SERVER_OWNER]
         return min(server or self.trusted or self.results, key=lambda result: result.id)
 

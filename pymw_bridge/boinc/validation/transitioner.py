@@ -111,7 +111,10 @@ def assimilated(workunit: Workunit, *, now: float) -> Workunit:
 
 
 def has_pending_trusted(results: Sequence[Result]) -> bool:
-    """Return True if a result for the server or a trusted host is unsent or in progress."""
+    """Return True if any unsent or in-progress result is reserved for trusted hosts.
+
+    The server itself counts as a trusted host.
+    """
     return any(result.for_trusted and _is_pending(result) for result in results)
 
 
