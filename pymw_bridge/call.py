@@ -273,7 +273,7 @@ def _dumps(content: tuple[Any, ...]) -> bytes:
 
 
 def _owner(target: _Target) -> Any:
-    """Return the `self` object if the submitted callable `target` is a method.
+    """Return the `self` object if the submitted callable `target` is a method or a callable object.
 
     Return None for a function that is imported or sent as source code.
     """
