@@ -408,7 +408,10 @@ class _Check:
 
 
 class _Steps:
-    """Tracks the first three steps of a check: loading, `createTeam` and the first moves."""
+    """Reports the status and duration of the first three steps in the automatic check of an upload.
+
+    The steps are importing the team's module, calling `createTeam` and playing the first moves.
+    """
 
     _CALLS = {"load": ("load",), "create_team": ("create",), "moves": ("start", "act")}
 

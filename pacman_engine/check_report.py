@@ -62,7 +62,9 @@ class Reporter:
         self.write(**{field: earlier[field] for field in ("warnings", *_initial_results())})
 
     def write(self, **fields: Any) -> None:
-        """Update fields of the report, and pass a copy to the `changed` callback."""
+        """Update fields of the report, and send a copy of the report to the callback that was given
+        to the constructor.
+        """
         with self._lock:
             if self._open:
                 self._report.update(fields)

@@ -40,7 +40,10 @@ class Clock:
         return max(min(self.limits.move, self.limits.total - self._total[agent]), MIN_CALL_SECONDS)
 
     def record_timeout(self, agent: int) -> TeamFault:
-        """Charge the agent for a move that timed out, and return the resulting fault."""
+        """Record that the agent's move timed out, and return the fault that forfeits the match.
+
+        All the time that was allowed for the move is added to the agent's total time.
+        """
         left = self.move_left(agent)
         self._total[agent] += left
         if left < self.limits.move:

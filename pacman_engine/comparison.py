@@ -31,7 +31,11 @@ _MIN_AXIS_PAIRS = 20
 
 
 class Setup(NamedTuple):
-    """The conditions for a pair of matches: opponent index, layout index, side and seed."""
+    """The conditions under which a team's old and new versions each play one match.
+
+    `opponent` and `board` are indices into the comparison's opponents and layouts. `side` is the
+    colour that both versions play.
+    """
 
     opponent: int
     board: int

@@ -107,7 +107,9 @@ def _positions(state: State) -> list[list[float]]:
 
 
 def _snapshot(state: State) -> Document:
-    """Return the fields of a state that both game and scenario recordings contain."""
+    """Return the score, capsules and agent details of `state`, in the format used by recordings of
+    the original Pacman engines.
+    """
     agents = state.agents
     return {
         "score": state.score,

@@ -110,7 +110,10 @@ class MazeDistances(dict[Cell, Row]):
         return self._search_wider(start)
 
     def _search_wider(self, start: int) -> tuple[int, int]:
-        """Repeat the search with two bytes per cell, because a distance did not fit in one byte."""
+        """Switch to two bytes per distance, and repeat the breadth-first search from `start`.
+
+        `_search` calls this method when a distance does not fit in one byte.
+        """
         cell = next(cell for cell, one in self._one.items() if one == start)
         self._use_lanes_of(2)
         return self._search(self._one[cell])

@@ -59,7 +59,11 @@ def fuel_document(startup: Sequence[int], moves: Sequence[int], starter: int) ->
 
 
 def _moves_of(side: Side, moves: Sequence[int], starter: int) -> Iterator[tuple[int, int]]:
-    """Yield `(move number, fuel)` for each move made by `side`."""
+    """Yield `(move number, fuel)` for each move made by `side`.
+
+    `moves` lists the fuel (WebAssembly instructions) used by every move of the match. `starter` is
+    the index of the agent that moved first.
+    """
     for number, fuel in enumerate(moves):
         if Side.of((starter + number) % AGENTS) is side:
             yield number, fuel
@@ -89,11 +93,20 @@ class FuelRecorder:
         self._counted = True
 
     def record_startup(self, agent: int, before: int | None, after: int | None) -> None:
-        """Add the fuel used by one start-up call to the agent's start-up total."""
+        """Add the fuel (WebAssembly instructions) used by one start-up call to the agent's total
+        for start-up.
+
+        `before` and `after` are readings of the team's fuel counter, or None if fuel is not
+        counted.
+        """
         self._startup[agent] += self._used(before, after)
 
     def record_move(self, before: int | None, after: int | None) -> None:
-        """Record the fuel used by the latest move."""
+        """Record the fuel (WebAssembly instructions) used by the latest move.
+
+        `before` and `after` are readings of the team's fuel counter, or None if fuel is not
+        counted.
+        """
         self._moves.append(self._used(before, after))
 
     def register_team(self, fuel: int | None) -> None:
@@ -111,7 +124,11 @@ class FuelRecorder:
         return after - before
 
     def document(self, starter: int) -> FuelDoc | None:
-        """Return the fuel record so far, or None unless fuel is counted for both teams."""
+        """Return a record of the fuel (WebAssembly instructions) used so far.
+
+        Return None if either team's fuel is not counted. `starter` is the index of the agent that
+        moved first.
+        """
         return fuel_document(self._startup, self._moves, starter) if self._counted else None
 
 
@@ -137,7 +154,11 @@ def fuel_inconsistencies(
 def fuel_limit_violations(
     fuel: Mapping[str, Any], *, starter: int, limits: TimeLimits
 ) -> Iterator[str]:
-    """Yield messages for start-ups and moves in a fuel record that exceed the time limits."""
+    """Yield messages for start-ups and moves that exceeded the time limits.
+
+    `fuel` records the WebAssembly instructions used in a match. These counts are converted to
+    seconds at a fixed rate. Only the first move that exceeded a limit is reported.
+    """
     max_startup = limits.startup + _STARTUP_CALLS * MIN_CALL_SECONDS
     for agent, used in enumerate(fuel["startup"]):
         if fuel_to_seconds(used) > max_startup:

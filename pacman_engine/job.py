@@ -204,7 +204,11 @@ def _are_string_options(options: Mapping[Any, Any]) -> bool:
 
 
 def _openers(spec: Mapping[str, Any]) -> list[Opener]:
-    """Return a function for each team that starts it in the runtime required by the spec."""
+    """Return one function per team. Calling a function starts that team's code.
+
+    `spec`, the job's JSON description, determines the backend and runtime image in which the teams
+    run. Raises `JobError` if this machine lacks that runtime.
+    """
     try:
         image = image_for(spec["backend"], spec["engine_version"], spec["runtime"])
     except RuntimeMissing as error:

@@ -22,7 +22,10 @@ class JobOutcome(TypedDict):
 
 
 def match_winner(match: MatchDoc) -> int | None:
-    """Return the index of the team that won the match, or None for a draw or a void match."""
+    """Return the winner of the match as an index (0 or 1) into the job's two teams.
+
+    Return None if the match was a draw or both teams forfeited.
+    """
     if match["winner"] == "draw":
         return None
     won_as_red = match["winner"] == "red"

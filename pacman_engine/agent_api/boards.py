@@ -17,7 +17,11 @@ from pacman_engine.layout import Layout as CoreLayout
 
 
 def _lazy_property(name: str, make: Callable[[CoreLayout], Any]) -> Any:
-    """Return a writable property whose value is built from the engine layout on first access."""
+    """Return a writable `Layout` property whose value is computed on first access.
+
+    `make` computes the value from the game engine's version of the layout. The value is cached
+    under the key `name`.
+    """
 
     def get(layout: Layout) -> Any:
         parts = layout._parts

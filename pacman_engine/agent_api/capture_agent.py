@@ -159,7 +159,7 @@ class CaptureAgent(Agent):
         self.display = getattr(sys.modules.get("__main__"), "_display", self.display)
 
     def registerTeam(self, agentsOnTeam: list[int]) -> None:
-        """Store the indices of the team's agents in `agentsOnTeam`."""
+        """Store the given agent indices of this agent's team as `self.agentsOnTeam`."""
         self.agentsOnTeam = agentsOnTeam
 
     def final(self, gameState: GameState) -> None:

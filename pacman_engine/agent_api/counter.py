@@ -79,7 +79,11 @@ class Counter(SnakeCaseAliases, dict[Any, Any]):
         return total
 
     def __radd__(self, other: Mapping[Any, Any]) -> None:
-        """Add `other` to this counter in place and return None, like the Berkeley contest."""
+        """Add the values of `other` to this counter in place.
+
+        Unlike a normal `__radd__`, this method returns None, to match Berkeley's original
+        `Counter`.
+        """
         for key, value in other.items():
             self[key] += value
 

@@ -284,7 +284,11 @@ class GameState(SnakeCaseAliases):
         return walls._columns[x][y]  # type: ignore[no-any-return]
 
     def isOver(self) -> bool:
-        """Return True if the move that produced this state ended the game by bringing food home."""
+        """Return True if the last move ended the game because a team has carried enough food back
+        to its own half.
+
+        Running out of moves does not make this method return True.
+        """
         return self.data._core.over
 
     # -- copies and observations ----------------------------------------------------------------

@@ -109,7 +109,11 @@ class Grid(SnakeCaseAliases):
 
     @property
     def exposed(self) -> bool:
-        """True if the column lists have been created, so agent code may have modified them."""
+        """True if agent code may have modified the grid.
+
+        The grid creates its mutable column lists on first access, as in `grid[x]`. Once the lists
+        exist, they can be changed without the grid being notified.
+        """
         return self._columns is not None
 
     def _untouched(self) -> bool:

@@ -80,7 +80,9 @@ class AgentApiFinder(Loader):
         return _PlaceholderModule(spec.name, FLAT_NAMES[spec.name.removeprefix(f"{_PACKAGE}.")])
 
     def exec_module(self, module: ModuleType) -> None:
-        """Replace the placeholder module in `sys.modules` with the real agent API module."""
+        """Replace `module` in `sys.modules` with the real agent API module, if `module` is a
+        placeholder made by `create_module`.
+        """
         if isinstance(module, _PlaceholderModule):
             sys.modules[module.__name__] = importlib.import_module(module.source)
 

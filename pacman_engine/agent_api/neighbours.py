@@ -48,5 +48,9 @@ class NeighbourTable(dict[Any, Neighbourhood]):
 
 @lru_cache(maxsize=16)
 def neighbour_table(walls: int, width: int, height: int) -> NeighbourTable:
-    """Return the neighbour table for a bitboard of walls. Tables are cached per process."""
+    """Return a dict that maps each cell to its legal actions and open neighbours.
+
+    `walls` has one bit per cell, which is set if the cell is a wall. The result is cached per
+    process.
+    """
     return NeighbourTable(walls, width, height)

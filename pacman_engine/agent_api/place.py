@@ -79,7 +79,10 @@ class Place:
             return None
 
     def written_walls(self) -> Grid | None:
-        """Return the wall grid if agent code may have modified it, otherwise None."""
+        """Return the wall grid if agent code may have modified the walls, otherwise None.
+
+        The walls count as possibly modified once a column has been accessed, as in `walls[x]`.
+        """
         if self.board is not None and self.board.walls_exposed():
             return self.board.walls
         return None

@@ -26,7 +26,11 @@ class ReflexCaptureAgent(CaptureAgent):
         CaptureAgent.registerInitialState(self, gameState)
 
     def chooseAction(self, gameState: GameState) -> str:
-        """Return a best-scoring action at random, or head home if almost no food is left."""
+        """Return the action that `evaluate` scores highest, breaking ties at random.
+
+        If at most `DOTS_TO_LEAVE` food dots are left to eat, move towards the agent's start
+        position instead.
+        """
         actions = gameState.getLegalActions(self.index)
         values = [self.evaluate(gameState, action) for action in actions]
         best = max(values)

@@ -57,7 +57,10 @@ def sampleFromCounter(ctr: Counter) -> Any:
 
 
 def nSample(distribution: list[float], values: Sequence[Any], n: int) -> list[Any]:
-    """Return `n` samples from a distribution, ordered as in `values`. Uses `n` random numbers."""
+    """Return `n` random samples from `values`, where `values[i]` has the weight `distribution[i]`.
+
+    The samples are in the same order as `values`. The call consumes `n` random numbers.
+    """
     if sum(distribution) != 1:
         distribution = normalize(distribution)
     draws = sorted(random.random() for _ in range(n))

@@ -47,7 +47,9 @@ class Game(SnakeCaseAliases):
         return 1.0 if self.gameOver else float(self.rules.getProgress(self))
 
     def run(self) -> None:
-        """Play until the state is over or `length` moves have been made."""
+        """Play the game until a team has collected enough food or the move limit, `self.length`, is
+        reached.
+        """
         for agent in self.agents:
             _call_if_defined(agent, "registerInitialState", self.state.deepCopy())
         index = self.startingIndex

@@ -89,7 +89,10 @@ class GameStateData(SnakeCaseAliases):
             self._odd = True
 
     def initialize(self, layout: Layout, numGhostAgents: int, rules: Rules = MODERN) -> None:
-        """Set up the start of a game on `layout`. `timeleft` is 0 until the caller sets it."""
+        """Set up the start of a game on `layout`.
+
+        The number of remaining moves, `self.timeleft`, is 0 until the caller sets it.
+        """
         core = layout.core()
         self._take(State.initial(core, rules, 0), Place(core), owned=True)
         self._place.board = layout

@@ -38,7 +38,11 @@ def is_unmodified(view: AgentState, known: CoreAgent, start: Cell) -> bool:
 
 
 def to_core_agent(view: AgentState, known: CoreAgent) -> CoreAgent:
-    """Convert a modified `AgentState` to the engine's representation of an agent."""
+    """Convert `view`, an `AgentState` that agent code has modified, to the engine's format.
+
+    `known` is the engine's existing record of the same agent. If the agent is out of sight, its
+    direction and `is_float` flag are copied from `known`.
+    """
     configuration = view.configuration
     if configuration is None:
         x = y = HIDDEN

@@ -27,7 +27,11 @@ _worker_state: dict[str, Any] = {}
 
 
 class MatchRequest(NamedTuple):
-    """A match to play: its settings as used by `practice`, and the indices of its two teams."""
+    """A match for the process pool to play.
+
+    - `match` holds the match settings for `practice.play_without_updates`.
+    - `team` and `opponent` are indices into the list of teams given to `play_in_parallel`.
+    """
 
     match: dict[str, Any]
     team: int

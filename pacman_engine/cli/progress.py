@@ -56,7 +56,11 @@ class Progress:
             self._write(f"{line}\n")
 
     def done(self) -> None:
-        """Erase the progress line, or end the line if it was written to a `log`."""
+        """Finish the progress display.
+
+        By default, the progress line is erased. If the constructor was given a `log` stream, the
+        line stays visible and ends with a newline.
+        """
         if self._width:
             self._write("\n" if self._log else "\r" + " " * self._width + "\r")
             self._width = 0

@@ -1,4 +1,8 @@
-"""The `play --rng shared` mode, which uses random numbers in the original engine's order."""
+"""The `play --rng shared` mode, in which both teams share one random number generator.
+
+Random numbers are consumed in the same order as in Berkeley's original Pacman engine, so that a
+match can be compared between the two engines.
+"""
 
 from __future__ import annotations
 

@@ -45,8 +45,11 @@ def prepare(machine: Any) -> None:
 
 
 def answer(request: str) -> str:
-    """Handle a request to this sandbox instance, which either plays a job, answers a web page or
-    runs a team.
+    """Handle a request sent to this sandbox instance, and return the response.
+
+    - If `request` equals `BROWSER_REQUEST`, handle a request from a web page.
+    - If `request` equals `TASK_NAME`, play the matches of the job in the task's input file.
+    - Pass any other request to `wasm_guest`, which runs a team's code.
     """
     if request == BROWSER_REQUEST:
         return _run_with_status(_handle_browser_request)
