@@ -128,7 +128,9 @@ class Layout:
         return 1 << (x * self.height + y)
 
     def cell(self, number: int) -> Cell:
-        """Return the cell that has this bit number in a bitboard."""
+        """Return the cell (x, y) for a bit position in a bitboard (an integer with one bit per
+        cell).
+        """
         return divmod(number, self.height)
 
     def cells(self, bits: int) -> list[Cell]:

@@ -27,7 +27,11 @@ def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
 
 
 def log_for_display(log: LogDoc) -> LogDoc:
-    """Return a stored log for display, with its whole output and readable sandbox messages."""
+    """Return a copy of a team's stored match log, prepared for display.
+
+    Error messages from the sandbox are made readable. If the log stores its output per agent call,
+    that output is also joined into one `stdout` and one `stderr` for the whole match.
+    """
     log = {**log, "fault": readable_fault(log.get("fault"))}
     if "calls" not in log:
         return {**log, "stderr": readable_stderr(log["stderr"]), "calls": []}

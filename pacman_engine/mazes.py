@@ -285,7 +285,7 @@ def _adjacent(spot: Spot) -> list[Spot]:
 
 
 def _floor_neighbours(half: Grid, spot: Spot) -> list[Spot]:
-    """Return the floor cells next to `spot` within the half."""
+    """Return the floor cells next to `spot` in `half`, the left half of the maze."""
     return [(y, x) for y, x in _adjacent(spot) if x < len(half[0]) and half[y][x] != WALL]
 
 

@@ -20,7 +20,11 @@ _FOUR_NUMBERS = Struct(">4Q")
 
 @dataclass(frozen=True, slots=True)
 class Observation:
-    """A game state without the positions of unseen enemies, plus one noisy distance per agent."""
+    """One agent's view of the game.
+
+    `state` hides the positions of enemies that are out of sight. `distances` has the Manhattan
+    distance from `agent` to each of the four agents, with random noise added.
+    """
 
     state: State
     agent: int

@@ -1,4 +1,8 @@
-"""Practice matches that a team's author runs, with live updates and warnings at the end."""
+"""Practice matches, in which students try out their team.
+
+A match can send live updates while it runs. Its result includes warnings about problems such as
+slow moves.
+"""
 
 from __future__ import annotations
 

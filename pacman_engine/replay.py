@@ -71,7 +71,11 @@ class Winner(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class MatchOutcome:
-    """The result of a match. `score` is from red's point of view and is adjusted for forfeits."""
+    """The result of a match.
+
+    `score` is red's lead over blue. If one team forfeits, the score is adjusted so that this team
+    loses by at least 1 point. If both teams forfeit, the score is 0.
+    """
 
     score: int
     end: End

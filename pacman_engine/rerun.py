@@ -93,9 +93,11 @@ def _attach_evidence(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay
 def with_evidence(
     record: MatchRecord, teams: Sequence[TeamArchive], image: Image, limits: TimeLimits
 ) -> Replay:
-    """Return the replay of a match with the evidence needed to re-run it.
+    """Return a match's replay with an added `evidence` key, which has the data needed to re-run the
+    match.
 
-    The match must have been played in the sandbox, by teams without options.
+    The match must have been played in the sandbox, with no extra options passed to either team's
+    `createTeam`. `teams` lists red first, then blue.
     """
     how = {
         "runtime": {"backend": METERED_BACKEND, **runtime_of(METERED_BACKEND, image.sha256)},

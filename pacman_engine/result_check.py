@@ -64,7 +64,12 @@ def check_match(spec: Doc, match_spec: Doc, match: Any) -> list[str]:
 
 
 def evidence_of(spec: Doc, match: Doc, replay: Doc, fuel: FuelDoc | None) -> Evidence:
-    """Return the expected evidence for a match, given the job's spec, replay and fuel record."""
+    """Return the `evidence` section that a match's replay should have: the data needed to re-run
+    the match.
+
+    `spec` is the job's specification, and `match` describes one match of that job. `fuel` has the
+    WebAssembly instruction counts of the match, if they were measured.
+    """
     teams = [spec["teams"][k] for k in (match["red"], 1 - match["red"])]
     return build_evidence(
         replay,

@@ -202,7 +202,10 @@ def _is_enemy_capsule(state: State, x: int, agent: int) -> bool:
 
 
 def _collide(state: State, agent: int) -> None:
-    """Resolve collisions between the moving agent and the enemies on its cell, in order."""
+    """Resolve collisions between the moving agent and the enemies on its cell.
+
+    The enemy with the lower index is handled first.
+    """
     agents = state.agents
     mover_is_pacman = agents[agent].is_pacman
     for enemy in _ENEMIES[agent % 2]:
@@ -263,7 +266,10 @@ def _drop_food(state: State, victim: int) -> None:
 
 
 def _free_food_cells(state: State, x: int) -> int:
-    """Return the bitboard of the cells that can take dropped food, in the half with column x."""
+    """Return the cells where a dying Pacman can drop food, as an integer with one bit per cell.
+
+    Only free cells in the same half of the layout as column `x` are included.
+    """
     layout = state.layout
     columns = [
         c for c in range(1, layout.width) if _on_red_half(state, c) == _on_red_half(state, x)

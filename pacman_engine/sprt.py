@@ -57,12 +57,21 @@ def verdict_of(counts: Sequence[int]) -> Verdict | None:
 
 
 def log_likelihood_ratio(counts: Sequence[int], null: float, alternative: float) -> float:
-    """Return the log-likelihood ratio of the mean scores `alternative` and `null`."""
+    """Return the log-likelihood ratio of two hypotheses about a team's true mean score.
+
+    `counts` has the number of match pairs that ended with each score in `SCORES`. A positive result
+    means that these counts fit a mean of `alternative` better than a mean of `null`.
+    """
     return _log_likelihood(counts, alternative) - _log_likelihood(counts, null)
 
 
 def _log_likelihood(counts: Sequence[int], mean: float) -> float:
-    """Return the maximum log-likelihood (up to a constant) of distributions with this mean."""
+    """Return the log-likelihood of `counts` if the true mean score is `mean`, up to an additive
+    constant.
+
+    `counts` has the number of match pairs that ended with each score in `SCORES`. Many probability
+    distributions over these scores have the given mean. The one that fits `counts` best is used.
+    """
     cells = [
         (count or _PSEUDO_COUNT, score - mean) for count, score in zip(counts, SCORES, strict=True)
     ]

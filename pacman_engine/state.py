@@ -114,7 +114,9 @@ class State:
         return state
 
     def copy(self) -> State:
-        """Return an independent copy, including `over` and the details of the last move."""
+        """Return an independent copy, including the game-over flag and the details of the last
+        move.
+        """
         new = self.fresh_copy()
         new.over = self.over
         new.food_eaten = self.food_eaten

@@ -59,7 +59,11 @@ def describe_outcome(match: Mapping[str, Any]) -> str:
 
 
 def describe_fault(fault: Mapping[str, Any]) -> str:
-    """Describe a fault in one line, with the agent's move, the source line and the error."""
+    """Describe an agent's error in one line.
+
+    The text includes the agent's move number, the source location and the error message, if they
+    are known.
+    """
     what = _FAULT_DESCRIPTIONS[FaultKind(fault["kind"])]
     if fault["own_move"]:
         what += f" on its {ordinal(fault['own_move'])} move"

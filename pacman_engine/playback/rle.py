@@ -15,6 +15,6 @@ def encode_runs(values: Iterable[V]) -> list[V | int]:
 
 
 def decode_runs(runs: Sequence[V | int]) -> Iterator[V]:
-    """Expand `[value, count, value, count, …]` into one value per frame."""
+    """Decode `[value, count, value, count, …]` by repeating each value `count` times."""
     pairs = zip(runs[::2], runs[1::2], strict=True)
     return chain.from_iterable(repeat(value, frames) for value, frames in pairs)  # type: ignore[arg-type]

@@ -60,7 +60,7 @@ class Canvas:
 
 
 def join(patches: list[Patch]) -> Patch:
-    """Merge patches into the smallest patch that covers them, filling gaps with `UNCHANGED`."""
+    """Merge patches into the smallest patch that covers them all. Gaps are left transparent."""
     left = min(patch.left for patch in patches)
     top = min(patch.top for patch in patches)
     right = max(patch.left + patch.width for patch in patches)

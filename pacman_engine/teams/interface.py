@@ -182,7 +182,10 @@ class Team(Protocol):
         """Call the agent's `registerInitialState` with the fully visible initial state."""
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Return the agent's action and the seconds taken. The action may be any short string."""
+        """Return the agent's action and the seconds taken.
+
+        The action is a short string. The caller must check that it is a legal move.
+        """
 
     def final(self, agent: int, state: State, seconds: float) -> float:
         """Call the agent's `final` method with the last state of the match."""

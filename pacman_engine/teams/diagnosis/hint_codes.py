@@ -127,7 +127,10 @@ _BY_SUFFIX = {f"{code}]": code for code in HintCode}
 
 
 def format_hint(hint: Hint) -> str:
-    """Return the string to store. A long text is shortened so that the code always fits."""
+    """Format a hint for storage as "text [code]".
+
+    If the result would exceed `MAX_HINT_LENGTH`, only the hint's text is shortened.
+    """
     suffix = f" [{hint.code}]"
     max_length = MAX_HINT_LENGTH - len(suffix)
     text = hint.text if len(hint.text) <= max_length else f"{hint.text[: max_length - 1]}…"

@@ -90,7 +90,10 @@ def unused_imports_note(spared: Iterable[MissingModule]) -> str:
 
 
 def missing_in_sandbox_note(modules: list[str]) -> str:
-    """Return a message explaining where a submission can play if the sandbox lacks `modules`."""
+    """Return a message for a student whose submission needs `modules`, which the sandbox lacks.
+
+    The message explains which runtime image or kind of tournament can run the submission.
+    """
     if modules == ["numpy"]:
         return (
             "This submission needs numpy, but this runtime image was built without it. The "

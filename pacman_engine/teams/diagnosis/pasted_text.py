@@ -113,7 +113,11 @@ def _in_line(line: str, message: str) -> str:
 
 
 def _at_run_time(fault: TeamFault, line: str) -> str:
-    """Recognise pasted text that happens to compile, such as `a &lt; b` or a line `python`."""
+    """Return advice if pasted text in `line` caused a run-time error, otherwise "".
+
+    Some text copied from a web page or notebook happens to compile. Examples are `a &lt; b` and a
+    line with only the word `python`.
+    """
     if fault.error == "ModuleNotFoundError" and _NOTEBOOK_MODULES.search(line):
         return _NOTEBOOK
     name = found[1] if (found := _NO_NAME.match(fault.message)) else ""

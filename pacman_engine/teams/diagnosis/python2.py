@@ -118,7 +118,11 @@ _RUNTIME_ERRORS = (
 
 
 def python2_lines(files: Mapping[str, bytes], main: str) -> list[tuple[str, int]]:
-    """Return the first Python 2 statement in each file that the agent runs, as (file, line)."""
+    """Return `(file, line)` for the first Python 2 statement in each of the team's files.
+
+    Only the file `main` and the files that it imports are reported. Imported copies of a Pacman
+    framework's files are skipped.
+    """
     found = {
         name: line
         for name, data in sorted(files.items())

@@ -37,7 +37,10 @@ class Table:
         self._pieces = pieces
 
     def __call__(self, names: dict[str, Any]) -> Any:
-        """Evaluate the chunks with the module globals `names` and return the combined value."""
+        """Build the literal's value by evaluating its separately compiled chunks and merging them.
+
+        `names` is the global namespace of the module that contains the literal.
+        """
         first, *others = self._pieces
         whole = eval(first, names)  # noqa: S307 - the team's own code, in its own module
         add = whole.extend if isinstance(whole, list) else whole.update

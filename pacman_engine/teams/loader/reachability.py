@@ -178,7 +178,7 @@ def _agents() -> frozenset[str]:
 
 @cache
 def _hooks() -> frozenset[str]:
-    """Return the names, in both naming styles, of the agent methods that the game may call."""
+    """Return the names of the agent methods that the game may call, in camelCase and snake_case."""
     stock = vars(import_module(FLAT_NAMES["baselineTeam"]))
     return frozenset(
         name

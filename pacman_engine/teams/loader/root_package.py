@@ -64,7 +64,11 @@ def _is_root_name(top: str, name: str) -> bool:
 
 
 def _importable_names(top: str) -> set[str]:
-    """Return the names importable from `top`: its entries and every word in its `__init__.py`."""
+    """Return the names that might be importable from the directory `top` as a package.
+
+    These are the names of its files (without `.py`) and subdirectories. Every word in its
+    `__init__.py` also counts, because that file may define further names.
+    """
     names = {name.removesuffix(".py") for name in os.listdir(top)}
     if _INIT[:-3] in names:
         with open(os.path.join(top, _INIT), encoding="utf-8", errors="replace") as file:

@@ -1,4 +1,4 @@
-"""A stub for modules that a team imports but never uses and that are not available."""
+"""A placeholder for an unavailable module, so that an unused import does not crash a team."""
 
 from __future__ import annotations
 

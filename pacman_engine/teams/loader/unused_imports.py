@@ -163,7 +163,10 @@ def _finder() -> UnusedImportFinder | None:
 
 
 def tolerated_imports() -> list[MissingModule]:
-    """Return the failed imports that have been tolerated so far."""
+    """Return the missing modules that have been replaced with stubs so far.
+
+    A missing module gets a stub if the team imports it but never uses it.
+    """
     finder = _finder()
     return finder.tolerated[:_MAX_REPORTED] if finder else []
 

@@ -205,7 +205,10 @@ class RpcTeam(ABC):
         return self._call(["start", agent, state_message(state)], seconds, state)[1]
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Return the agent's action and the seconds taken. The action may be any short string."""
+        """Return the agent's action and the seconds taken.
+
+        The action is a short string. The caller must check that it is a legal move.
+        """
         request = ["act", agent, observation_message(observation)]
         reply, taken = self._call(request, seconds, observation.state)
         action = action_in(reply)

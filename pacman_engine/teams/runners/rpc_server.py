@@ -125,7 +125,11 @@ def _flush_output() -> None:
 
 
 def action_text(action: object) -> str:
-    """Convert an agent's return value to short text. Only a string can yield a legal action."""
+    """Convert the value that an agent returned as its action to a short string.
+
+    A value that is not a string becomes its `repr` followed by its type name, so it cannot be
+    mistaken for a legal action.
+    """
     if isinstance(action, str):
         return str(action)[:MAX_ACTION_TEXT]
     return f"{action!r:.{MAX_ACTION_TEXT}} ({type(action).__name__})"

@@ -30,7 +30,10 @@ def quote_name(name: str, limit: int = 80) -> str:
 
 
 def quote_names(names: Sequence[str], limit: int = 80) -> list[str]:
-    """Quote several names like `quote_name`, but keep the parts that distinguish them."""
+    """Quote untrusted paths for a message, shortening those that are longer than `limit`.
+
+    If two paths would look the same after shortening, the part where they first differ is kept.
+    """
     short = [quote_name(name, limit) for name in names]
     result = []
     for name, text in zip(names, short, strict=True):
