@@ -248,7 +248,10 @@ def _project_may_exist(project: str) -> bool:
 
 
 def _is_url(project: object) -> bool:
-    """Return True if `project` is an HTTP(S) URL, which denotes an official BOINC project."""
+    """Return True if `project` is an HTTP(S) URL.
+
+    A URL denotes an external project that runs BOINC's own server software.
+    """
     return isinstance(project, str) and project.startswith(("http://", "https://"))
 
 

@@ -13,14 +13,21 @@ Segment = tuple[float, float]  # (duration in seconds, fraction of the CPU that 
 
 
 class Timeline:
-    """A host's availability over virtual time, read lazily from consecutive segments."""
+    """A simulated host's availability over virtual time.
+
+    `segments` is an endless sequence of consecutive periods, and is read lazily. Each period is a
+    `(duration in seconds, fraction of the CPU that is available)` pair.
+    """
 
     def __init__(self, segments: Iterable[Segment]) -> None:
         self._source = iter(segments)
         self._ends: list[tuple[float, float]] = []  # (end time, available fraction) per segment
 
     def _segments_from(self, moment: float) -> Iterator[tuple[float, float, float]]:
-        """Yield `(start, end, available fraction)` for each segment that ends after `moment`."""
+        """Yield the host's periods of constant availability, from the time `moment` onwards.
+
+        Each period is a `(start, end, fraction of the CPU that is available)` tuple.
+        """
         begin = 0.0
         for number in itertools.count():
             if number == len(self._ends):

@@ -1,4 +1,7 @@
-"""A pool of local worker processes that sends short tasks to each worker in advance."""
+"""A pool of local worker processes.
+
+When tasks are short, the pool sends a worker further tasks before its current task has finished.
+"""
 
 from __future__ import annotations
 

@@ -85,7 +85,11 @@ class InterfaceAdapter:
         return self._call_optional("try_avail_check_again", False) is True
 
     def advance(self, waiting: bool) -> bool:
-        """Let a simulating interface advance virtual time. Return True if anything happened."""
+        """Let an interface that simulates its workers advance virtual time.
+
+        `waiting` is True if the master has queued tasks. Return True if anything happened in the
+        simulation.
+        """
         return self._call_optional("advance", False, waiting) is True
 
     def kill(self, task: Task) -> bool:

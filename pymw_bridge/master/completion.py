@@ -104,7 +104,11 @@ class Completion:
             return was
 
     def drop(self, task: Task) -> None:
-        """Cancel the future of a task after `withdraw`, and notify the callers that wait for it."""
+        """Cancel a task's future, and notify the callers that are waiting for the task.
+
+        Call this only after `Completion.withdraw` has changed the task's state to CANCELLED or
+        LEFT.
+        """
         task.completion_order = next(self._numbers)
         task.times.finished = time.time()
         Future.cancel(task)

@@ -37,7 +37,11 @@ class ContentKeys:
         self._hashes: dict[tuple[str, int, int, int], str] = {}
 
     def key(self, call: Call) -> str:
-        """Return the key for this call's next submission. Raise OSError if a file is unreadable."""
+        """Return a new key under which to save the call's result.
+
+        The key is a hash of the call's code, arguments and data files, plus a counter that
+        increases each time the same hash occurs. Raise OSError if a file is unreadable.
+        """
         parts = [self._code(call), _input_hash(call)]
         parts += [f"{name}={self._file_hash(path)}" for path, name in call.files]
         content = hashlib.sha256("\n".join(parts).encode()).hexdigest()

@@ -91,7 +91,10 @@ class _FunctionCopier:
 def _closure_functions(
     function: types.FunctionType, module_globals: dict[str, Any]
 ) -> list[types.FunctionType]:
-    """Return the module's functions in a closure, such as the one that a decorator wraps."""
+    """Return the functions in `function`'s closure that use `module_globals` as their globals.
+
+    For example, the closure of a decorator's wrapper contains the decorated function.
+    """
     return _functions_in(_cell_values(function.__closure__ or ()), module_globals)
 
 

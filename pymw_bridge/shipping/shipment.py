@@ -79,7 +79,10 @@ class _DefinitionFinder(LockPickler):
         self._module = module
 
     def reducer_override(self, thing: Any) -> Any:
-        """Record the module's functions and classes, without changing how they are pickled."""
+        """Record `thing` if it is a function or class defined in the module named `self._module`.
+
+        This does not change how `thing` is pickled.
+        """
         if isinstance(thing, type | types.FunctionType) and thing.__module__ == self._module:
             # A nested class is sent as part of its outer class.
             owner = thing.__qualname__.partition(".")[0]
@@ -139,7 +142,10 @@ class Shipment:
         return {key: self._seeds[id(generator)] for key, generator in packed.generators.items()}
 
     def take_snapshot(self) -> None:
-        """Record the current values of the function's globals, for later use by `function`."""
+        """Record the current values of the submitted function's globals.
+
+        The callable that `Shipment.function` returns later uses these values.
+        """
         if isinstance(self._function, types.FunctionType) and self._snapshot is None:
             extra = {obj.__name__: obj for obj in self.payload.objects}
             for name in self.payload.imports:
@@ -286,7 +292,10 @@ class Shipper:
 
 
 def is_stdlib_module(module: str) -> bool:
-    """Return True for standard library modules, the only ones that a remote worker may have."""
+    """Return True if `module` is in the standard library.
+
+    A remote worker cannot be assumed to have any other module.
+    """
     return module != "__main__" and module.partition(".")[0] in sys.stdlib_module_names
 
 

@@ -44,7 +44,11 @@ _EXPLANATION = re.compile(f"{_CURRENT_WORDING}|{_EARLIER_WORDING}")
 
 
 def teachers_comment(cell: str, explanation: str) -> str:
-    """Return the teacher's own comment from a feedback cell, without this site's explanations."""
+    """Return the text that a teacher wrote in a gradebook's feedback cell.
+
+    When this site exports a grade, it adds an explanation of the grade to that cell. Both the
+    current `explanation` and those from earlier exports are removed from the returned text.
+    """
     if cell.startswith("'") and cell[1:].startswith(FORMULA_STARTS):
         cell = cell[1:]
     comment = _EXPLANATION.sub("", cell.replace(explanation, "")).strip()

@@ -142,7 +142,10 @@ class Sheet:
 
     @cached_property
     def identifying(self) -> dict[int, Meaning]:
-        """The meaning of each email address, login or student number column, by index."""
+        """The columns that identify a person.
+
+        Maps each column's index to the kind of data in it: email address, login or student number.
+        """
         kept = set(self.copied_columns)
         return {at: one for at, one in self.meanings.items() if one in _IDENTIFYING and at in kept}
 
@@ -240,7 +243,11 @@ class Sheet:
         return found[1] if found else ""
 
     def has_maximum(self, column: int) -> bool:
-        """Return True if the file states the column's maximum, or can set it for a new column."""
+        """Return True if the gradebook file specifies a maximum grade for the column.
+
+        If `column` is `NEW` (a column still to be added), return True if the file format allows a
+        maximum to be specified.
+        """
         return self.platform in (CANVAS, SAKAI) if column == NEW else self.most(column) is not None
 
     def most(self, column: int) -> Decimal | None:

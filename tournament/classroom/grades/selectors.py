@@ -90,7 +90,10 @@ def publication_blocker(grading: Grading) -> str:
 
 
 def unresolved_issues(grading: Grading) -> list[str]:
-    """Return a message for each open extension or dispute that could still change the grades."""
+    """Return a message for each unresolved issue that could still change the grades.
+
+    An issue is either a team's pending deadline extension or an open dispute about a match.
+    """
     extended = grading.tournament.extensions.filter(outcome="").select_related("team")
     disputes = open_disputes().filter(job__tournament=grading.tournament).select_related("team")
     return [

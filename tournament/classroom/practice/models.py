@@ -78,7 +78,11 @@ class Practice(models.Model):
         return Plan(len(self.opponents), len(self.boards), self.seed)
 
     def match_at(self, place: int) -> tuple[Agent, Setup]:
-        """Return the playing submission and the setup for the match at this zero-based index."""
+        """Return `(submission, setup)` for the practice match with the zero-based index `place`.
+
+        The submission is the version of the requesting team's code that plays the match. The setup
+        specifies the opponent, layout, side and seed.
+        """
         if self.old is None:
             return self.agent, self.plan[place]
         return (self.old, self.agent)[place % 2], self.plan[place // 2]

@@ -69,7 +69,11 @@ def available_to(team: Team) -> dict[str, list[Opponent]]:
 
 
 def by_key(keys: Iterable[str]) -> dict[str, Opponent]:
-    """Return a mapping from each of the keys to its opponent. Runs at most one query."""
+    """Look up practice opponents, and return a mapping from each key to its opponent.
+
+    A key is either a submission's primary key or the name of a built-in sample team. Runs at most
+    one query.
+    """
     wanted = list(keys)
     agents = Agent.objects.select_related("team").in_bulk(
         [int(key) for key in wanted if key.isdigit()]

@@ -69,7 +69,10 @@ def guess_meanings(table: Table) -> list[Meaning]:
 
 
 def duplicate_meaning(header: Sequence[str], meanings: Sequence[Meaning]) -> Meaning | None:
-    """Return a meaning that is assigned to several columns but allowed only once, or None."""
+    """Return a kind of data, such as the team, that is in several columns but allowed in only one.
+
+    `meanings` gives the kind of data in each roster column. Return None if there is no conflict.
+    """
     chosen = Counter(Meaning.TEAM if one in _TEAMS else one for one in meanings)
     for meaning in (Meaning.TEAM, Meaning.SECTION):
         if chosen[meaning] > 1:

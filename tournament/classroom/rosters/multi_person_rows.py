@@ -140,7 +140,12 @@ def members_by_line(
 
 
 def _column_titles(table: Table, groups: Sequence[Columns]) -> list[str]:
-    """Return the title above each person's columns if the titles could be team names, else []."""
+    """Return column titles that could be team names, for a roster with several people per row.
+
+    Each item of `groups` holds the indexes of the columns that describe one person. The result has
+    one title per item. Return [] unless there are several titles and all of them could be distinct
+    team names.
+    """
     titles = []
     for columns in groups:
         above = [table.titles[at] for at in sorted(columns.values()) if table.titles]

@@ -145,7 +145,11 @@ def _section_default(
 
 
 def _groups(line: Line, several: bool) -> dict[str, str]:
-    """Return the valid group names in a line's team cell, keyed by `team_key`."""
+    """Return the group names in a roster line's team cell, as `{team_key(name): name}`.
+
+    If `several` is True, the cell is a comma-separated list. A name that is not allowed as a team
+    name is skipped, and a warning is added to `line.notes`.
+    """
     found = {}
     for text in map(str.strip, line.team.split(",") if several else [line.team]):
         number = text.removesuffix(".0").removesuffix(",0")

@@ -198,7 +198,11 @@ def _comparable(name: str, value: Any) -> Any:
 
 
 def _create_tournaments(series: Series) -> None:
-    """Create the missing tournaments whose deadlines have passed, and the next upcoming one."""
+    """Create the series' scheduled tournaments, up to and including the next upcoming one.
+
+    Tournaments that already exist are skipped. A tournament is created even if its deadline has
+    passed, for example while the site was down.
+    """
     now, days = timezone.now(), series.days_from(series.next_at)
     existing = set(series.nights.filter(night__in=days).values_list("night", flat=True))
     series.next_at = None

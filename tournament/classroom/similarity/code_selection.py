@@ -60,7 +60,11 @@ def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
 
 
 def _by_size(texts: dict[str, str]) -> list[tuple[str, str]]:
-    """Return (path, text) pairs, smallest first, because large files are usually data tables."""
+    """Return `(path, text)` pairs, shortest text first.
+
+    Only a limited amount of code is compared, so the last files may be truncated. Large files go
+    last because they are usually data tables.
+    """
     return sorted(texts.items(), key=lambda item: len(item[1]))
 
 

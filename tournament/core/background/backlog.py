@@ -27,7 +27,11 @@ class Backlog:
 
     @property
     def is_email(self) -> bool:
-        """True for emails, whose failures are reported with the mail server's replies instead."""
+        """True if this backlog consists of emails.
+
+        Failed emails are left out of the general failure reports. They are reported separately,
+        with the mail server's replies.
+        """
         return any(kind.name == self.kind and issubclass(kind.model, Mail) for kind in work.kinds())
 
 

@@ -26,7 +26,10 @@ _FAILOVER_SEPARATOR = re.compile(r";(?=[a-z+]+://)")  # separates the URLs of fa
 
 class Channel(filesystem.Channel):
     def _put(self, queue: str, payload: Any, **kwargs: Any) -> None:
-        """Queue a message. Readers take files in name order, so the name starts with the time."""
+        """Queue a message by writing it to a new file.
+
+        The file name starts with a timestamp, because consumers read the files in order of name.
+        """
         name = f"{time.monotonic_ns():020d}_{uuid.uuid4()}.{queue}.msg"
         folder = Path(self.data_folder_out)
         unfinished = folder / f"{name}.new"

@@ -44,7 +44,11 @@ class Outcome:
 
 
 class Transfer:
-    """One attempt to send one message: call `send`, then `wait` if needed, then `close`."""
+    """One attempt to send one email.
+
+    Call `send` first. If `send` returns None, call `wait` to read the mail server's final reply.
+    Always finish with `close`.
+    """
 
     def __init__(self, *, reply_timeout: float, before_end_of_data: Callable[[], None]) -> None:
         self._before_end_of_data = before_end_of_data

@@ -1,4 +1,4 @@
-"""The site's only Celery task, which runs one row of background work."""
+"""The site's only Celery task, which runs one background task from the database queue."""
 
 from __future__ import annotations
 

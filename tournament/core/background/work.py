@@ -69,7 +69,10 @@ TRANSITIONS: dict[WorkState, frozenset[WorkState]] = {
 
 
 class LeaseLost(Exception):
-    """Another worker has taken over the row, so this worker must not write any results."""
+    """Raised when another worker has taken over the background task that this worker is running.
+
+    This worker must not write any results.
+    """
 
 
 class Work(models.Model):
@@ -105,7 +108,11 @@ class Work(models.Model):
 
     @property
     def is_due(self) -> bool:
-        """False while a queued row must not be claimed, even if a wake-up message names it."""
+        """True if a worker may claim this queued task now.
+
+        Always True by default. A subclass can return False to delay the task, for example until an
+        email's retry time. The delay applies even if a worker has been notified of the task.
+        """
         return True
 
 
