@@ -29,7 +29,11 @@ APP_PACKAGES = {
 
 
 class ModelAliasImporter:
-    """Import hook that provides an empty `tournament.APP` package with a `models` alias in it."""
+    """Import hook that lets scripts import an app's models from a short path.
+
+    For example, `tournament.accounts.models` resolves to `tournament.domain.accounts.models`. The
+    parent, `tournament.accounts`, is created as an empty package.
+    """
 
     def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
         if name.removesuffix(".models") not in APP_PACKAGES:

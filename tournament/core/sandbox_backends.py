@@ -96,7 +96,11 @@ def current_image_or_none(*, numpy: bool = True) -> Image | None:
 
 
 def image_for_team(archive: TeamArchive) -> Image | None:
-    """Return the runtime image for a team's new matches, assuming that no opponent uses numpy."""
+    """Return the runtime image for a team's new matches, or None if no image has been built.
+
+    There is one image with numpy and one without. The choice depends only on this team's code, so a
+    match against an opponent that uses numpy may need a different image.
+    """
     return current_image_or_none(numpy=may_use(archive, "numpy"))
 
 

@@ -110,7 +110,10 @@ def allowed(user: Person, resource: Resource, scope: Scope = None) -> bool:
 
 
 def audiences(user: Person, scope: Scope = None) -> frozenset[Audience]:
-    """Return the audiences that `user` belongs to in the given course or team."""
+    """Return the permission groups, such as student or team member, that `user` belongs to.
+
+    `scope` is the course or team that the user wants to access.
+    """
     if not user.is_authenticated:
         return frozenset({Audience.ANONYMOUS})
     if scope is None:

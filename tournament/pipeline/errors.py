@@ -31,7 +31,7 @@ TOO_FEW_TEAMS = "A tournament needs at least two teams with an active submission
 
 
 class ConcurrentChange(CannotStart):
-    """A concurrent request changed the tournament first. The start can simply be retried."""
+    """Another request changed the tournament while it was being started. It is safe to retry."""
 
     def __init__(self) -> None:
         super().__init__("The tournament has just been changed. Review it and try again.")

@@ -70,8 +70,9 @@ class Child:
         self._process.terminate()
 
     def reap(self) -> tuple[list[str], int]:
-        """Kill the remaining processes of the group, and return
-        `(last output lines, exit code)`.
+        """Kill all processes left in the child's process group, and wait for the child to exit.
+
+        Return the child's unread output lines and its exit code.
         """
         subprocesses.signal_group(self._process, signal.SIGKILL)
         code = self._process.wait()

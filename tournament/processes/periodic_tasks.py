@@ -37,7 +37,11 @@ _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...
 
 
 class PeriodicTasks:
-    """A task in the master process's main loop that runs due actions every `INTERVAL` seconds."""
+    """Runs scheduled actions, such as starting tournaments and sending reminders.
+
+    The master process calls `step` from its main loop. Every `INTERVAL` seconds, `step` runs the
+    actions that are due.
+    """
 
     def __init__(self) -> None:
         self._next = 0.0

@@ -45,7 +45,11 @@ def _sweep_until(stop: Event, numpy: NumpyBuilder) -> None:
 
 
 def _sweep(everything: bool) -> bool:
-    """Resend pending work once. Return False on failure, such as an unreachable database."""
+    """Resend abandoned and waiting background tasks to the task queue.
+
+    Only a limited number of waiting tasks are sent, unless `everything` is True. Return False on
+    failure, such as an unreachable database.
+    """
     try:
         sent = work.sweep(everything=everything)
         record_sweep()

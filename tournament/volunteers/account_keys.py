@@ -49,7 +49,10 @@ def device_id_from_key(key: str) -> int | None:
 
 
 def verify_key(key: str, *, number: int, nonce: str) -> bool:
-    """Check in constant time that `key` belongs to the device with this ID and nonce."""
+    """Return True if `key` is the BOINC account key of a `Device` row. Compares in constant time.
+
+    The expected key is derived from the row's primary key (`number`) and its random `nonce` field.
+    """
     return hmac.compare_digest(key.encode(), _key(number, nonce).encode())
 
 

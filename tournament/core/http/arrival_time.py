@@ -40,7 +40,10 @@ def arrival_time() -> datetime:
 
 
 def uncapped_arrival_time() -> datetime:
-    """Return the time when the current request arrived, even if it exceeds `MAX_REQUEST_AGE`."""
+    """Return the time when the current request arrived, however long ago that was.
+
+    In contrast, `arrival_time()` goes back at most `MAX_REQUEST_AGE`.
+    """
     return _arrived.get() or timezone.now()
 
 

@@ -37,7 +37,11 @@ _VIRAMA = 9
 
 
 def without_stray_selectors(text: str) -> str:
-    """Remove variation selectors that have no effect on how `text` looks."""
+    """Remove Unicode variation selectors that have no effect on how `text` looks.
+
+    A variation selector is an invisible character that chooses a form of the preceding character,
+    such as its emoji form.
+    """
     return _SELECTOR.sub(lambda found: found[0] if _selects(text, found.start()) else "", text)
 
 

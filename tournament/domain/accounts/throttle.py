@@ -102,7 +102,11 @@ def record_attempt(*tried: tuple[Limit, str]) -> None:
 
 
 def reset(*tried: tuple[Limit, str]) -> None:
-    """Delete the given counters after a success, along with all counters older than a day."""
+    """Reset rate-limit counters after a successful attempt, such as a sign-in.
+
+    Each argument identifies a counter by its limit and its subject, such as a username. All
+    counters older than a day are deleted too.
+    """
     keys = [limit.key(subject) for limit, subject in tried]
     Attempts.objects.filter(key__in=keys).delete()
     Attempts.objects.filter(since__lt=timezone.now() - timedelta(days=1)).delete()

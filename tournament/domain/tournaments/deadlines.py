@@ -27,12 +27,18 @@ def minute_of(moment: datetime) -> datetime:
 
 
 def end_of(deadline: datetime) -> datetime:
-    """Return the last instant that is on time for the deadline."""
+    """Return the last instant that is still on time for `deadline`.
+
+    A deadline includes its whole minute, so 23:59 ends at 23:59:59.999999.
+    """
     return minute_of(deadline) + MINUTE - timedelta.resolution
 
 
 def earliest_open() -> datetime:
-    """Return the earliest deadline that has not passed, for comparisons in queries."""
+    """Return the start of the current minute, for filtering deadlines in queries.
+
+    A deadline includes its whole minute, so any deadline at or after this time is still open.
+    """
     return minute_of(timezone.now())
 
 

@@ -28,7 +28,10 @@ if TYPE_CHECKING:
 
 
 class NotPlayingReason(StrEnum):
-    """The reason why a submission does not play, worded to follow a version number such as "v4"."""
+    """The reason why a submission does not play in a tournament.
+
+    The values are phrases for status messages, such as "is being checked" in "v4 is being checked".
+    """
 
     CHECKING = "is being checked"
     BROKEN = "could not be checked because of a server error"

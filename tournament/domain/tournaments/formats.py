@@ -37,7 +37,10 @@ class Schedule:
     finalists: int = 1  # per group
 
     def jobs(self, teams: int, baselines: int = 0) -> int:
-        """Return the total number of jobs. Keep this in sync with `worst-case.js`."""
+        """Return the number of jobs for `teams` student teams and `baselines` reference teams.
+
+        `worst-case.js` repeats this calculation in the browser, so keep the two in sync.
+        """
         if self.system == System.ROUND_ROBIN:
             return job_count(teams + baselines, self.rounds)
         if self.system == System.SWISS:

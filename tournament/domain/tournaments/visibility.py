@@ -21,7 +21,10 @@ Only these tournaments are included in the precomputed totals of the standings.
 
 
 def public_jobs(prefix: str = "") -> Q:
-    """Return a filter for jobs, in any tournament, whose results are public."""
+    """Return a filter for jobs, in any tournament, whose results are public.
+
+    To filter a related model, pass its lookup path to the job as `prefix`, such as "match__job__".
+    """
     until = f"{prefix}tournament__shown_until"
     return Q(**{until: None}) | Q(**{f"{prefix}finished_at__lte": F(until)})
 

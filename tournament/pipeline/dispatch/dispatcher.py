@@ -99,7 +99,11 @@ class LoopTask(Protocol):
 
 @dataclass
 class InFlightJob:
-    """A claimed job that is being played or, once `task` is done, validated."""
+    """A job that the master process has claimed and not yet finished.
+
+    First, the PyMW task in `task` plays the job's matches. Then the result is validated, and
+    `check` holds the future for that validation.
+    """
 
     claim: Claim
     spec: dict[str, Any]

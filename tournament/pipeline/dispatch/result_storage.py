@@ -211,7 +211,10 @@ def _write_match(
 
 
 def _fuel(record: dict[str, Any] | None) -> dict[str, Any] | None:
-    """Return the per-side fuel figures for the match row. Per-move fuel stays in the replay."""
+    """Extract the red and blue teams' fuel usage (instruction counts) from a match's fuel record.
+
+    Only these figures are stored in the database. The fuel used by each move stays in the replay.
+    """
     return None if record is None else {side: record[side] for side in ("red", "blue")}
 
 

@@ -28,7 +28,10 @@ class Starter:
         self._thread: Thread | None = None
 
     def poll(self) -> None:
-        """Start the thread if a tournament is ready to start or needs more jobs. Does not block."""
+        """Launch a background thread to start tournaments and create their jobs, if any need it.
+
+        Do nothing if the previous thread is still running. This method does not block.
+        """
         if self._thread is not None and self._thread.is_alive():
             return
         self._thread = None

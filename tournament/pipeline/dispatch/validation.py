@@ -80,7 +80,10 @@ class Validator:
         return self._threads.submit(self._run, check, arguments)
 
     def close(self) -> None:
-        """Kill the processes. Unfinished validations raise CancelledError or BrokenProcessPool."""
+        """Kill all validation subprocesses.
+
+        The futures of unfinished validations raise CancelledError or BrokenProcessPool.
+        """
         self._closed = True
         self._threads.shutdown(wait=False, cancel_futures=True)
         for process in self._processes:

@@ -154,7 +154,10 @@ def _validate_extension(tournament: Tournament, team: Team, until: datetime) -> 
 
 
 def _announce(extension: Extension, action: str, message: str, actor: Actor) -> str:
-    """Log the event and notify the team. Return the key of the notification."""
+    """Add `message` to the tournament's activity log and send it to the extension's team.
+
+    Return the key that identifies the team's notification.
+    """
     tournament = extension.tournament
     event = record(tournament=tournament, actor=actor, action=action, sentence=message)
     notification = Notification(

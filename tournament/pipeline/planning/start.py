@@ -71,7 +71,10 @@ def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True)
 
 
 class _OutdatedPlan(Exception):
-    """An on-time submission was stored after the tournament's entrants had been determined."""
+    """The plan for starting a tournament is out of date and must be built again.
+
+    This happens when an on-time submission is stored after the plan has chosen the entrants.
+    """
 
 
 def _start(

@@ -50,7 +50,10 @@ def pair(order: Sequence[int], points: Mapping[int, int], met: Met, rounds: int)
 
 
 def _unplayed_legs(teams: list[int], met: Met) -> list[list[Pairing]]:
-    """Return the legs (rounds) of a fixed round robin in which no two opponents have met yet."""
+    """Build a round-robin schedule for `teams`, and return its legs (rounds) that have no rematch.
+
+    `met` holds the pairs of teams that have already played each other.
+    """
     named = ([(teams[one], teams[other]) for one, other in leg] for leg in legs(len(teams)))
     return [leg for leg in named if not any(frozenset(pairing) in met for pairing in leg)]
 

@@ -13,7 +13,11 @@ SECONDS_PER_HOUR = 3600
 
 @dataclass(frozen=True)
 class WorstCase:
-    """A tournament's maximum CPU hours, if one reference second takes one real second."""
+    """A tournament's CPU time, in hours, if every agent uses all of its allowed time.
+
+    Sandboxed agents are limited in reference seconds, each a fixed number of instructions. The
+    estimate assumes that a reference second takes one second of CPU time.
+    """
 
     jobs: int
     hours: float

@@ -75,7 +75,12 @@ def tournament_rows(tournament: Tournament) -> list[Row]:
 def _person_row(
     person: Enrolment, part: Membership | Participant | None, version: int | None
 ) -> Row:
-    """Return one person's export row. `part` is their current or tournament team membership."""
+    """Return one person's export row.
+
+    `part` links the person to a team. It is a `Membership` for their current team, a `Participant`
+    for their team in a tournament, or None if they have no team. `version` is the number of the
+    team's submission.
+    """
     return {
         "user": "" if person.user.is_placeholder else person.user.username,
         "full_name": person.full_name,

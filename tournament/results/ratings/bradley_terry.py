@@ -78,7 +78,11 @@ def match_expectation(difference: float, drawing: float) -> tuple[float, float, 
 
 
 def inverse_variance_weights(strengths: Mapping[int, Strength]) -> dict[int, float]:
-    """Return inverse-variance weights by player, which give the most precise mean strength."""
+    """Return each player's weight for averaging the players' strengths. The weights sum to 1.
+
+    A weight is proportional to 1 / (standard error)². Uncertain strengths thus count less, which
+    makes the average as precise as possible.
+    """
     total = sum(error**-2 for _, error in strengths.values())
     return {player: error**-2 / total for player, (_, error) in strengths.items()}
 
@@ -185,16 +189,26 @@ class Fit:
         return [own - step * tied for own, tied in zip(alone, along, strict=True)], step
 
     def _opponent_sums(self, values: list[float]) -> list[float]:
-        """Return, for each player, a weighted sum of its opponents' `values`.
+        """Return, for each player, a weighted sum of its opponents' entries in `values`.
 
-        `values` has one number per player. An opponent's weight, from `_links`, is the variance of
-        the player's total score against that opponent.
+        `values` has one number per player. An opponent's weight, stored in `_links`, measures how
+        much the matches between the two reveal about their difference in strength. It equals the
+        variance of the player's total score in those matches, so it grows with the number of
+        matches.
         """
         value_of, rows = values.__getitem__, zip(self._links, self._opponents, strict=True)
         return [sum(map(mul, links, map(value_of, met))) for links, met in rows]
 
     def _noise(self, rng: Random) -> list[float]:
-        """Return a random gradient whose covariance is the information matrix."""
+        """Return a random change to each player's total score, to simulate luck in the results.
+
+        For each pair of opponents, one gains a random amount and the other loses the same amount.
+        That amount is as variable as the pair's score is under the fitted model. Each player also
+        gets independent noise, which represents the uncertainty about a strength before any match.
+
+        The covariance of the changes must equal the matrix that `_newton` stores in `_information`
+        and `_links`.
+        """
         slopes, draw = [rng.gauss(0, 1 / PRIOR) for _ in self._players], rng.random
         for one, (links, met) in enumerate(zip(self._links, self._opponents, strict=True)):
             for link, other in zip(links, met, strict=True):

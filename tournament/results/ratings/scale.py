@@ -71,7 +71,9 @@ def provisional_strength(strength: Strength) -> Strength:
 
 
 def points(mean: float) -> int:
-    """Convert a strength to the rating points that pages display."""
+    """Convert `mean`, a player's strength in the Bradley-Terry model, to rating points
+    for display.
+    """
     return round(ORIGIN + UNIT * mean)
 
 

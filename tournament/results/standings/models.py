@@ -109,7 +109,10 @@ class SiteTotals(models.Model):
 
     @classmethod
     def row(cls) -> SiteTotals:
-        """Return the row for reading, or an unsaved empty row if no tournament has finished yet."""
+        """Return the only `SiteTotals` row, without locking it.
+
+        If no tournament has finished yet, return an empty, unsaved instance.
+        """
         return cls.objects.filter(pk=cls.THE_SITE).first() or cls()
 
     @classmethod

@@ -106,7 +106,11 @@ class SiteDatabase(Database):
         return connection.in_atomic_block
 
     def atomically(self, work: Callable[[], T]) -> T:
-        """Run `work` in a transaction, as described in `Database`."""
+        """Run `work` in a transaction, and retry it after a deadlock or lock timeout.
+
+        A nested call joins the outer transaction and is not retried. If `work` raises in a nested
+        call, only that call's changes are rolled back.
+        """
         with translate_errors():
             return transactions.atomically(work)
 

@@ -206,7 +206,11 @@ class Tournament(models.Model):
         return self.shown_until if self.withholds and not self.shows_all else None
 
     def shows(self, moment: datetime | None) -> bool:
-        """Return True if an event at `moment` may be shown. None stands for a future event."""
+        """Return True if a result or other event that happened at `moment` may be shown.
+
+        If the tournament has a `cutoff` time, all later events are hidden. Pass None for an event
+        that has not happened yet.
+        """
         return self.cutoff is None or (moment is not None and moment <= self.cutoff)
 
     def in_full(self) -> Tournament:
@@ -260,7 +264,10 @@ class Entry(models.Model):
         self.byes.append([number, timezone.now().isoformat()])
 
     def byes_in(self, tournament: Tournament) -> list[int]:
-        """Return the rounds in which this entry had a bye, omitting any that `tournament` hides."""
+        """Return the numbers of the rounds in which this entry had a bye (no opponent).
+
+        If `tournament` hides its results after a cutoff time, byes after that time are omitted.
+        """
         return [number for number, at in self.byes if tournament.shows(datetime.fromisoformat(at))]
 
 
