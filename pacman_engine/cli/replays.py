@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from pacman_engine import conformance as recordings
+from pacman_engine import original_recordings as recordings
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, read_replay
 from pacman_engine.cli.progress import Progress

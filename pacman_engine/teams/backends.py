@@ -92,7 +92,7 @@ def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
 
         return InProcessTeam
     from pacman_engine.teams.runners.native import JailedTeam
-    from pymw_bridge.interpreter.native.layers import LAYERS, available_layers
+    from pymw_bridge.interpreter.native.isolation_layers import LAYERS, available_layers
 
     return partial(JailedTeam, layers=LAYERS if backend == "native" else available_layers())
 

@@ -1,8 +1,10 @@
 """Bundling of a function and its dependencies into one self-contained piece of source code.
 
-The bundle includes the globals that its functions and classes use, wherever possible. Functions and
-classes are included as source code, anything that the worker can import as an import statement, and
-other values as expressions for their current state.
+The bundle includes the globals that its functions and classes use, wherever possible:
+
+- Functions and classes are included as source code.
+- An object that the worker can import is included as an import statement.
+- Any other value is included as an expression that recreates its current state.
 
 On the worker, all of this code shares one module. A name must therefore refer to the same object in
 every module that contributes to the bundle.

@@ -120,7 +120,7 @@ class OwnModules:
                 self._dependencies[module][needed] = None
 
     def _follow(self, module: str, package: str, statement: ast.stmt) -> None:
-        """Include everything that a statement uses from other modules."""
+        """Add the code that `statement` uses from other modules to the code sent to workers."""
         self.include_attributes(ast.unparse(statement), vars(sys.modules[module]))
         for node in ast.walk(statement):
             if isinstance(node, ast.Import):

@@ -449,7 +449,7 @@ def test_play_does_not_import_the_modules_of_other_commands(request):
     others = (
         "agent_api.game_state",
         "check",
-        "conformance",
+        "original_recordings",
         "shared_rng_game",
         "numpy_image",
         "render",

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from pymw_bridge.interpreter.native.layers import missing_layers
+from pymw_bridge.interpreter.native.isolation_layers import missing_layers
 from tests.subprocesses import find_program
 
 OPTIONAL = ["boinc", "cc", "chromium-headless-shell", "mariadbd", "nginx", "redis-server", "wine"]

@@ -140,7 +140,7 @@ def missing_native_layers() -> list[str]:
 
     The NATIVE_TRUSTED setting does not affect the result.
     """
-    from pymw_bridge.interpreter.native.layers import missing_layers
+    from pymw_bridge.interpreter.native.isolation_layers import missing_layers
 
     return list(missing_layers().values())
 

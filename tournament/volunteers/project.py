@@ -82,10 +82,10 @@ def programs() -> dict[str, tuple[str, ...]]:
 
 
 def playable_apps() -> set[str]:
-    """Return the BOINC app names of the jobs that a published volunteer app or an online browser
-    tab can play.
+    """Return the names of the BOINC apps whose jobs volunteers can currently compute.
 
-    Takes one query.
+    This requires either a published program for BOINC clients, or an online volunteer who computes
+    in a web browser. Runs one database query.
     """
     tabs = Host.objects.filter(online_filter(), admitted("user"), platform=TAB, distrusted="")
     usable = AppVersion.objects.filter(~Q(platform=TAB) | Exists(tabs), deprecated=False).order_by()

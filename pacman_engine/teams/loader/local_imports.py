@@ -217,10 +217,10 @@ class LocalImporter:
         )
 
     def _extended_classes(self, text: str, known: ModuleType) -> set[str]:
-        """Return the names of classes in source `text` that add a method to a standard class.
+        """Return the names of the classes in the source `text` that have an extra method.
 
-        The standard class is the class of the same name in the module `known`. Only methods that
-        the team's code uses are counted.
+        A method is extra if the team's code uses it and the class of the same name in the module
+        `known` lacks it.
         """
         used = set(re.findall(r"\.(\w+)", "\n".join(self._imported_sources.values())))
         found = set()

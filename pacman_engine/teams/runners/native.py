@@ -24,7 +24,7 @@ from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.native.channel import Closed, Stalled, TooSlow
 from pymw_bridge.interpreter.native.client import JailClient
 from pymw_bridge.interpreter.native.frames import BadFrame
-from pymw_bridge.interpreter.native.layers import LAYERS, missing_layers
+from pymw_bridge.interpreter.native.isolation_layers import LAYERS, missing_layers
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from pymw_bridge.interpreter.native.process import NotIsolated, NotStarted, Program, TooFull
 

@@ -1,10 +1,10 @@
-"""Entry point of the runtime image for functions that are sent as source code.
+"""Main program of the WebAssembly sandbox that runs functions sent as source code.
 
 The BOINC app on a volunteer's computer runs each job in two sandbox instances:
 
 - The first instance reads the task from the job's working directory (BOINC's "slot") and starts the
-  second instance. The app provides the necessary calls, declared in `world.wit`, only to the first
-  instance.
+  second instance. Only the first instance may call the app's functions for these two steps, which
+  `world.wit` declares.
 - The second instance runs the submitted function, using the `guest` module.
 """
 

@@ -75,7 +75,9 @@ class ServerHost:
         self._not_started: deque[Assignment] = deque()  # assigned to this host but not started yet
 
     def step(self, now: float) -> bool:
-        """Report finished results and start waiting results. Return True if there was any work.
+        """Report the server's finished computations, and start queued ones.
+
+        Return True if anything was reported or started.
 
         This method never waits for a computation. Call it from only one thread.
         """

@@ -207,8 +207,9 @@ def _advance(workunit: Workunit, results: list[Result], now: float) -> tuple[Res
 
 
 def _is_contested(workunit: Workunit, results: Sequence[Result]) -> bool:
-    """Return True if the workunit's canonical result is disputed, so that the server must compute
-    the workunit.
+    """Return True if the workunit's canonical result is disputed.
+
+    The server settles such a dispute by computing the workunit itself.
     """
     undecided = any(_is_inconclusive(result) for result in results)
     return bool(workunit.canonical and workunit.needs_trusted and undecided)

@@ -12,7 +12,7 @@ from typing import Any
 from pymw_bridge.interpreter.native import bubblewrap
 from pymw_bridge.interpreter.native.channel import Channel, Closed, Stalled, TooSlow
 from pymw_bridge.interpreter.native.frames import BadFrame
-from pymw_bridge.interpreter.native.layers import LAYERS
+from pymw_bridge.interpreter.native.isolation_layers import LAYERS
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from pymw_bridge.interpreter.native.process import (
     BOOT_SECONDS,

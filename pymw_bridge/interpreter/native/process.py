@@ -16,7 +16,7 @@ from pathlib import Path, PurePath
 from time import monotonic
 
 from pymw_bridge.interpreter.native import bubblewrap, workdir
-from pymw_bridge.interpreter.native.layers import FIRST_USER, USERS
+from pymw_bridge.interpreter.native.isolation_layers import FIRST_USER, USERS
 from pymw_bridge.interpreter.native.limits import MEGABYTE, ProcessLimits
 from pymw_bridge.interpreter.native.lockdown import Lockdown
 

@@ -32,7 +32,7 @@ from tournament.pipeline.job_specs import layouts_of, spec_of
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pinned_versions import pins_for
 from tournament.pipeline.planning.start import record_participants
-from tournament.pipeline.submissions import in_flight
+from tournament.pipeline.submissions import uploads_during_start
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 from tournament.results.notices.services import Notification, notify_teams
 
@@ -104,7 +104,7 @@ def settle(extension: Extension) -> Outcome | None:
     Return None if that cannot be done yet.
     """
     stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
-    seen = in_flight.stored_count(*stored, team=extension.team_id)
+    seen = uploads_during_start.stored_count(*stored, team=extension.team_id)
     entrant = entrant_after_extension(extension)
     agent = next(iter(agents_of([entrant])), None)
     lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
@@ -117,21 +117,23 @@ def settle(extension: Extension) -> Outcome | None:
         same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")
         if not same.exists() or row.state not in STARTED_STATES:
             return None
-        if in_flight.stored_count(*stored, team=extension.team_id) != seen:
+        if uploads_during_start.stored_count(*stored, team=extension.team_id) != seen:
             return None
         refused = False
         try:
             if agent is None:
                 raise Refusal(f"{entrant.explanation}.")
             image = pins_for(row.backend, [agent]).image if lacks_numpy else ""
-            outcome = _enter(row, agent, image, on_time=extension.reason == in_flight.REASON)
+            outcome = _enter(
+                row, agent, image, on_time=extension.reason == uploads_during_start.REASON
+            )
         except Refusal as refusal:
             outcome = f"{entrant.team} could not enter: {refusal}"[:MAX_MESSAGE_LENGTH]
             refused = True
         same.update(outcome=outcome)
         key = _announce(extension, "enter", outcome, None)
         if refused:
-            in_flight.notify_instructors(row, key, outcome)
+            uploads_during_start.notify_instructors(row, key, outcome)
     if row.unpaired:
         add_jobs(row)
     return Outcome(outcome, refused)

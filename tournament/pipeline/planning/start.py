@@ -35,7 +35,7 @@ from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
 from tournament.pipeline.planning.pinned_versions import Pins, pins_for
 from tournament.pipeline.planning.start_plan import Plan, plan_of
-from tournament.pipeline.submissions.in_flight import stored_count
+from tournament.pipeline.submissions.uploads_during_start import stored_count
 
 log = logging.getLogger(__name__)
 

@@ -7,7 +7,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Choice
 from tournament.domain.agents.selectors import latest_ready_agent, lock_team
 from tournament.domain.agents.states import AgentState
-from tournament.pipeline.submissions.in_flight import submitting
+from tournament.pipeline.submissions.uploads_during_start import submitting
 from tournament.results.ratings import queue
 
 

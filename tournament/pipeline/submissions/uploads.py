@@ -21,7 +21,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.agents.selectors import lock_team
 from tournament.domain.agents.states import AgentState
-from tournament.pipeline.submissions.in_flight import submitting
+from tournament.pipeline.submissions.uploads_during_start import submitting
 
 from .checks import queue
 

@@ -1,0 +1,1 @@
+"""Django's required parent package for the command in `commands/`."""

@@ -18,7 +18,7 @@ Tabs run the site's JavaScript, so their app version has no files.
 
 class Versions(models.QuerySet["AppVersion"]):
     def workers(self) -> Versions:
-        """Return the non-deprecated versions for BOINC clients, excluding browser tabs."""
+        """Return the non-deprecated app versions, except those that run in a web browser."""
         return self.filter(deprecated=False).exclude(platform=TAB)
 
 

@@ -19,7 +19,7 @@ from pacman_engine.teams.runners import native
 from pacman_engine.teams.runners.native import JailedTeam
 from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge.interpreter.native import bubblewrap, landlock, seccomp
-from pymw_bridge.interpreter.native.layers import LAYERS
+from pymw_bridge.interpreter.native.isolation_layers import LAYERS
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from tests.pacman_engine.teams.conftest import (
     PREAMBLE,

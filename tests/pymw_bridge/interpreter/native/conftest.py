@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pymw_bridge.interpreter.native.layers import missing_layers
+from pymw_bridge.interpreter.native.isolation_layers import missing_layers
 
 from .probing import Prober
 

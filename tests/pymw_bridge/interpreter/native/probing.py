@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pymw_bridge.interpreter.native.client import JailClient
-from pymw_bridge.interpreter.native.layers import LAYERS
+from pymw_bridge.interpreter.native.isolation_layers import LAYERS
 from pymw_bridge.interpreter.native.process import Program
 
 LONG_TIMEOUT = 120.0

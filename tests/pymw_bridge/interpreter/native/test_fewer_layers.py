@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from pymw_bridge.interpreter.native import layers, workdir
+from pymw_bridge.interpreter.native import isolation_layers, workdir
 from pymw_bridge.interpreter.native.channel import TooSlow
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from pymw_bridge.interpreter.native.process import TooFull
@@ -41,7 +41,7 @@ def test_the_process_has_its_files_the_standard_library_and_its_own_user(cell):
     )
     user = os.stat(cell.process.folder / "new").st_uid
     assert answer.result == f"(True, 'hello', {user})", answer
-    assert user >= layers.FIRST_USER or os.geteuid() != 0
+    assert user >= isolation_layers.FIRST_USER or os.geteuid() != 0
     folder = cell.process.folder
     cell.close()
     assert not folder.exists()

@@ -19,7 +19,7 @@ from time import monotonic
 
 import pytest
 
-from pymw_bridge.interpreter.native import bubblewrap, landlock, layers, seccomp
+from pymw_bridge.interpreter.native import bubblewrap, isolation_layers, landlock, seccomp
 from pymw_bridge.interpreter.native.channel import Closed, Stalled, TooSlow
 from pymw_bridge.interpreter.native.client import JailClient
 from pymw_bridge.interpreter.native.frames import BadFrame
@@ -320,7 +320,7 @@ def test_a_flood_of_replies_is_refused(prober):
 
 
 def test_this_machine_has_all_layers():
-    assert layers.missing_layers() == {}
+    assert isolation_layers.missing_layers() == {}
 
 
 @pytest.mark.parametrize(
@@ -334,13 +334,13 @@ def test_this_machine_has_all_layers():
 )
 def test_a_missing_layer_is_named(monkeypatch, module, name, value, said):
     monkeypatch.setattr(module, name, lambda: value)
-    (missing,) = layers.missing_layers().values()
+    (missing,) = isolation_layers.missing_layers().values()
     assert re.search(said, missing)
 
 
 def test_the_bubblewrap_error_is_included_for_a_missing_layer(monkeypatch):
     monkeypatch.setattr(bubblewrap, "NAMESPACES", ("pid", "nonsense"))
-    (missing,) = layers.missing_layers().values()
+    (missing,) = isolation_layers.missing_layers().values()
     assert "--unshare-nonsense" in missing
 
 
@@ -368,9 +368,9 @@ def test_a_shared_namespace_is_detected_by_the_parent(monkeypatch):
 
 def test_a_missing_seccomp_filter_is_detected_by_the_parent():
     cell = JailClient(
-        PROGRAM, {}, layers=tuple(name for name in layers.LAYERS if name != "seccomp")
+        PROGRAM, {}, layers=tuple(name for name in isolation_layers.LAYERS if name != "seccomp")
     )
-    cell.process._layers = layers.LAYERS
+    cell.process._layers = isolation_layers.LAYERS
     with pytest.raises(NotIsolated, match="seccomp"):
         cell.ready()
     cell.close()

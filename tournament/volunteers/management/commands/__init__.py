@@ -1,0 +1,1 @@
+"""The `manage.py boinc_release` command, which publishes the volunteer app."""

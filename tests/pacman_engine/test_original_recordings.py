@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from pacman_engine import conformance as room
-from pacman_engine.conformance import ConformError, conform
+from pacman_engine import original_recordings as room
+from pacman_engine.original_recordings import ConformError, conform
 
 GOLDEN = Path(__file__).parents[1] / "data" / "golden"
 RECORDINGS = sorted(GOLDEN.glob("*.gz"))
