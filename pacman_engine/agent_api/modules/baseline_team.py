@@ -1,5 +1,5 @@
 """The `baselineTeam` module that agents import: the standard pair of reflex agents."""
-# ruff: noqa: F401 (what it gathers is what it offers)
+# ruff: noqa: F401 (students can import every name that this module imports)
 
 import random
 import sys

@@ -1,5 +1,5 @@
 """The `capture` module that agents import: the game state and the rules of the game."""
-# ruff: noqa: F401 (what it gathers is what it offers)
+# ruff: noqa: F401 (students can import every name that this module imports)
 
 import random
 import sys

@@ -1,5 +1,5 @@
 """The `captureAgents` module that agents import: the base classes for students' agents."""
-# ruff: noqa: F401 (what it gathers is what it offers)
+# ruff: noqa: F401 (students can import every name that this module imports)
 
 from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.capture_agent import (

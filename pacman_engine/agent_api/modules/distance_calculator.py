@@ -1,5 +1,5 @@
 """The `distanceCalculator` module that agents import: shortest-path distances in a layout."""
-# ruff: noqa: F401 (what it gathers is what it offers)
+# ruff: noqa: F401 (students can import every name that this module imports)
 
 import sys
 

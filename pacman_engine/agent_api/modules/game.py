@@ -1,7 +1,7 @@
 """The `game` module that agents import: directions, grids, agent states and everything
 in `util`.
 """
-# ruff: noqa: F401 (what it gathers is what it offers)
+# ruff: noqa: F401 (students can import every name that this module imports)
 
 import os
 import time

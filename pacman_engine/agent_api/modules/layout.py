@@ -1,5 +1,5 @@
 """The `layout` module that agents import: the `Layout` class and functions that load layouts."""
-# ruff: noqa: F401 (what it gathers is what it offers)
+# ruff: noqa: F401 (students can import every name that this module imports)
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """The `util` module that agents import: containers, `Counter`, and sampling and
 geometry helpers.
 """
-# ruff: noqa: F401 (what it gathers is what it offers)
+# ruff: noqa: F401 (students can import every name that this module imports)
 
 from __future__ import annotations
 

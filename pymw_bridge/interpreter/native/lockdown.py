@@ -31,10 +31,9 @@ class JailError(Exception):
 class Lockdown:
     """The settings with which a jailed process isolates itself.
 
-    `layers` are names from `isolation_layers.LAYERS`.
-    `parent` is the parent's PID as the process sees it,
-    which is 0 inside a PID namespace. `user` is the user ID to switch to when started by root, or
-    else None. `packages` is a folder that may be read in addition to the standard library.
+    `layers` are names from `isolation_layers.LAYERS`. `parent` is the parent's PID as the process
+    sees it, which is 0 inside a PID namespace. `user` is the user ID to switch to when started by
+    root, or else None. `packages` is a folder that may be read in addition to the standard library.
     """
 
     layers: tuple[str, ...]

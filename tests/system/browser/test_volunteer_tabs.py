@@ -12,6 +12,7 @@ from pymw_bridge.boinc.states import Outcome, ValidateState
 from tests.pymw_bridge.boinc.real_client import RealClient
 from tests.system.browser.conftest import TIMEOUT_MS, screenshot, sign_in
 from tests.system.volunteers.client_helpers import attach
+from tests.system.volunteers.conftest import run_site as run_site
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.long]
 RESULTS = """SELECT username, outcome, validate_state FROM volunteers_result
