@@ -92,6 +92,8 @@ class Machine:
     def _replace_system(self) -> None:
         posix: Any = sys.modules["posix"]
         replaced: dict[int, Any] = {}
+        # Keep the originals alive, or a new object could get the `id` of one and be replaced too.
+        originals = []
         SCHEDULER.clock, SCHEDULER.advance_clock = self._host.host_clock, self._host.host_sleep
         clocks = Clocks(SCHEDULER.time, SCHEDULER.sleep)
         for module, functions in (
@@ -101,7 +103,8 @@ class Machine:
         ):
             for name, function in functions.items():
                 if hasattr(module, name):
-                    replaced[id(getattr(module, name))] = function
+                    originals.append(getattr(module, name))
+                    replaced[id(originals[-1])] = function
                 setattr(module, name, function)
         os_module: Any = os
         os_module.system = self._system.system
