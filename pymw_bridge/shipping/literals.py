@@ -20,7 +20,7 @@ REBUILD_HELPER_SOURCE = '''
 _pymw_shared = {}
 
 def _pymw_made(make, args, state=None, items=(), pairs=()):
-    """What `object.__reduce_ex__` took apart, put together."""
+    """Rebuild an object from the parts that `object.__reduce_ex__` returned."""
     made = make(*args)
     if state is not None and hasattr(made, "__setstate__"):
         made.__setstate__(state)

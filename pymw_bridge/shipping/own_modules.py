@@ -21,7 +21,7 @@ __all__ = ["LOADER_SOURCE", "OwnModules", "resolve_import"]
 
 LOADER_SOURCE = '''
 def _pymw_load(name, text, is_package):
-    """Make a module of the program from its text, for the imports that follow."""
+    """Create one of the program's modules from its source, so that later imports find it."""
     import sys
     from types import ModuleType
     if name in sys.modules:

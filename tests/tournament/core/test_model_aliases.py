@@ -1,6 +1,5 @@
 """Operators' scripts import the models by the paths that earlier releases had."""
 
-import sys
 from importlib import import_module
 
 import pytest
@@ -24,7 +23,7 @@ def test_every_form_of_the_import_statement_works():
 
     assert tournament.agents.models.Team is apps.get_model("agents", "Team")
     assert User is apps.get_model("accounts", "User")
-    assert models.__name__ in sys.modules
+    assert models.Contest is apps.get_model("contests", "Contest")
 
 
 def test_other_modules_of_a_moved_app_are_not_found():
