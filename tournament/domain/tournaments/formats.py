@@ -21,6 +21,7 @@ class System(models.TextChoices):
     ROUND_ROBIN = "round_robin", "Round robin"
     SWISS = "swiss", "Swiss"
     GROUPS = "groups", "Groups and a final"
+    BASELINES = "baselines", "Against baselines only"
 
 
 @dataclass(frozen=True)

@@ -43,16 +43,20 @@ def upload(*, team: Team, user: User, filename: str, data: bytes, main: str = ""
     return add_version(team=team, user=user, filename=filename, archive=archive)
 
 
-def add_version(*, team: Team, user: User | None, filename: str, archive: TeamArchive) -> Agent:
+def add_version(
+    *, team: Team, user: User | None, filename: str, archive: TeamArchive, quota: bool = True
+) -> Agent:
     """Store an already parsed archive as the team's next submission and queue its check.
 
-    `user` is None for the submissions of baseline teams.
+    `user` is None for the submissions of baseline teams. Pass `quota=False` for a submission that
+    the staff provide, which `check_quota` must not reject.
     """
     content = archive.to_zip()
     sha256 = store.put(content)
     with transaction.atomic(), submitting(team) if user else nullcontext(arrival_time()) as arrival:
         lock_team(team.pk)
-        check_quota(team)
+        if quota:
+            check_quota(team)
         agent = Agent.objects.create(
             team=team,
             version=_next_version(team),

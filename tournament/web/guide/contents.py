@@ -31,7 +31,7 @@ PAGES = {
         "ratings",
         "faq",
     ),
-    Reader.INSTRUCTOR: ("course-setup", "tournaments", "grading"),
+    Reader.INSTRUCTOR: ("run", "downloads", "course-setup", "tournaments", "reports", "grading"),
     Reader.OPERATOR: (
         "installation",
         "settings",

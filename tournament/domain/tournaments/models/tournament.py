@@ -123,6 +123,10 @@ class Tournament(models.Model):
     # Every match's seed is derived from this secret. It is hidden until the end, so that nobody can
     # play a match in advance.
     secret = models.CharField(max_length=64, editable=False)
+    # Set by the `run` command, which plays a new tournament whenever its submissions change. The
+    # random choices of a pairing then depend only on the secret and on the two teams, and results
+    # are copied from earlier tournaments where possible. The secret is never published.
+    incremental = models.BooleanField(default=False, db_default=False, editable=False)
     created_by = models.ForeignKey(
         settings.AUTH_USER_MODEL,
         on_delete=models.PROTECT,

@@ -1,0 +1,73 @@
+"""The teams that were found in a download, and the submissions that were skipped."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+
+
+class DownloadError(Exception):
+    """Raised when an entire download cannot be read. `str()` is a message for the instructor."""
+
+
+@dataclass(frozen=True)
+class Person:
+    """A submitter, as far as the download identifies them. Unknown values are empty.
+
+    `platform_id` is the learning platform's own number for the user, participant or group.
+    """
+
+    name: str = ""
+    email: str = ""
+    login: str = ""
+    student_id: str = ""
+    platform_id: str = ""
+
+
+@dataclass(frozen=True)
+class FoundTeam:
+    """One team's submission in a download.
+
+    - `key` identifies the submitter in later downloads of the same assignment, such as
+      "canvas:4101".
+    - `name` is a valid team name that no other team in the same `Download` has.
+    - `path` is the submission's location in the download, for display.
+    - `sha256` is the digest of the canonical zip, as in `TeamArchive.sha256`.
+    - `files` maps the path of each file that was kept to the SHA-256 of the file as submitted.
+    - `remarks` are messages for the team about how its files were read, as in `TeamArchive`.
+    - `submitted_at` has no time zone, because downloads do not state one.
+    """
+
+    key: str
+    name: str
+    path: str
+    sha256: str
+    files: Mapping[str, str]
+    people: tuple[Person, ...] = ()
+    remarks: tuple[str, ...] = ()
+    submitted_at: datetime | None = None
+    late: bool = False
+    baseline: bool = False
+
+
+@dataclass(frozen=True)
+class Skipped:
+    """A submission that cannot play. `reason` is a message for the instructor."""
+
+    path: str
+    reason: str
+
+
+@dataclass(frozen=True)
+class Download:
+    """Everything that was read from one or more downloads.
+
+    `formats` has the names of the recognised formats, such as "Canvas". `warnings` are messages for
+    the instructor, for example about two people with the same name.
+    """
+
+    teams: tuple[FoundTeam, ...]
+    skipped: tuple[Skipped, ...] = ()
+    formats: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
