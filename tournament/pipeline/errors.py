@@ -28,6 +28,13 @@ class CannotStart(Refusal):
 
 
 TOO_FEW_TEAMS = "A tournament needs at least two teams with an active submission."
+NO_STUDENT_TEAM = "This format needs at least one student team with an active submission."
+NO_BASELINE = (
+    "In this format, teams play only against baselines, but no baseline takes part. Add a baseline"
+    " or choose another format."
+)
+AWAITING_TEAMS = (TOO_FEW_TEAMS, NO_STUDENT_TEAM)
+"""Errors that students' submissions can still resolve, without a change by the instructor."""
 
 
 class ConcurrentChange(CannotStart):
@@ -58,15 +65,19 @@ def size_error(schedule: Schedule, teams: int, baselines: int) -> str:
             if teams + baselines < 2
             else round_robin_size_error(teams + baselines, schedule.rounds)
         )
-    if teams < 2:
+    remedy = "fewer rounds, baselines or finalists"
+    if schedule.system == System.BASELINES:
+        if not (teams and baselines):
+            return NO_STUDENT_TEAM if baselines else NO_BASELINE
+        remedy = "fewer rounds or baselines"
+    elif teams < 2:
         return TOO_FEW_TEAMS
     maximum = schedule.max_teams(baselines)
     if teams <= maximum:
         return ""
-    remedy = "fewer teams" if teams > MAX_TEAMS else "fewer rounds, baselines or finalists"
     return (
         f"This tournament has {teams} teams, but these settings allow at most {maximum}."
-        f" Choose {remedy}."
+        f" Choose {'fewer teams' if teams > MAX_TEAMS else remedy}."
     )
 
 

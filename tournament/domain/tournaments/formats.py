@@ -29,7 +29,8 @@ class Schedule:
     """A tournament's format and its parameters.
 
     In the Swiss and group formats, baselines (the course's reference opponents) are not paired like
-    teams. Instead, every team meets each baseline once.
+    teams. Instead, every team meets each baseline once. In the baselines-only format, every team
+    meets each baseline once per round, and there are no other pairings.
     """
 
     system: str = System.ROUND_ROBIN
@@ -44,6 +45,8 @@ class Schedule:
         """
         if self.system == System.ROUND_ROBIN:
             return job_count(teams + baselines, self.rounds)
+        if self.system == System.BASELINES:
+            return teams * baselines * self.rounds
         if self.system == System.SWISS:
             return teams * baselines + teams // 2 * self.swiss_rounds(teams)
         groups = self.groups(teams)

@@ -1,4 +1,4 @@
-"""Choosing a tournament's next pairings for the round-robin, group and Swiss formats.
+"""Choosing a tournament's next pairings, in every format.
 
 The next pairings are those that the format requires but that have no job yet. The same calculation
 therefore covers the start, later rounds, late entries and an interrupted start.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import product
 from typing import NamedTuple
 
 from django.utils import timezone
@@ -51,12 +52,15 @@ def assign_groups(tournament: Tournament, teams: Sequence[Team]) -> dict[int, in
     Teams are sorted by leaderboard rank, with ties broken at random. They are then dealt to the
     groups back and forth (1, 2, 3, 3, 2, 1, ... for three groups). The dict is empty unless the
     tournament uses the group format.
+
+    An incremental tournament ignores the leaderboard, which its own earlier runs have changed.
     """
     if tournament.system != System.GROUPS:
         return {}
-    ranks = {line.team.pk: line.rank for line in leaderboard(course=tournament.course_id)}
+    lines = [] if tournament.incremental else leaderboard(course=tournament.course_id)
+    ranks = {line.team.pk: line.rank for line in lines}
     order = sorted(
-        (ranks.get(team.pk, len(ranks) + 1), _tiebreaker(tournament, number), team.pk)
+        (ranks.get(team.pk, len(ranks) + 1), _tiebreaker(tournament, team, number), team.pk)
         for number, team in enumerate(teams, 1)
         if not team.is_baseline
     )
@@ -65,7 +69,14 @@ def assign_groups(tournament: Tournament, teams: Sequence[Team]) -> dict[int, in
     return {team: snake[place % len(snake)] for place, (*_, team) in enumerate(order)}
 
 
-def _tiebreaker(tournament: Tournament, entry: int) -> int:
+def _tiebreaker(tournament: Tournament, team: Team, entry: int) -> int:
+    """Return the random number that breaks ties for `team`, whose entry number is `entry`.
+
+    In an incremental tournament, the number depends only on the secret and the team's name. The
+    next run therefore breaks ties in the same way.
+    """
+    if tournament.incremental:
+        return JobRandom(tournament.secret, "", "pairing").number(2**64, team.name)
     return JobRandom(tournament.secret, tournament.slug, "pairing").number(2**64, entry)
 
 
@@ -100,9 +111,9 @@ class Pairer:
             yield from self._round_robin(self.entries)
             return
         baselines = [entry for entry in self.entries if entry.team.is_baseline]
-        yield from (
-            PlannedPairing(1, team, baseline) for baseline in baselines for team in self.teams
-        )
+        meetings = rounds if self.tournament.system == System.BASELINES else 1
+        for number, baseline, team in product(range(1, meetings + 1), baselines, self.teams):
+            yield PlannedPairing(number, team, baseline)
         for group in sorted({entry.group for entry in self.teams} - {0}):
             yield from self._round_robin([one for one in self.teams if one.group == group])
         yield from self._round_robin([one for one in self.teams if one.in_final_since], rounds)
@@ -112,15 +123,16 @@ class Pairer:
             for first, second in round_robin(len(entries), number):
                 yield PlannedPairing(after + number, entries[first], entries[second])
 
+    def _tiebreaker(self, entry: Entry) -> int:
+        return _tiebreaker(self.tournament, entry.team, entry.number)
+
     def _choose_finalists(self) -> PairingStep:
         """Promote the best teams of each group to the final, breaking ties at random."""
         by_key = {entry.pk: entry for entry in self.teams}
         best: list[Entry] = []
         played = aggregates.counted_results(self.tournament)
         for places in tournament_formats.stages(self.tournament, self.teams, played).values():
-            places.sort(
-                key=lambda one: (one.rank, _tiebreaker(self.tournament, by_key[one.key].number))
-            )
+            places.sort(key=lambda one: (one.rank, self._tiebreaker(by_key[one.key])))
             best += [by_key[place.key] for place in places[: self.tournament.finalists]]
         for entry in best:
             entry.in_final_since = timezone.now()
@@ -193,6 +205,6 @@ class Pairer:
 
         def sort_key(key: int) -> tuple[int, float, int]:
             strength = round(strengths.get(key, UNKNOWN).mean, 2)
-            return table[key].points, strength, _tiebreaker(self.tournament, active[key].number)
+            return table[key].points, strength, self._tiebreaker(active[key])
 
         return {key: table[key].points for key in sorted(active, key=sort_key, reverse=True)}

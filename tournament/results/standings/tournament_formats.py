@@ -1,4 +1,4 @@
-"""Ranking for each tournament format: round robin, Swiss, and groups with a final."""
+"""Ranking for each tournament format: round robin, Swiss, groups and baselines only."""
 
 from __future__ import annotations
 
@@ -32,6 +32,8 @@ def rank_entries(
     baselines = aggregates.rank_entries(
         (entry for entry in entries if entry.team.is_baseline), table
     )
+    if tournament.system == System.BASELINES:
+        return aggregates.rank_entries(teams, table) + baselines
     if tournament.system == System.SWISS:
         return _swiss(tournament, teams, jobs) + baselines
     final = stages(tournament, teams, jobs)[FINAL]
