@@ -29,6 +29,7 @@ function countEntrants() {
 
 function countJobs(teams, baselines) {
   const [system] = checkedValues("system");
+  if (system === "baselines") return teams * baselines * value("rounds");
   if (system === "swiss") return teams * baselines + Math.floor(teams / 2) * Math.min(value("rounds"), teams - 1 + (teams % 2));
   if (system !== "groups") return roundRobins(teams + baselines);
   const groups = Math.ceil(teams / Math.max(1, value("group_size")));

@@ -50,8 +50,8 @@ def utc(text):
     return datetime.fromisoformat(f"{text}+00:00")
 
 
-def make_baselines(number):
-    teams = make_teams(number, "Baseline")
+def make_baselines(number, prefix="Baseline"):
+    teams = make_teams(number, prefix)
     Team.objects.filter(pk__in=[team.pk for team in teams]).update(is_baseline=True)
     return teams
 

@@ -28,7 +28,7 @@ class CannotStart(Refusal):
 
 
 TOO_FEW_TEAMS = "A tournament needs at least two teams with an active submission."
-NO_STUDENT_TEAM = "This format needs at least one student team with an active submission."
+NO_STUDENT_TEAM = "A tournament needs at least one student team with an active submission."
 NO_BASELINE = (
     "In this format, teams play only against baselines, but no baseline takes part. Add a baseline"
     " or choose another format."

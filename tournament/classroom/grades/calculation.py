@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from decimal import ROUND_HALF_UP, Decimal
+from functools import partial
 
 from django.template.defaultfilters import pluralize
 
@@ -11,11 +12,12 @@ from pacman_engine.job_documents import MATCHES_PER_JOB
 from pacman_engine.trial_text import ordinal
 from tournament.core.cache import cached
 from tournament.domain.courses.models import CourseRole
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState
 from tournament.results.exports.people import enrolled, participants
-from tournament.results.ratings import pair_counts
+from tournament.results.ratings import direct_comparison, pair_counts
 from tournament.results.ratings.bradley_terry import Fit, Strength
 from tournament.results.standings.points import WIN_POINTS, Tally
 from tournament.results.standings.selectors import StandingsLine, group_tallies, standings
@@ -24,7 +26,11 @@ from .models import Grade, Grading
 
 ABSENT = "Not a member of any team that played in this tournament."
 Component = tuple[str, Decimal, Decimal, str]  # label, maximum, fraction earned, explanation
-Strengths = dict[int, Strength]  # by the submission's primary key
+Comparison = Callable[[int, int], int]
+"""The confidence, in percent, that one submission is stronger than another, given their IDs.
+
+The percentage is rounded down, so the displayed value agrees with the threshold test.
+"""
 
 
 def rounded(value: Decimal) -> Decimal:
@@ -62,7 +68,7 @@ def calculate_grades(grading: Grading) -> list[Grade]:
     to_beat = [
         one.entry for one in lines if one.rank == 0 and one.entry.team_id in grading.baselines
     ]
-    ratings = _ratings(grading) if grading.for_baselines else []
+    comparisons = _comparisons(grading) if grading.for_baselines else []
     in_groups = group_tallies(tournament, [line.entry for line in lines])
     with_removals = {line.entry.group for line in lines if line.rank is None}
     common_fields = {"grading": grading, "most": rounded(grading.most)}
@@ -74,7 +80,7 @@ def calculate_grades(grading: Grading) -> list[Grade]:
             continue
         value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
         if line.rank:
-            parts = [*_components(grading, line, teams, to_beat, ratings)]
+            parts = [*_components(grading, line, teams, to_beat, comparisons)]
             in_group, has_walkovers = in_groups.get(entry.pk), entry.group in with_removals
             value, reason = _sum_components(
                 [*parts, _points_component(grading, line.tally, in_group, has_walkovers)]
@@ -109,14 +115,14 @@ def _components(
     line: StandingsLine,
     teams: int,
     baselines: Sequence[Entry],
-    ratings: Sequence[Strengths],
+    comparisons: Sequence[Comparison],
 ) -> Iterator[Component]:
     # `feedback.py` must recognise every sentence of an explanation.
     explanation = f"The team played with submission v{line.entry.agent.version}."
     yield "Participation", grading.for_playing, Decimal(1), explanation
-    ratings = ratings if line.entry.in_final_since else ratings[:1]
+    comparisons = comparisons if line.entry.in_final_since else comparisons[:1]
     percents = [
-        max((_confidence(one, line.entry, baseline) for one in ratings), default=0)
+        max((compare(line.entry.agent_id, baseline.agent_id) for compare in comparisons), default=0)
         for baseline in baselines
     ]
     beaten = sum(percent >= grading.confidence for percent in percents)
@@ -133,9 +139,8 @@ def _components(
     yield "Rank", grading.for_place, 1 - _share(rank - 1, teams - 1), explanation
 
 
-def _confidence(strengths: Strengths, entry: Entry, baseline: Entry) -> int:
-    own, other = strengths.get(entry.agent_id), strengths.get(baseline.agent_id)
-    # The percentage is rounded down, so the displayed value agrees with the threshold test.
+def _compare_ratings(strengths: dict[int, Strength], agent: int, baseline: int) -> int:
+    own, other = strengths.get(agent), strengths.get(baseline)
     return own.percent_stronger_than(other) if own and other else 0
 
 
@@ -161,23 +166,30 @@ def _share(part: int, whole: int) -> Decimal:
     return Decimal(part) / whole if whole else Decimal()
 
 
-def _ratings(grading: Grading) -> list[Strengths]:
-    """Return one or two sets of ratings for the submissions being graded.
+def _comparisons(grading: Grading) -> list[Comparison]:
+    """Return one or two ways to compare the submissions being graded with the baselines.
 
-    The first set is calculated from all matches. If the tournament had a final stage, a second set
-    leaves out that stage's matches. A finalist is graded on the better of its two ratings, so that
-    reaching the final never lowers a grade.
+    The first uses ratings from all matches. If the tournament had a final stage, a second leaves
+    out that stage's matches. A finalist is graded on the better of the two, so that reaching the
+    final never lowers a grade.
+
+    The baselines-only format uses no ratings, because a baseline's rating depends on its matches
+    against the team's classmates.
     """
     tournaments = [one.in_full() for one in source_tournaments(grading)]
     version = [cache_version(one) for one in tournaments]
     return cached(f"grade-ratings-{grading.pk}", version, lambda: _fit(tournaments))
 
 
-def _fit(tournaments: list[Tournament]) -> list[Strengths]:
+def _fit(tournaments: list[Tournament]) -> list[Comparison]:
     last, *earlier = map(pair_counts.pairs_of, tournaments)
+    if tournaments[0].system == System.BASELINES:
+        results = pair_counts.count_outcomes([last, *earlier])
+        return [partial(direct_comparison.percent_stronger, results)]
     before_final = _without_final(tournaments[0], last)
     stages = [last] if before_final == last else [last, before_final]
-    return [Fit(pair_counts.count_outcomes([pairs, *earlier])).strengths for pairs in stages]
+    fits = (Fit(pair_counts.count_outcomes([pairs, *earlier])) for pairs in stages)
+    return [partial(_compare_ratings, fit.strengths) for fit in fits]
 
 
 def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_counts.Pairs:

@@ -12,6 +12,7 @@ from django.db.models.lookups import GreaterThan
 from tournament.classroom.disputes.selectors import open_disputes
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import AuditEvent
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
@@ -83,8 +84,10 @@ def publication_blocker(grading: Grading) -> str:
             return f"A pairing in {tournament} could not be completed and needs a decision."
     if grading.tournament.withholds:
         return f"The results of {grading.tournament} are not public, and grades would reveal them."
-    playing = grading.tournament.entries.filter(team__in=grading.baselines, state=EntryState.ACTIVE)
-    if grading.for_baselines and not playing.exists():
+    playing = grading.tournament.entries.filter(team__is_baseline=True, state=EntryState.ACTIVE)
+    if grading.tournament.system == System.BASELINES and not playing.exists():
+        return "All baselines were removed from the tournament, so no result counts. Reinstate one."
+    if grading.for_baselines and not playing.filter(team__in=grading.baselines).exists():
         return "All the chosen baselines were removed from the tournament. Edit the grading scheme."
     return ""
 

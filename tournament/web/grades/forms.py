@@ -22,6 +22,7 @@ from tournament.classroom.grades.platforms import CANVAS, MOODLE, SAKAI
 from tournament.classroom.rosters.table_reader import MAX_BYTES, Unreadable
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.accounts.names import clean_title
+from tournament.domain.tournaments.formats import System
 from tournament.web.common.form_fields import FastCheckboxSelect
 from tournament.web.common.number_fields import DecimalField, IntegerField
 
@@ -90,6 +91,11 @@ class GradingForm(forms.Form):
             required=False,
             widget=FastCheckboxSelect,
         )
+        if grading.tournament.system == System.BASELINES:
+            self.fields["confidence"].help_text += (
+                " Only the team's own matches against that baseline count. For example, winning"
+                " 3\N{EN DASH}0 gives 93%, and winning 2\N{EN DASH}1 gives 68%."
+            )
         if grading.pk is None:
             self.initial["baselines"] = list(baselines)
             self.initial["for_baselines" if baselines else "for_points"] = 100

@@ -14,7 +14,6 @@ from django.utils import timezone
 from django.utils.functional import cached_property
 
 from pacman_engine.layout import Layout
-from pacman_engine.teams.limits import TimeLimits
 from tournament.core.sandbox_backends import BackendStatus, offered_backends
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import PLAYS, Agent, Team
@@ -22,32 +21,36 @@ from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.layouts.selectors import offered_layouts
-from tournament.domain.tournaments.formats import MAX_TEAMS, Schedule, System, max_teams
+from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import (
-    MAX_LENGTH,
     MAX_NAME,
-    MAX_ROUNDS,
-    MIN_LENGTH,
     Backend,
-    ComputedBy,
-    RulesName,
     Tournament,
 )
-from tournament.pipeline.errors import TOO_FEW_TEAMS, backend_unavailable_message, size_error
+from tournament.pipeline.errors import (
+    AWAITING_TEAMS,
+    NO_BASELINE,
+    backend_unavailable_message,
+    size_error,
+)
 from tournament.pipeline.planning.worst_case import WorstCase
-from tournament.web.common import number_fields
-from tournament.web.common.form_fields import CourseDateTimeField, FastCheckboxSelect, ReasonField
-from tournament.web.tournaments.visibility_form import VisibilityForm, initial_visibility
+from tournament.web.common.form_fields import CourseDateTimeField, ReasonField
+from tournament.web.tournaments.tournament_fields import (
+    ALL,
+    CHOSEN,
+    DEFAULTS,
+    WITH_BASELINES,
+    TournamentFields,
+)
+from tournament.web.tournaments.visibility_form import initial_visibility
 
 MAX_MAZES = 20
 MAX_SEED = 10**9
 # A deadline further in the past than this is rejected as a typo if the start is automatic.
 MAX_DEADLINE_AGE = timedelta(days=30)
-ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
 SCHEDULE = ("system", "rounds", "group_size", "finalists")
 REMOVABLE_FIELDS = ("submissions_close_at", "starts_itself", "computed_by")
-DEFAULTS = TimeLimits()
 LIMITS = ("startup", "move", "warning", "warnings", "total")
 BACKENDS = {
     Backend.WASM: "Sandbox: fully isolated, and gives the same result on every computer",
@@ -58,159 +61,8 @@ BACKENDS = {
 }
 
 
-def _seconds_field(name: str, label: str, help_text: str, maximum: int) -> number_fields.FloatField:
-    return number_fields.FloatField(
-        label=label,
-        help_text=help_text,
-        min_value=0.01,
-        max_value=maximum,
-        initial=f"{getattr(DEFAULTS, name):g}",
-    )
-
-
-class TournamentForm(VisibilityForm):
+class TournamentForm(TournamentFields):
     """All the tournament settings that an instructor chooses before the start."""
-
-    name = forms.CharField(max_length=MAX_NAME)
-    field = forms.ChoiceField(
-        label="Participants",
-        choices={
-            ALL: "All teams with an active submission, and all baselines",
-            WITH_BASELINES: "All teams with an active submission, and selected baselines",
-            CHOSEN: "Selected teams only",
-        },
-        initial=ALL,
-        widget=forms.RadioSelect,
-    )
-    teams = forms.ModelMultipleChoiceField(
-        label="Selected teams",
-        queryset=Team.objects.none(),
-        required=False,
-        widget=FastCheckboxSelect,
-    )
-    baselines = forms.TypedMultipleChoiceField(
-        label="Selected baselines", coerce=int, required=False, widget=FastCheckboxSelect
-    )
-    submissions_close_at = CourseDateTimeField(
-        "Submission deadline",
-        "Leave blank to accept submissions until you start the tournament.",
-    )
-    starts_itself = forms.BooleanField(label="Start automatically at the deadline", required=False)
-    system = forms.ChoiceField(
-        label="Format",
-        choices={
-            System.ROUND_ROBIN: "Round robin: every team plays every other team (up to"
-            f" {max_teams()} teams)",
-            System.SWISS: f"Swiss: each round pairs teams with similar points (up to {MAX_TEAMS}"
-            " teams)",
-            System.GROUPS: f"Groups: the best teams of each group play a final (up to {MAX_TEAMS}"
-            " teams)",
-            System.BASELINES: "Against baselines only: teams play every baseline but not each"
-            f" other (up to {MAX_TEAMS} teams)",
-        },
-        initial=System.ROUND_ROBIN,
-        required=False,
-        widget=forms.RadioSelect,
-    )
-    group_size = number_fields.IntegerField(
-        label="Teams per group",
-        min_value=3,
-        max_value=100,
-        initial=Schedule.group_size,
-        required=False,
-    )
-    finalists = number_fields.IntegerField(
-        label="Finalists per group",
-        min_value=1,
-        max_value=10,
-        initial=Schedule.finalists,
-        required=False,
-    )
-    rules = forms.ChoiceField(
-        choices=[
-            (RulesName.MODERN, "Modern: the current Berkeley contest rules"),
-            (RulesName.CLASSIC, "Classic: the rules of earlier Berkeley contests"),
-        ],
-        initial=RulesName.MODERN,
-        widget=forms.RadioSelect,
-    )
-    layouts = forms.MultipleChoiceField(
-        label="Layouts",
-        help_text="Each pairing uses two of these layouts, picked at random.",
-        required=False,
-        widget=FastCheckboxSelect,
-    )
-    mazes = forms.CharField(
-        label="Random mazes",
-        help_text="Each seed generates one extra layout. Separate seeds with commas: 7, 42",
-        required=False,
-        max_length=300,
-    )
-    length = number_fields.IntegerField(
-        label="Moves per match",
-        help_text="The total number of moves, counting all four agents.",
-        min_value=MIN_LENGTH,
-        max_value=MAX_LENGTH,
-        initial=1200,
-    )
-    rounds = number_fields.IntegerField(
-        help_text="How many times each pair of teams meets. In the Swiss format, this is the"
-        " number of opponents that each team plays.",
-        min_value=1,
-        max_value=MAX_ROUNDS,
-        initial=1,
-    )
-    backend = forms.ChoiceField(
-        label="Where agents run",
-        choices=[],
-        widget=forms.RadioSelect,
-        error_messages={"invalid_choice": "This option is not available on this server."},
-    )
-    computed_by = forms.ChoiceField(
-        label="Where matches may run",
-        help_text="Applies only to tournaments that use the sandbox. Other tournaments always"
-        " run on this server.",
-        choices=[],
-        initial=ComputedBy.DEADLINE,
-        widget=forms.RadioSelect,
-    )
-    startup = _seconds_field(
-        "startup",
-        "Start-up limit (seconds)",
-        "The time allowed for loading and initialising an agent.",
-        120,
-    )
-    move = _seconds_field(
-        "move",
-        "Move limit (seconds)",
-        "An agent that takes longer for one move forfeits the match.",
-        60,
-    )
-    warning = _seconds_field(
-        "warning",
-        "Warning threshold (seconds)",
-        "An agent that takes longer for one move gets a warning.",
-        60,
-    )
-    warnings = number_fields.IntegerField(
-        label="Warning limit",
-        min_value=1,
-        max_value=100,
-        initial=DEFAULTS.warnings,
-        help_text="An agent with this many warnings forfeits the match.",
-    )
-    total = _seconds_field(
-        "total",
-        "Total limit (seconds)",
-        "The time allowed for all of an agent's moves in a match.",
-        3600,
-    )
-    counts = forms.BooleanField(
-        label="Count towards the leaderboard",
-        help_text="Untick this for an unrated tournament.",
-        required=False,
-        initial=True,
-    )
 
     def __init__(
         self,
@@ -334,8 +186,25 @@ class TournamentForm(VisibilityForm):
                 " date, or turn off the automatic start.",
             )
         problem = size_error(self._schedule(), *self._teams())
-        if data.get("starts_itself", True) and problem not in ("", TOO_FEW_TEAMS):
+        if data.get("starts_itself", True) and problem not in ("", NO_BASELINE, *AWAITING_TEAMS):
             self.add_error("system", problem)
+
+    def _check_baselines(self, data: dict[str, Any]) -> None:
+        """Add a form error if a baselines-only tournament lacks baselines or student teams.
+
+        A draft for all teams and baselines that is started manually is accepted, because the
+        instructor can still add a baseline to the course.
+        """
+        teams, baselines = self._teams()
+        if data.get("field") == ALL:
+            offered = [key for key, _ in self.fields["baselines"].choices]  # type: ignore[attr-defined]
+            playing = Team.objects.filter(PLAYS, pk__in=offered)
+            if data.get("starts_itself", True) and not playing.exists():
+                self.add_error("system", NO_BASELINE)
+        elif not baselines:
+            self.add_error("system", NO_BASELINE)
+        elif data.get("field") == CHOSEN and not teams and "teams" not in self.errors:
+            self.add_error("teams", "Select at least one student team.")
 
     def _check_extensions(self, teams: Iterable[Team]) -> None:
         """Add a form error if the selected teams omit a team that has a deadline extension.
@@ -384,6 +253,8 @@ class TournamentForm(VisibilityForm):
         schedule = self._schedule()
         if schedule.system == System.GROUPS and schedule.finalists >= schedule.group_size:
             self.add_error("finalists", "A group must have more teams than finalists.")
+        if schedule.system == System.BASELINES:
+            self._check_baselines(data)
         self._check_start(data)
         return data
 

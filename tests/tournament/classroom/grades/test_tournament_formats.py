@@ -6,7 +6,7 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 
-from tests.tournament.factories import make_teams
+from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import (
     make_baselines,
@@ -16,8 +16,10 @@ from tests.tournament.simulated_term import (
 )
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.selectors import publication_blocker
 from tournament.domain.agents.models import Membership
 from tournament.pipeline import controls
+from tournament.pipeline.planning.extensions import extend
 from tournament.results.standings.models import EntryTotals, SiteTotals
 from tournament.results.standings.selectors import standings
 from tournament.results.totals import store_missing_totals
@@ -68,6 +70,47 @@ def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
     for job in tournament.jobs.filter(round__gt=tournament.rounds):
         controls.annul_job(job=job, actor=None, reason="")
     assert all(a >= b for a, b in zip(with_final, of_finalists(), strict=True))
+
+
+def test_grades_against_baselines_only_do_not_depend_on_classmates(with_students):
+    (team, classmate, late), baselines = with_students(3), make_baselines(2)
+    tournament = started_tournament([team, classmate, *baselines], system="baselines")
+    play_to_completion()
+    parts = {"for_playing": 1, "for_points": 10, "for_baselines": 100}
+    scheme = Grading(tournament=tournament, baselines=[one.pk for one in baselines], **parts)
+
+    def grade():
+        return [
+            (one.value, one.reason) for one in calculate_grades(scheme) if one.entry.team == team
+        ]
+
+    before = grade()
+    assert before[0][0] > 0
+    add_agent(classmate)
+    for other in (classmate, late):
+        extend(tournament=tournament, team=other, until=None, reason="ill", actor=None)
+        play_to_completion(upset=True)
+        assert grade() == before
+    entry = classmate.entries.get()
+    controls.remove_entry(entry=entry, state="disqualified", reason="", actor=None)
+    assert grade() == before
+
+
+@pytest.mark.parametrize(("upset", "value"), [(False, 1), (True, 0)])
+def test_a_baseline_is_beaten_by_the_teams_own_matches(with_students, upset, value):
+    (team,), (baseline,) = with_students(1), make_baselines(1)
+    tournament = started_tournament([team, baseline], system="baselines")
+    play_to_completion(upset=upset)
+    scheme = Grading(tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=68)
+    assert [one.value for one in calculate_grades(scheme)] == [value]
+
+
+def test_grades_cannot_be_published_after_the_last_baseline_is_removed(with_students):
+    (team,), (baseline,) = with_students(1), make_baselines(1)
+    scheme = Grading(tournament=finished([team, baseline], system="baselines"), for_points=1)
+    assert not publication_blocker(scheme)
+    controls.remove_entry(entry=baseline.entries.get(), state="withdrawn", reason="", actor=None)
+    assert publication_blocker(scheme)
 
 
 def test_a_bye_counts_as_an_opponent_with_the_teams_own_points(db):

@@ -118,6 +118,23 @@ def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):
     assert "<h2>Final</h2>" in anonymous.get(cup.get_absolute_url()).text
 
 
+@pytest.mark.parametrize("system", ["swiss", "groups"])
+def test_incremental_tournaments_with_one_secret_get_the_same_pairings(db, system):
+    teams = make_teams(9)
+
+    def pairings(name, *others, incremental=True):
+        options = {"system": system, "rounds": 2, "group_size": 3, "secret": "5" * 64}
+        cup = started_tournament([*teams, *others], name=name, incremental=incremental, **options)
+        play_to_completion(play_quickly)
+        jobs = cup.jobs.filter(second__team__is_baseline=False)
+        return set(jobs.values_list("round", "first__team", "second__team"))
+
+    first = pairings("First")
+    # The leaderboard has changed by now, and this baseline shifts every team's entry number.
+    assert pairings("Second", *make_baselines(1)) == first
+    assert pairings("Ordinary", incremental=False) != first
+
+
 @pytest.mark.parametrize("meanwhile", ["dies", "another pairs", "cancelled"])
 def test_a_start_holds_no_lock_between_batches_and_survives_interruption(
     db, monkeypatch, meanwhile
