@@ -1,0 +1,76 @@
+"""Recognition of an agent's main file and of the files that it uses. No code is parsed or run."""
+
+from __future__ import annotations
+
+import codecs
+import re
+from collections.abc import Sequence
+
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.file_selection import FileReferences
+from pacman_engine.teams.upload.import_graph import imported_files
+from pacman_engine.teams.upload.main_file import FRAMEWORK, choose_main_file
+from pacman_engine.teams.upload.unzip import Limits, Member
+from tournament.classroom.submission_downloads.tree import peek
+
+_MAIN_NAME = re.compile(r"my_?team\.pyw?(\.txt)?", re.IGNORECASE)
+
+
+def base_name(path: str) -> str:
+    return path.rpartition("/")[2]
+
+
+def is_main_name(path: str) -> bool:
+    return _MAIN_NAME.fullmatch(base_name(path)) is not None
+
+
+def is_agent(source: bytes) -> bool:
+    """Return True if Python source code, in any common encoding, defines a team."""
+    plain = source.removeprefix(codecs.BOM_UTF16_LE).removeprefix(codecs.BOM_UTF16_BE)
+    try:
+        choose_main_file({"agent.py": plain.replace(b"\0", b"")})
+    except ArchiveError:
+        return False
+    return True
+
+
+def sources(files: Sequence[Member]) -> dict[str, bytes]:
+    """Read the Python files, shallowest first, up to the size limit of a submission."""
+    found, left = {}, Limits().unpacked_bytes
+    for file in sorted(files, key=lambda file: file.path.count("/")):
+        if file.path.endswith(".py"):
+            found[file.path] = peek(file, left)
+            left -= len(found[file.path])
+    return found
+
+
+def own_agents(files: Sequence[Member]) -> list[str]:
+    """Return the likeliest main files, ignoring the contest's sample team."""
+    found = [file.path for file in files if is_main_name(file.path)] or [
+        path
+        for path, source in sources(files).items()
+        if base_name(path) not in FRAMEWORK and is_agent(source)
+    ]
+    depth = min((path.count("/") for path in found), default=0)
+    return [path for path in found if path.count("/") == depth]
+
+
+class SharedFiles:
+    """Modules and data files that lie next to several single-file teams."""
+
+    def __init__(self, files: Sequence[Member]) -> None:
+        self._files = files
+        self._sources = sources(files)
+
+    def used_by(self, main: Member) -> list[Member]:
+        if not self._files:
+            return []
+        code = {**self._sources, main.path: peek(main)}
+        modules = set(imported_files(code, main.path))
+        references = FileReferences(code[path] for path in modules)
+        return [
+            file
+            for file in self._files
+            if file.path in modules
+            or (file.path not in code and references.mentions_file(file.path))
+        ]

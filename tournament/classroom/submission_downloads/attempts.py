@@ -1,0 +1,151 @@
+"""Merging of a submission's attempts, archives and loose files into one set of files."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+
+from pacman_engine.teams.upload.archive import read_upload
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name
+from pacman_engine.teams.upload.file_selection import cleaned
+from pacman_engine.teams.upload.untar import is_tar, tar_members
+from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, members
+from pacman_engine.teams.upload.zip_encoding import decode_names
+from tournament.classroom.submission_downloads.agent_files import own_agents
+from tournament.classroom.submission_downloads.tree import (
+    ARCHIVE_SUFFIX,
+    UNSUPPORTED_ARCHIVE_SUFFIX,
+)
+
+MAX_NESTING = 2  # Levels of archives in one submission.
+MAX_ARCHIVES = 20  # per submission
+
+
+@dataclass
+class Merged:
+    """A submission's files. `main` is set if the newest attempt determines the main file."""
+
+    files: list[Member]
+    main: str = ""
+    remarks: list[str] = field(default_factory=list)
+
+
+def merge(attempts: Sequence[Sequence[Member]], limits: Limits) -> Merged:
+    """Merge attempts, which are sorted newest first. The newest copy of each file is kept.
+
+    Raises `ArchiveError` if an archive is unreadable and no newer attempt has an agent.
+    """
+    unpacker = _Unpacker(limits)
+    layers: list[list[Member]] = []
+    remarks = []
+    for attempt in attempts:
+        try:
+            layers += unpacker.layers(cleaned(attempt))
+        except ArchiveError as error:
+            if not any(map(own_agents, layers)):
+                raise
+            remarks.append(f"An earlier attempt was ignored. {error.sentence}")
+    layers = [layer for layer in layers if layer]
+    merged = _overlay(layers) if len(layers) > 1 else Merged(layers[0] if layers else [])
+    return replace(merged, remarks=remarks)
+
+
+def read_whole(file: Member, limits: Limits) -> bytes:
+    """Return a file's contents, or raise `ArchiveError` if it exceeds the limit for an upload."""
+    if file.fault or file.size > limits.upload_bytes:
+        raise file.fault or too_large_error(file, limits)
+    return file.read()
+
+
+def too_large_error(file: Member, limits: Limits) -> ArchiveError:
+    return ArchiveError(
+        "size",
+        f"{quote_name(file.path)} ({megabytes(file.size)}) does not fit in the limit of "
+        f"{megabytes(limits.upload_bytes)} per submission.",
+    )
+
+
+def unpack(data: bytes, limits: Limits) -> list[Member]:
+    """Return the files of a student's zip or tar file."""
+    return cleaned(
+        tar_members(data, limits) if is_tar(data) else members(data, limits, decode_names)
+    )
+
+
+class _Unpacker:
+    """Unpacking of the archives in one submission, within limits on their number and size."""
+
+    def __init__(self, limits: Limits) -> None:
+        self._limits = limits
+        self._archives = self._bytes = 0
+
+    def layers(self, files: list[Member], depth: int = 0) -> list[list[Member]]:
+        """Return the loose files, followed by the files of each archive if the agent is in one."""
+        archives = [file for file in files if _is_archive(file)]
+        if not archives or own_agents(files):
+            return [files]
+        layers = [[file for file in files if not _is_archive(file)]]
+        errors, with_agent = [], []
+        for archive in archives:
+            try:
+                inner = self.layers(self._unpack(archive, depth), depth + 1)
+            except ArchiveError as error:
+                errors.append(error)
+                continue
+            layers += inner
+            with_agent += [archive.path] if any(map(own_agents, inner)) else []
+        if errors and not with_agent:
+            raise errors[0]
+        if len(with_agent) > 1:
+            listed = ", ".join(map(quote_name, with_agent))
+            raise ArchiveError("several_archives", f"Several archives contain an agent: {listed}.")
+        if errors:  # Keep the archives, so that the upload reader lists them as skipped.
+            layers[0] = files
+        return layers
+
+    def _unpack(self, archive: Member, depth: int) -> list[Member]:
+        self._archives += 1
+        if depth >= MAX_NESTING or self._archives > MAX_ARCHIVES:
+            raise ArchiveError(
+                "nested",
+                f"A submission may contain {MAX_ARCHIVES} archives, nested {MAX_NESTING} deep. "
+                f"{quote_name(archive.path)} exceeds this limit.",
+            )
+        if self._bytes + archive.size > 2 * self._limits.upload_bytes:
+            raise too_large_error(archive, self._limits)
+        data = read_whole(archive, self._limits)
+        if not data.startswith(b"PK") and not is_tar(data):
+            read_upload(data, archive.path, self._limits)  # Raises an error that names the format.
+        files = unpack(data, self._limits)
+        self._bytes += sum(file.size for file in files) if is_tar(data) else len(data)
+        return files
+
+
+def _is_archive(file: Member) -> bool:
+    return bool(ARCHIVE_SUFFIX.search(file.path) or UNSUPPORTED_ARCHIVE_SUFFIX.search(file.path))
+
+
+def _overlay(layers: list[list[Member]]) -> Merged:
+    """Combine layers so that their main files are in the same folder. Earlier layers win."""
+    agents = [own_agents(layer) for layer in layers]
+    homes = [_home(layer, its) for layer, its in zip(layers, agents, strict=True)]
+    target = max(
+        (home for home, its in zip(homes, agents, strict=True) if its), key=len, default=""
+    )
+    merged: dict[str, Member] = {}
+    for layer, home in zip(layers, homes, strict=True):
+        for file in layer:
+            path = (
+                target + file.path.removeprefix(home) if file.path.startswith(home) else file.path
+            )
+            merged.setdefault(path.lower(), replace(file, path=path))
+    newest = next(((its, home) for its, home in zip(agents, homes, strict=True) if its), None)
+    names = {its[0].rpartition("/")[2] for its in agents if its}
+    if newest and len(newest[0]) == 1 and len(names) > 1:
+        return Merged(list(merged.values()), target + newest[0][0].removeprefix(newest[1]))
+    return Merged(list(merged.values()))
+
+
+def _home(layer: list[Member], agents: list[str]) -> str:
+    """Return the folder of a layer's main file, with a trailing slash unless it is the top."""
+    return agents[0][: agents[0].rfind("/") + 1] if agents else ""

@@ -1,0 +1,200 @@
+"""Search of a download's tree for submissions, through wrapper folders and nested downloads."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+
+from pacman_engine.teams.upload.junk import is_attachment
+from tournament.classroom.submission_downloads.agent_files import SharedFiles, is_main_name
+from tournament.classroom.submission_downloads.archives import open_archive
+from tournament.classroom.submission_downloads.formats import PLATFORMS, teams
+from tournament.classroom.submission_downloads.limits import Usage
+from tournament.classroom.submission_downloads.shapes import (
+    Shape,
+    Shapes,
+    has_framework,
+    has_main_file,
+    is_class_name,
+    is_generic_name,
+    without_versions,
+)
+from tournament.classroom.submission_downloads.submission import Submission
+from tournament.classroom.submission_downloads.tree import UNSUPPORTED_ARCHIVE_SUFFIX, Entry
+
+_NOT_A_SUBMISSION = re.compile(
+    r"\..*|(readme|licen[cs]e|makefile)\b.*|__init__\.py"
+    r"|.*(?<!\.py)\.(txt|md|html?|csv|tsv|xlsx?|ods|json|toml|ya?ml|cfg|ini|log|sh|lay)",
+    re.IGNORECASE,
+)
+_SEVERAL_TEAMS = "If it contains several teams, move them into a download of their own."
+
+
+@dataclass
+class Discovery:
+    """A search for submissions, with the formats and warnings that it has found so far.
+
+    A submission's files can be read only until the next submission is requested, because a nested
+    archive is closed after its last submission.
+    """
+
+    usage: Usage
+    max_file: int
+    formats: dict[str, None] = field(default_factory=dict)
+    warnings: list[str] = field(default_factory=list)
+
+    def search(self, entry: Entry, depth: int = 0) -> Iterator[Submission]:
+        """Yield the submissions in a folder, archive or Python file inside `depth` archives."""
+        if entry.is_folder:
+            yield from self._folder(entry, self._shapes(depth), depth)
+        elif entry.is_source:
+            yield self._team(_naming_entry(entry), entry)
+        else:
+            usage = Usage(self.usage.limits)
+            with open_archive(entry, usage, self.max_file) as root:
+                self.usage.add(root.path, usage.entries, usage.size)
+                yield from self._folder(root, self._shapes(depth + 1), depth + 1, entry)
+
+    def _shapes(self, depth: int) -> Shapes:
+        return Shapes(self.usage.limits, self.max_file, depth)
+
+    def _folder(
+        self, folder: Entry, shapes: Shapes, depth: int, archive: Entry | None = None
+    ) -> Iterator[Submission]:
+        """Yield a folder's submissions. `archive` is the file whose contents the folder is."""
+        rest = folder.children
+        for platform in PLATFORMS:
+            if selected := platform.select(folder):
+                self.formats[platform.NAME] = None
+                yield from platform.submissions(selected, self.warnings.append)
+                claimed = set(selected)
+                rest = [child for child in rest if child not in claimed]
+                yield from self._children(rest, shapes, depth)
+                return
+        agents = shapes.agents_in(folder)
+        if _is_one_team(folder, agents, shapes):
+            is_small = archive is not None and archive.size <= self.max_file
+            team = self._team(_naming_entry(folder), archive if archive and is_small else folder)
+            yield _with_doubt(team) if len(without_versions(agents)) > 1 else team
+        else:
+            yield from self._children(rest, shapes, depth, _wrapper(folder, agents, shapes))
+
+    def _children(
+        self, entries: list[Entry], shapes: Shapes, depth: int, wrapper: Entry | None = None
+    ) -> Iterator[Submission]:
+        """Yield the submissions among the entries of a folder that holds a whole class."""
+        has_plain_team = any(
+            shapes.of(entry) is Shape.TEAM and not is_class_name(entry) for entry in entries
+        )
+        plain = []
+        for entry in entries:
+            if entry is not wrapper and not _holds_teams(entry, shapes, has_plain_team):
+                plain.append(entry)
+            elif entry.is_folder:
+                yield from self._folder(entry, shapes, depth)
+            else:
+                yield from self.search(entry, depth)
+        yield from teams.newest(self._teams(plain, shapes))
+
+    def _teams(self, entries: list[Entry], shapes: Shapes) -> Iterator[Submission]:
+        others = [entry for entry in entries if shapes.of(entry) is Shape.NO_AGENT]
+        agents = [entry for entry in entries if shapes.of(entry) is not Shape.NO_AGENT]
+        has_scripts = any(entry.is_source for entry in agents)
+        shared = SharedFiles(
+            [file for entry in others if has_scripts for file in entry.members(entry.name)]
+        )
+        used: set[str] = set()
+        for entry in agents:
+            team = self._team(entry, entry)
+            if entry.is_source:
+                helpers = shared.used_by(team.attempts[0][0])
+                used.update(file.path.partition("/")[0] for file in helpers)
+                team = replace(team, attempts=[[*team.attempts[0], *helpers]])
+            yield _with_doubt(team) if shapes.of(entry) is Shape.SEVERAL else team
+        has_file_teams = any(not entry.is_folder for entry in agents)
+        for entry in others:
+            if entry.name not in used and _is_failed_submission(entry, has_file_teams):
+                yield teams.submission(entry, entry.members())
+
+    def _team(self, named_after: Entry, entry: Entry) -> Submission:
+        self.formats[teams.format_name(entry)] = None
+        return replace(teams.submission(named_after, entry.members()), path=entry.path)
+
+
+def _is_one_team(folder: Entry, agents: list[Entry], shapes: Shapes) -> bool:
+    """Return True if a folder that could hold a class is a single team instead."""
+    if any(shapes.of(agent) is Shape.DOWNLOAD for agent in agents) and not has_framework(folder):
+        return False
+    if has_framework(folder) or (
+        agents and teams.follows_convention(folder) and shapes.of(folder) is Shape.TEAM
+    ):
+        return True
+    if has_main_file(folder):
+        others = [one for one in without_versions(agents) if not is_main_name(one.name)]
+        if is_class_name(folder):
+            return not others
+        return sum(not one.is_source for one in others) < 2
+    if is_class_name(folder) or len(agents) != 1 or shapes.of(agents[0]) is not Shape.TEAM:
+        return False
+    inner = agents[0]
+    is_inner_named = inner.is_folder and _has_named_team(inner, shapes)
+    return is_generic_name(inner) and not is_inner_named
+
+
+def _has_named_team(folder: Entry, shapes: Shapes) -> bool:
+    """Return True if a folder or archive further down has a name that may be a team's."""
+    if has_main_file(folder) or has_framework(folder):
+        return False
+    return any(
+        not agent.is_source and (not is_generic_name(agent) or _has_named_team(agent, shapes))
+        for agent in shapes.agents_in(folder)
+    )
+
+
+def _wrapper(folder: Entry, agents: list[Entry], shapes: Shapes) -> Entry | None:
+    """Return the only child with agents, if it is a folder around the team and not the team."""
+    if len(agents) != 1 or not agents[0].is_folder:
+        return None
+    (inner,) = agents
+    if inner.is_repository or teams.follows_convention(inner):
+        return None
+    is_among_teams = any(child.is_folder and child is not inner for child in folder.children)
+    # An archive's name, such as submissions.zip, says nothing about the folder directly inside it.
+    is_in_class = is_class_name(folder) and folder.stem == folder.name
+    if (is_among_teams or is_in_class) and not is_generic_name(inner):
+        return None
+    return inner if _has_named_team(inner, shapes) else None
+
+
+def _holds_teams(entry: Entry, shapes: Shapes, has_plain_team: bool) -> bool:
+    """Return True if an entry next to teams is a download or a section, and not a team itself."""
+    shape = shapes.of(entry)
+    if shape is Shape.TEAM:
+        is_team = has_main_file(entry) or has_framework(entry)
+        return entry.is_folder and is_class_name(entry) and not is_team
+    return shape is Shape.DOWNLOAD or (shape is Shape.SEVERAL and not has_plain_team)
+
+
+def _naming_entry(entry: Entry) -> Entry:
+    """Return the nearest entry, going outwards, whose name can identify a team."""
+    current: Entry | None = entry
+    while current and is_generic_name(current):
+        current = current.parent
+    return current if current and not is_class_name(current) else entry
+
+
+def _is_failed_submission(entry: Entry, has_file_teams: bool) -> bool:
+    """Return True if an entry without an agent was probably meant as a submission."""
+    if entry.fault or entry.is_folder:
+        return not entry.name.startswith(".") or entry.name.startswith("..")
+    if _NOT_A_SUBMISSION.fullmatch(entry.name):
+        return False
+    is_code = entry.is_source or entry.name.endswith(".ipynb")
+    is_packed = UNSUPPORTED_ARCHIVE_SUFFIX.search(entry.name) is not None
+    return is_code or is_packed or has_file_teams or not is_attachment(entry.name)
+
+
+def _with_doubt(team: Submission) -> Submission:
+    warning = f"{team.path} contains several agents and was read as one team. {_SEVERAL_TEAMS}"
+    return replace(team, warning=warning, advice=_SEVERAL_TEAMS)

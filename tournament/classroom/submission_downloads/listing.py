@@ -1,0 +1,24 @@
+"""The JSON listing of a download, which `run --dry-run --json` prints for outside scripts."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from tournament.classroom.submission_downloads.contents import Download
+
+
+def as_json(download: Download) -> dict[str, Any]:
+    """Return the teams and the skipped submissions in the format that docs/downloads.md defines."""
+    return {
+        "teams": [
+            {
+                "name": team.name,
+                "files": dict(team.files),
+                "late": team.late,
+                "baseline": team.baseline,
+                "people": [one.email or one.login for one in team.people if one.email or one.login],
+            }
+            for team in download.teams
+        ],
+        "skipped": [{"path": one.path, "reason": one.reason} for one in download.skipped],
+    }

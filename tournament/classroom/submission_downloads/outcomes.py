@@ -1,0 +1,102 @@
+"""Combination of the submissions that were read into a `Download` with distinct teams."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+
+from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
+from tournament.classroom.submission_downloads.names import distinct_names, valid_name
+from tournament.classroom.submission_downloads.submission import Submission
+from tournament.classroom.submission_downloads.tree import printable
+from tournament.domain.accounts.names import same_name_key
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """A submission that was read, with either its digests or the reason why it cannot play."""
+
+    submission: Submission
+    sha256: str = ""
+    files: Mapping[str, str] = field(default_factory=dict)
+    reason: str = ""
+
+
+def summarise(
+    outcomes: Sequence[Outcome], formats: tuple[str, ...], warnings: Sequence[str]
+) -> Download:
+    current, skipped = _without_duplicates(outcomes)
+    # Broken submissions take part in the naming, so that fixing one does not rename its namesake.
+    playing_keys = {_key(one.submission) for one in current if not one.reason}
+    named = [one for one in current if not one.reason or _key(one.submission) not in playing_keys]
+    names, namesakes = distinct_names([one.submission for one in named])
+    keys = Counter(_key(one.submission) for one in named)
+    teams = [
+        _team(one, name, keys[_key(one.submission)] > 1)
+        for one, name in zip(named, names, strict=True)
+        if not one.reason
+    ]
+    skipped += [
+        _skipped(one, f"{one.reason} {one.submission.advice}") for one in current if one.reason
+    ]
+    messages = [*warnings, *(one.submission.warning for one in named if not one.reason)]
+    for group in namesakes:
+        if playing := [
+            f"{names[at]} is {named[at].submission.path}" for at in group if not named[at].reason
+        ]:
+            shared = valid_name(named[group[0]].submission.name)
+            messages.append(
+                f"{len(group)} submissions have the name {shared}, so they were given distinct "
+                f"names: {'; '.join(playing)}."
+            )
+    return Download(
+        teams=tuple(sorted(teams, key=lambda team: same_name_key(team.name))),
+        skipped=tuple(sorted(skipped, key=lambda one: one.path)),
+        formats=formats,
+        warnings=tuple(printable(message) for message in messages if message),
+    )
+
+
+def _key(submission: Submission) -> str:
+    return f"baseline:{submission.key}" if submission.baseline else submission.key
+
+
+def _without_duplicates(outcomes: Sequence[Outcome]) -> tuple[list[Outcome], list[Skipped]]:
+    """Skip a submitter's identical and older submissions. Those in an unknown order all remain."""
+    by_submitter: dict[tuple[str, str], list[Outcome]] = defaultdict(list)
+    for one in outcomes:
+        by_submitter[_key(one.submission), one.submission.name].append(one)
+    current, skipped = [], []
+    for group in by_submitter.values():
+        newest = max(group, key=lambda one: one.submission.submitted_at or datetime.min).submission
+        seen: dict[str, Outcome] = {}
+        for one in group:
+            if one.submission.submitted_at not in (None, newest.submitted_at):
+                skipped.append(_skipped(one, f"A newer submission replaces it: {newest.path}."))
+            elif one.sha256 and (first := seen.setdefault(one.sha256, one)) is not one:
+                skipped.append(_skipped(one, f"It is a duplicate of {first.submission.path}."))
+            else:
+                current.append(one)
+    return current, skipped
+
+
+def _skipped(outcome: Outcome, reason: str) -> Skipped:
+    return Skipped(outcome.submission.path, printable(reason.strip()))
+
+
+def _team(outcome: Outcome, name: str, shares_key: bool) -> FoundTeam:
+    found = outcome.submission
+    return FoundTeam(
+        key=printable(f"{_key(found)}:{name}" if shares_key else _key(found)),
+        name=name,
+        path=found.path,
+        sha256=outcome.sha256,
+        files=outcome.files,
+        people=tuple(replace(one, name=printable(one.name)) for one in found.people),
+        remarks=found.remarks,
+        submitted_at=found.submitted_at,
+        late=found.late,
+        baseline=found.baseline,
+    )

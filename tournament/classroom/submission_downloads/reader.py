@@ -1,0 +1,135 @@
+"""Reading the teams in downloads, one submission at a time."""
+
+from __future__ import annotations
+
+import logging
+import os
+import stat
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import replace
+from functools import partial
+from hashlib import sha256
+from pathlib import Path
+
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.unzip import Limits
+from tournament.classroom.submission_downloads import disk
+from tournament.classroom.submission_downloads.contents import Download, DownloadError
+from tournament.classroom.submission_downloads.discovery import Discovery
+from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
+from tournament.classroom.submission_downloads.outcomes import Outcome, summarise
+from tournament.classroom.submission_downloads.submission import Submission
+from tournament.classroom.submission_downloads.team_files import read_team
+from tournament.classroom.submission_downloads.tree import Entry, printable
+
+logger = logging.getLogger(__name__)
+
+# The upload reader's messages address the student. These replace the most common ones.
+_REASONS = {
+    "empty": "The submission is empty.",
+    "no_python": "The submission contains no Python file.",
+    "not_a_zip": "The file's name ends in .zip, but it is not a zip file.",
+}
+
+
+def read_downloads(
+    paths: Sequence[Path],
+    *,
+    baselines: Sequence[Path] = (),
+    exclude: Sequence[Path] = (),
+    save: Callable[[bytes], object] | None = None,
+    limits: Limits | None = None,
+    download_limits: DownloadLimits | None = None,
+) -> Download:
+    """Return the teams in `paths` and `baselines`, and the submissions that cannot play.
+
+    Each path is a zip file, a tar file, a folder or a Python file, and contains a class or a single
+    team. Folders in `exclude` are ignored. `save` is called with each team's canonical zip, and its
+    exceptions are not caught. `limits` apply to each submission.
+
+    Raises `DownloadError` if a path is unreadable, contains no submissions or exceeds a limit.
+    """
+    limits = limits or Limits()
+    discovery = Discovery(Usage(download_limits or DownloadLimits()), limits.upload_bytes)
+    given = {_resolved(path): False for path in paths} | {_resolved(p): True for p in baselines}
+    # A path inside another one is read once, in its own role.
+    excluded = {*given, *(Path(os.path.realpath(path)) for path in exclude)}
+    outcomes: list[Outcome] = []
+    for path, is_baseline in given.items():
+        before = len(outcomes)
+        for submission in discovery.search(_root(path, excluded, discovery)):
+            _check_count(len(outcomes) + 1, path, discovery.usage.limits)
+            marked = replace(submission, baseline=True) if is_baseline else submission
+            outcomes.append(_read(marked, limits, save))
+        if len(outcomes) == before and not any(path in other.parents for other in given):
+            raise DownloadError(
+                f"{_shown(path)} contains no submissions. Use a download from a learning "
+                "platform, or a folder with one folder, zip file or Python file per team."
+            )
+    return summarise(outcomes, tuple(discovery.formats), discovery.warnings)
+
+
+def _shown(path: Path) -> str:
+    return printable(disk.decoded(path.name or str(path)))
+
+
+def _resolved(path: Path) -> Path:
+    try:
+        return Path(os.path.realpath(path, strict=True))
+    except FileNotFoundError as error:
+        raise DownloadError(f"{printable(str(path))} does not exist.") from error
+    except OSError as error:
+        raise DownloadError(f"{printable(str(path))} cannot be read: {error.strerror}.") from error
+
+
+def _root(path: Path, excluded: Collection[Path], discovery: Discovery) -> Entry:
+    try:
+        status = path.stat()
+        if stat.S_ISDIR(status.st_mode):
+            return disk.list_folder(path, excluded, discovery.usage, discovery.max_file)
+        if not stat.S_ISREG(status.st_mode):
+            raise DownloadError(f"{_shown(path)} is not a regular file or a folder.")
+        disk.open_file(path).close()
+    except OSError as error:
+        raise DownloadError(f"{_shown(path)} cannot be read: {error.strerror}.") from error
+    file = Entry(disk.decoded(path.name), size=status.st_size, open=partial(disk.open_file, path))
+    if file.is_source:  # The folder's name is used if the file is called myTeam.py.
+        file.parent = Entry(disk.decoded(path.parent.name))
+    return file
+
+
+def _check_count(count: int, path: Path, limits: DownloadLimits) -> None:
+    if count > limits.submissions:
+        raise DownloadError(
+            f"{_shown(path)} exceeds the limit of {limits.submissions:,} submissions. Split the "
+            "class into several tournaments."
+        )
+
+
+def _read(
+    submission: Submission, limits: Limits, save: Callable[[bytes], object] | None
+) -> Outcome:
+    without_files = replace(submission, attempts=())
+    if submission.problem:
+        return Outcome(without_files, reason=submission.problem)
+    try:
+        team, files = read_team(submission, limits)
+        data = team.to_zip()
+    except ArchiveError as error:
+        return Outcome(without_files, reason=_reason(error))
+    except Exception as error:  # One submission must never stop the others.
+        logger.debug("Cannot read %s", submission.path, exc_info=True)
+        return Outcome(without_files, reason=f"The files cannot be read ({type(error).__name__}).")
+    if save:
+        save(data)
+    remarks = (*submission.remarks, *team.remarks)
+    return Outcome(replace(without_files, remarks=remarks), sha256(data).hexdigest(), files)
+
+
+def _reason(error: ArchiveError) -> str:
+    if error.code == "several_factories":
+        listed = ", ".join(error.choices[:5])
+        return f"Several files define a team, so the main file is unclear: {listed}."
+    if error.code == "damaged" and "cannot be read" not in error.sentence:
+        return "The archive is damaged or incomplete. Ask the team to submit it again."
+    return _REASONS.get(error.code) or f"The submission was rejected: {error.sentence}"

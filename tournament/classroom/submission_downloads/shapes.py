@@ -1,0 +1,121 @@
+"""Classification of a folder, archive or file as one team, several teams or neither."""
+
+from __future__ import annotations
+
+import re
+from enum import Enum, auto
+from functools import cache
+
+from pacman_engine.teams.upload.main_file import FRAMEWORK
+from tournament.classroom.submission_downloads.agent_files import is_agent, is_main_name
+from tournament.classroom.submission_downloads.archives import TemporarySpaceError, open_archive
+from tournament.classroom.submission_downloads.contents import DownloadError
+from tournament.classroom.submission_downloads.formats import PLATFORMS, teams
+from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
+from tournament.classroom.submission_downloads.tree import Entry, peek
+
+_CLASS_NAME = re.compile(
+    r"(.*[-_ ])?(teams|submissions|students|groups|repos|repositories|baselines)([-_ (]+\d+\)?)?"
+    r"|(section|cohort|tutorial|class)[-_ ]*([a-z]|\d+)",
+    re.IGNORECASE,
+)
+_GENERIC_NAME = re.compile(
+    r"team|(?:(?:my_?team|pac-?man|(?:mini)?contest\d?|capture|the|flag|ctf|src|source|code|agents?"
+    r"|submission|solution|project|assignment|final|main|master|python\d?|files|archive)"
+    r"[-_ ]*)+",
+    re.IGNORECASE,
+)
+_VERSION_NAME = re.compile(
+    r"(v|ver|version|attempt|try)[-_ ]?[\d.]+|(old|new|backup|final|draft|tests?|src)[-_ ]?\d*",
+    re.IGNORECASE,
+)
+_MAX_NESTED_PROBES = 2  # per folder of an archive that is itself being classified
+
+
+class Shape(Enum):
+    NO_AGENT = auto()
+    TEAM = auto()
+    SEVERAL = auto()  # Several agents, which may be teams or versions of one team.
+    DOWNLOAD = auto()
+
+
+def is_class_name(entry: Entry) -> bool:
+    """Return True for a name such as "teams" or "section 2", which suggests a whole class."""
+    return _CLASS_NAME.fullmatch(entry.stem) is not None
+
+
+def is_generic_name(entry: Entry) -> bool:
+    """Return True for a name such as "src" or "pacman-contest", which identifies no team."""
+    return _GENERIC_NAME.fullmatch(entry.stem) is not None
+
+
+def has_main_file(folder: Entry) -> bool:
+    return any(is_main_name(child.name) for child in folder.children)
+
+
+def has_framework(folder: Entry) -> bool:
+    """Return True if the folder contains a copy of the original contest's engine."""
+    return {"capture.py", "game.py"} <= {child.name for child in folder.children}
+
+
+def without_versions(entries: list[Entry]) -> list[Entry]:
+    return [
+        entry
+        for entry in entries
+        if not _VERSION_NAME.fullmatch(entry.stem) and entry.name not in FRAMEWORK
+    ]
+
+
+class Shapes:
+    """Cached classification of the entries of one tree, which is inside `depth` archives."""
+
+    def __init__(
+        self, limits: DownloadLimits, max_file: int, depth: int, is_probe: bool = False
+    ) -> None:
+        self._limits, self._max_file, self._depth = limits, max_file, depth
+        self._is_probe = is_probe
+        self.of = cache(self._classify)
+
+    def agents_in(self, folder: Entry) -> list[Entry]:
+        return [child for child in folder.children if self.of(child) is not Shape.NO_AGENT]
+
+    def _classify(self, entry: Entry) -> Shape:
+        if entry.is_folder:
+            return self._of_folder(entry)
+        if entry.is_archive:
+            return self._of_archive(entry)
+        is_team = entry.is_source and (is_main_name(entry.name) or is_agent(peek(entry)))
+        return Shape.TEAM if is_team else Shape.NO_AGENT
+
+    def _of_archive(self, file: Entry) -> Shape:
+        siblings = file.parent.children if file.parent and self._is_probe else []
+        is_crowded = sum(one.is_archive for one in siblings) > _MAX_NESTED_PROBES
+        if is_crowded or self._depth >= self._limits.archive_depth:
+            return Shape.TEAM
+        try:
+            with open_archive(file, Usage(self._limits), self._max_file) as root:
+                return Shapes(self._limits, self._max_file, self._depth + 1, True).of(root)
+        except TemporarySpaceError:
+            raise
+        except DownloadError:
+            return Shape.TEAM  # Reading it as a team reports the problem.
+
+    def _of_folder(self, folder: Entry) -> Shape:
+        is_class = is_class_name(folder)
+        if has_framework(folder) or (has_main_file(folder) and not is_class):
+            return Shape.TEAM
+        if any(platform.select(folder) for platform in PLATFORMS):
+            return Shape.DOWNLOAD
+        agents = self.agents_in(folder)
+        if not agents:
+            return Shape.NO_AGENT
+        if folder.is_repository and not is_class:
+            return Shape.TEAM
+        shapes = {self.of(agent) for agent in agents}
+        if Shape.DOWNLOAD in shapes:
+            return Shape.DOWNLOAD
+        if len(without_versions(agents)) < 2 and Shape.SEVERAL not in shapes:
+            return Shape.TEAM
+        marked = [one for one in agents if one.is_repository or teams.follows_convention(one)]
+        is_certain = is_class or len({teams.submission(one, ()).key for one in marked}) > 1
+        return Shape.DOWNLOAD if is_certain else Shape.SEVERAL

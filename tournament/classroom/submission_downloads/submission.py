@@ -1,0 +1,44 @@
+"""A submission that has been located in a download but not read yet."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from pacman_engine.teams.upload.unzip import Member
+from tournament.classroom.submission_downloads.contents import Person
+
+
+@dataclass(frozen=True)
+class Submission:
+    """One submitter's files. Fields that `FoundTeam` also has mean the same here.
+
+    - `name` is the name in the download, which may not be a valid team name.
+    - `attempts` has the files of each attempt to merge, newest first.
+    - `label` distinguishes the submitter from others with the same name.
+    - `problem` is a reason to skip the submission without reading it.
+    - `advice` is appended to the reason if the submission is skipped.
+    - `warning` is shown to the instructor if the submission is accepted.
+    """
+
+    key: str
+    name: str
+    path: str
+    attempts: Sequence[Sequence[Member]] = ()
+    label: str = ""
+    people: tuple[Person, ...] = ()
+    remarks: tuple[str, ...] = ()
+    submitted_at: datetime | None = None
+    late: bool = False
+    baseline: bool = False
+    problem: str = ""
+    advice: str = ""
+    warning: str = ""
+
+
+def newest_attempt_advice(attempts: int) -> str:
+    """Return the advice for a format in which only the newest of several attempts counts."""
+    if attempts == 1:
+        return ""
+    return f"This is the newest of {attempts} attempts. To use an earlier one, remove this one."
