@@ -35,6 +35,7 @@ COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.disputes.urls")),
     path("", include("tournament.web.grades.urls")),
     path("", include("tournament.web.rosters.urls")),
+    path("", include("tournament.web.submission_import.urls")),
     path("", include("tournament.web.similarity.urls")),
     path("", include("tournament.web.layouts.urls")),
     path("", include("tournament.web.standings.urls")),

@@ -1,5 +1,5 @@
-// Roster import. A file dropped anywhere on the page is submitted immediately, and the import preview is
-// refreshed whenever an option changes. Without this script, the user presses a button for each step.
+// Roster and submission imports. A file dropped anywhere on the page is submitted immediately, and the preview
+// is refreshed whenever an option changes. Without this script, the user presses a button for each step.
 const list = document.querySelector("[data-roster]");
 const review = document.querySelector("[data-review]");
 
@@ -15,7 +15,7 @@ for (const name of list ? ["dragover", "dragleave", "drop"] : []) {
 }
 
 // Reject oversized pasted text in the browser, so that the user does not lose the text.
-list?.elements.text.addEventListener("input", ({ target }) => {
+list?.elements.text?.addEventListener("input", ({ target }) => {
   const tooLarge = new Blob([target.value]).size > Number(target.dataset.maxBytes);
   target.setCustomValidity(tooLarge ? target.dataset.error : "");
 });

@@ -14,6 +14,7 @@ from typing import Any
 from django.utils import timezone
 
 from tournament.classroom.series import services as series
+from tournament.classroom.submission_import import staging
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.planning import extensions, start
@@ -58,6 +59,7 @@ def run_due_actions() -> None:
 
     An action that fails is logged and retried on the next call. It does not block other actions.
     """
+    staging.delete_expired()
     for find_due, action in _ACTIONS:
         for row in find_due():
             try:

@@ -8,18 +8,22 @@ from __future__ import annotations
 import re
 import secrets
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
+from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from tournament.classroom.disputes.models import Contest
+from tournament.classroom.submission_import import staging
 from tournament.classroom.teams.membership import assign_missing_leads
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import Role, User, no_address
-from tournament.domain.agents.models import Agent, Invitation, Membership, Team
+from tournament.domain.agents.models import Agent, ImportedSubmitter, Invitation, Membership, Team
+from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.enrolment import check_role_change
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.models import AuditEvent, Extension, Participant, Tournament
@@ -70,8 +74,9 @@ def _delete(pk: int) -> str:
     _anonymise_hosts(user)
     teams = list(user.memberships.values_list("team", flat=True))
     renamed = _anonymise_teams(user)
-    theirs = Q(uploaded_by=user) | Q(pk__in=[agent.pk for agent in _baseline_copies(user)])
-    Agent.objects.filter(theirs).update(filename="upload", published=False)
+    theirs = [agent.pk for agent in (*authored_by(user), *_baseline_copies(user))]
+    Agent.objects.filter(pk__in=theirs).update(filename="upload", published=False)
+    _forget_imports(user, list(renamed))
     addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
     _anonymise_account(user)
     user.memberships.all().delete()
@@ -90,6 +95,18 @@ def _delete(pk: int) -> str:
     if renamed:
         left.append("Existing replay files and GIFs still show the old team name.")
     return " ".join(["The account has been deleted.", *left])
+
+
+def _forget_imports(user: User, own_teams: list[Team]) -> None:
+    """Delete the remembered import matches of a user, and the downloads that may name the user."""
+    ImportedSubmitter.objects.filter(team__in=own_teams).delete()
+    for person in user.enrolments.all():
+        known = ImportedSubmitter.objects.filter(course=person.course_id)
+        theirs = [
+            key for key, people in known.values_list("pk", "people") if str(person.pk) in people
+        ]
+        known.filter(pk__in=theirs).delete()
+        transaction.on_commit(partial(staging.discard_all, person.course_id))
 
 
 def _anonymise_hosts(user: User) -> None:
@@ -174,7 +191,7 @@ def _erase_dispute_reasons(user: User, teams: list[Team]) -> None:
 
 def _baseline_copies(user: User) -> QuerySet[Agent]:
     """Return the copies of the user's submissions that later courses use as baseline teams."""
-    contents = Agent.objects.filter(uploaded_by=user).values("sha256")
+    contents = authored_by(user).values("sha256")
     return Agent.objects.filter(team__is_baseline=True, sha256__in=contents).select_related("team")
 
 

@@ -13,7 +13,8 @@ from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.selectors import own_grades
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Agent, Choice, Invitation
+from tournament.domain.agents.models import Choice, CourseEvent, Invitation
+from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import AuditEvent, Extension, Tournament
 from tournament.domain.tournaments.visibility import SETTLED, public_jobs
@@ -29,7 +30,7 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
     grades = [grade.pk for course in courses for grade in own_grades(user.pk, course)]
     public = Tournament.objects.filter(SETTLED)
     rank = Case(When(entry__tournament__in=public, then="entry__totals__rank"))
-    uploads = Agent.objects.filter(uploaded_by=user).order_by("pk")
+    uploads = authored_by(user).order_by("pk")
     tables: dict[str, tuple[QuerySet[Any], str]] = {
         "account": (
             User.objects.filter(pk=user.pk),
@@ -59,6 +60,7 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
             "tournament__name until reason",
         ),
         "actions": (AuditEvent.objects.filter(actor=user), "tournament__name at sentence"),
+        "course_actions": (CourseEvent.objects.filter(actor=user), "course__name at sentence"),
         "volunteer": (Volunteer.objects.filter(user=user), "admitted shows_name credit created_at"),
         "devices": (user.devices.all(), "name created_at revoked_at last_seen"),
         "hosts": (

@@ -52,6 +52,7 @@ def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> None:
     Membership.objects.bulk_create(
         Membership(course=course, user=user, team=team) for user, team in joins.items()
     )
+    membership.require_members(joins.values())
     _check_team_sizes(touched)
     membership.assign_missing_leads(touched)
 

@@ -35,9 +35,9 @@ def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Ag
 
 
 def retire(*, team: Team, retired: bool = True) -> None:
-    """Retire a baseline team (a reference opponent), or reinstate it with `retired=False`.
+    """Retire a baseline or a team that plays without members. `retired=False` reinstates it.
 
-    A retired baseline plays only in tournaments that select it explicitly.
+    A retired team plays only in tournaments that select it explicitly.
     """
     Team.objects.filter(pk=team.pk).update(retired=retired)
 

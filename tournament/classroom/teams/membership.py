@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import timedelta
 
 from django.db import IntegrityError, transaction
@@ -97,6 +97,7 @@ def join(*, team: Team, user: User) -> Membership:
     _check_and_enrol(user, course)
     if team.memberships.count() >= MAX_MEMBERS:
         raise Refusal(f"{team} is full. A team can have up to {MAX_MEMBERS} members.")
+    require_members([team])
     first = not team.memberships.exists()
     return Membership.objects.create(team=team, user=user, is_lead=first)
 
@@ -140,6 +141,12 @@ def lock_for_students(course: AnyCourse) -> Course:
     if not row.students_choose_teams:
         raise Refusal(ASSIGNED_BY_STAFF)
     return row
+
+
+def require_members(teams: Iterable[Team]) -> None:
+    """Make these locked teams, which are gaining members, play only while they have members."""
+    keys = [team.pk for team in teams if team.plays_without_members]
+    Team.objects.filter(pk__in=keys).update(plays_without_members=False, retired=False)
 
 
 def assign_missing_leads(teams: Collection[int]) -> None:

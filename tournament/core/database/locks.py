@@ -71,6 +71,8 @@ ORDER = (
 
 GUARDED = {
     "courses.Enrolment": "courses.Course",
+    "agents.CourseEvent": "courses.Course",
+    "agents.ImportedSubmitter": "courses.Course",
     "series.Series": "courses.Course",
     "grades.Grading": "courses.Course",
     "grades.Grade": "courses.Course",

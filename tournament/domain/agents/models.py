@@ -36,9 +36,12 @@ class Team(models.Model):
     slug = models.SlugField(max_length=60, unique=True)
     # The `name_key` from before the team's first rename. Roster imports still match against it.
     former_key = ExactField(max_length=160, blank=True, default="", editable=False)
-    # A baseline is an opponent provided by the course. It has no members and no rank. Only
-    # baselines can be retired.
+    # A baseline is an opponent provided by the course. It has no members and no rank.
     is_baseline = models.BooleanField(default=False)
+    # The staff provided the code of this team while it had no members. The first member who joins
+    # clears the flag.
+    plays_without_members = models.BooleanField(default=False, db_default=False)
+    # Only baselines and teams that play without members can be retired.
     retired = models.BooleanField(default=False)
     allows_practice = models.BooleanField(default=False, db_default=False)
     created_at = models.DateTimeField(auto_now_add=True)
@@ -63,7 +66,9 @@ class Team(models.Model):
         return reverse("agents:team", args=[self.slug])
 
 
-PLAYS = models.Q(memberships__isnull=False) | models.Q(is_baseline=True, retired=False)
+COMPETES = models.Q(memberships__isnull=False) | models.Q(plays_without_members=True, retired=False)
+"""Filter for the teams in `PLAYS` that are not baselines."""
+PLAYS = COMPETES | models.Q(is_baseline=True, retired=False)
 """Filter for the teams that enter automatically when a tournament is open to all teams.
 
 Any other team plays only if an instructor selects it.
@@ -180,6 +185,12 @@ class Agent(models.Model):
     # An instructor has made the source code public.
     published = models.BooleanField(default=False, db_default=False, db_index=True)
     consent_at = models.DateTimeField()
+    # The instructor who provided the code on behalf of the team, at `consent_at`. `uploaded_by` is
+    # then empty, because it names an author. `uploaded_at` may be backdated to a deadline.
+    added_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
+    )
+    is_imported = models.BooleanField(default=False, db_default=False)
 
     class Meta:
         ordering = ["-version"]
@@ -239,3 +250,42 @@ class Trial(Work):
 
     def __str__(self) -> str:
         return f"trial matches of {self.agent}"
+
+
+class ImportedSubmitter(models.Model):
+    """The outcome of the last import for one submitter in a learning platform's downloads.
+
+    `key` and `name` are SHA-256 digests, because the original values identify a person.
+    """
+
+    course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="+")
+    key = models.CharField(max_length=64)
+    name = models.CharField(max_length=64)
+    # None if the instructor skipped the submission.
+    team = models.ForeignKey(Team, on_delete=models.PROTECT, null=True, related_name="+")
+    sha256 = models.CharField(max_length=64)
+    submitted_at = models.DateTimeField(null=True)
+    # Maps the ID of each enrolment that matched to the ID of that person's team, or None.
+    people = models.JSONField(default=dict)
+
+    class Meta:
+        constraints = [models.UniqueConstraint(fields=["course", "key"], name="submitter_once")]
+
+    def __str__(self) -> str:
+        return f"submitter {self.key[:8]}"
+
+
+class CourseEvent(models.Model):
+    """An entry in a course's append-only activity log. Each tournament has a log of its own."""
+
+    course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="events")
+    at = models.DateTimeField(default=timezone.now, editable=False)
+    actor = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+")
+    sentence = models.CharField(max_length=500)
+    agent = models.ForeignKey(Agent, on_delete=models.PROTECT, null=True, related_name="+")
+
+    class Meta:
+        ordering = ["-at", "-pk"]
+
+    def __str__(self) -> str:
+        return self.sentence

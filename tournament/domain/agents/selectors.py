@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
-    """Return the submission that plays for each team with members and each baseline opponent.
+    """Return the submission that plays for each team in `PLAYS`, including baselines.
 
     The result is ordered by team name. Runs one query.
     """
@@ -60,10 +60,16 @@ def team_of(user: User, course: AnyCourse = FIRST) -> Team | None:
 def versions(team: Team) -> QuerySet[Agent]:
     """Return the team's submissions, newest first, with their checks and uploaders. One query."""
     return (
-        team.agents.select_related("check_row", "uploaded_by", "team")
+        team.agents.select_related("check_row", "uploaded_by", "added_by", "team")
         .defer("check_row__report")
         .order_by("-version")
     )
+
+
+def authored_by(user: User) -> QuerySet[Agent]:
+    """Return the submissions that the user uploaded, or that staff added to the user's teams."""
+    for_team = Q(added_by__isnull=False, team__in=user.memberships.values("team"))
+    return Agent.objects.filter(Q(uploaded_by=user) | for_team)
 
 
 def members(team: Team) -> QuerySet[Membership]:

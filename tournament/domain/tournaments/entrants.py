@@ -18,7 +18,7 @@ from django.db.models.functions import Coalesce
 
 from tournament.core.background.work import WorkState
 from tournament.domain.agents import active_version
-from tournament.domain.agents.models import PLAYS, Agent, Team
+from tournament.domain.agents.models import COMPETES, PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.deadlines import cutoff
 from tournament.domain.tournaments.models import Backend, Extension, Tournament
@@ -244,7 +244,7 @@ def _in_time(tournament: Tournament) -> Q:
 def _candidates(tournament: Tournament) -> QuerySet[Team]:
     if tournament.all_ready:
         chosen = tournament.baselines
-        plays = PLAYS if chosen is None else Q(memberships__isnull=False) | Q(pk__in=chosen)
+        plays = PLAYS if chosen is None else COMPETES | Q(pk__in=chosen)
         teams = Team.objects.filter(plays, course=tournament.course_id).distinct()
     else:
         teams = tournament.teams.all()

@@ -67,7 +67,7 @@ def add_version(
             uploaded_at=arrival,
             consent_at=arrival,
         )
-        queue(Check.objects.create(agent=agent, report=_first_report(archive)))
+        queue(Check.objects.create(agent=agent, report=first_report(archive)))
     return agent
 
 
@@ -105,7 +105,8 @@ def _next_version(team: Team) -> int:
     return (Agent.objects.filter(team=team).aggregate(last=Max("version"))["last"] or 0) + 1
 
 
-def _first_report(archive: TeamArchive) -> dict[str, object]:
+def first_report(archive: TeamArchive) -> dict[str, object]:
+    """Return the check report that a submission has before its check starts."""
     notes = list(archive.notes)
     if len(notes) > MAX_NOTES:
         hidden = len(notes) - MAX_NOTES

@@ -26,6 +26,7 @@ _READ_ONLY_WHEN_ARCHIVED = {
     "layouts",
     "replays",
     "rosters",
+    "submission_import",
     "series",
     "contests",
     "practice",

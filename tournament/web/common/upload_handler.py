@@ -2,15 +2,34 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import cached_property
 from tempfile import SpooledTemporaryFile
 from typing import Any
 
 from django.conf import settings
 from django.core.files.uploadedfile import UploadedFile
 from django.core.files.uploadhandler import FileUploadHandler, SkipFile
+from django.http import HttpRequest
+
+from .access import View
 
 MAX_IN_MEMORY_BYTES = 5_000_000
 """The size up to which an upload is kept in memory. Larger uploads go to a temporary file."""
+
+
+def upload_limit(limit: Callable[[HttpRequest], int]) -> Callable[[View], View]:
+    """Return a view decorator that replaces `UPLOAD_MAX_BYTES` with the result of `limit`.
+
+    The CSRF check reads the request's body before the view runs, so `limit` must check the user's
+    permission itself.
+    """
+
+    def decorate(view: View) -> View:
+        vars(view)["upload_limit"] = limit
+        return view
+
+    return decorate
 
 
 class CappedUpload(FileUploadHandler):
@@ -22,16 +41,24 @@ class CappedUpload(FileUploadHandler):
 
     used = 0
 
+    @cached_property
+    def _limit(self) -> int:
+        found = self.request.resolver_match
+        limit = getattr(found.func, "upload_limit", None) if found else None
+        return int(limit(self.request) if limit else settings.UPLOAD_MAX_BYTES)
+
     def new_file(self, *args: Any, **kwargs: Any) -> None:
         super().new_file(*args, **kwargs)
         self.file = self._empty()
 
     def _empty(self) -> SpooledTemporaryFile[bytes]:
-        return SpooledTemporaryFile(MAX_IN_MEMORY_BYTES)
+        # The system's temporary folder is often in memory.
+        folder = settings.VAR if self._limit > settings.UPLOAD_MAX_BYTES else None
+        return SpooledTemporaryFile(MAX_IN_MEMORY_BYTES, dir=folder)
 
     def receive_data_chunk(self, raw_data: bytes, start: int) -> None:
         self.used += len(raw_data)
-        if self.used > settings.UPLOAD_MAX_BYTES:
+        if self.used > self._limit:
             self.file.close()
             self.file = self._empty()
             self.request.upload_too_large = True

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
@@ -43,6 +44,6 @@ def index(request: HttpRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def retire(request: HttpRequest, slug: str) -> HttpResponse:
-    team = get_object_or_404(Team, slug=slug, is_baseline=True)
+    team = get_object_or_404(Team, Q(is_baseline=True) | Q(plays_without_members=True), slug=slug)
     baselines.retire(team=team, retired=bool(request.POST.get("retired")))
-    return redirect("agents:baselines")
+    return redirect("agents:baselines") if team.is_baseline else redirect(team)

@@ -95,7 +95,7 @@ def _was_too_large(request: HttpRequest) -> bool:
 
 
 def _agent(request: HttpRequest, pk: int, resource: Resource) -> Agent:
-    agents = Agent.objects.select_related("team", "check_row", "trial", "uploaded_by")
+    agents = Agent.objects.select_related("team", "check_row", "trial", "uploaded_by", "added_by")
     agent = get_object_or_404(agents, pk=pk)
     require(request.user, resource, agent.team)
     return agent

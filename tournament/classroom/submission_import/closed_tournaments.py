@@ -1,0 +1,33 @@
+"""Tournaments whose deadline has passed, for which an instructor can count a submission."""
+
+from __future__ import annotations
+
+from django.utils import timezone
+
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import UPCOMING_STATES
+
+NO_TOURNAMENT = "none"
+
+
+def closed_tournaments(course: Course) -> dict[str, Tournament]:
+    """Return the tournaments that have not started but accept no more submissions.
+
+    The keys are the values for a form field.
+    """
+    now = timezone.now()
+    upcoming = course.tournaments.filter(state__in=UPCOMING_STATES).order_by("pk")
+    return {str(one.pk): one for one in upcoming if (deadlines.cutoff(one) or now) < now}
+
+
+def deadline_choices(course: Course, closed: dict[str, Tournament]) -> dict[str, str]:
+    """Return the answers to the question whether submissions count as on time."""
+    choices = {}
+    for key, tournament in closed.items():
+        deadline = deadlines.format_moment(
+            deadlines.cutoff(tournament) or timezone.now(), course.zone
+        )
+        choices[key] = f"Count as on time for {tournament} ({deadline}) and all later deadlines"
+    return choices | {NO_TOURNAMENT: "Count as submitted now, which is too late"}

@@ -1,0 +1,75 @@
+"""The data about a course that an import is planned from, loaded with five queries."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections import Counter, defaultdict
+
+from tournament.classroom.rosters.headings import normalise
+from tournament.classroom.rosters.team_cells import team_key
+from tournament.classroom.submission_downloads.contents import FoundTeam
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.enrolled_people import NOT_CLOSED
+from tournament.domain.agents.models import Agent, ImportedSubmitter, Membership, Team
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+
+
+class CourseState:
+    """A course's people, teams and submissions, and the outcomes of its earlier imports."""
+
+    def __init__(self, course: Course) -> None:
+        self.course = course
+        self.people = list(course.enrolments.filter(NOT_CLOSED).select_related("user"))
+        self.students = {
+            one.pk: one
+            for one in self.people
+            if one.role == CourseRole.STUDENT and not one.has_left
+        }
+        self.teams = {team.pk: team for team in course.teams.all()}
+        members = Membership.objects.filter(course=course).values_list("user", "team")
+        self._team_ids: dict[int, int] = dict(members)
+        self.sizes = Counter(self._team_ids.values())
+        self.versions: dict[int, list[Agent]] = defaultdict(list)  # by team ID, newest first
+        agents = Agent.objects.filter(team__course=course)
+        for agent in agents.only(
+            "team", "version", "sha256", "state", "uploaded_at", "is_imported"
+        ):
+            self.versions[agent.team_id].append(agent)
+        self._earlier = {one.key: one for one in ImportedSubmitter.objects.filter(course=course)}
+        self._by_name: dict[tuple[int, str], list[Team]] = defaultdict(list)
+        for team in self.teams.values():
+            keys = {*enumerate(_name_keys(team.name)), *enumerate(_name_keys(team.former_key))}
+            for key in keys:
+                self._by_name[key].append(team)
+
+    def team_of(self, person: Enrolment) -> Team | None:
+        return self.teams.get(self._team_ids.get(person.user_id, 0))
+
+    def earlier(self, found: FoundTeam) -> ImportedSubmitter | None:
+        return self._earlier.get(key_digest(found))
+
+    def teams_named(self, found: FoundTeam) -> list[Team]:
+        """Return the teams whose current or former name is closest to the submission's name."""
+        for key in enumerate(_name_keys(found.name)):
+            teams = [one for one in self._by_name.get(key, ()) if one.is_baseline == found.baseline]
+            if key[1] and teams:
+                return teams
+        return []
+
+
+def key_digest(found: FoundTeam) -> str:
+    return hashlib.sha256(ascii(found.key).encode()).hexdigest()
+
+
+def name_digest(found: FoundTeam) -> str:
+    """Return a digest of the submitters' names, to detect a key that someone else now has."""
+    names = sorted(normalise(person.name) for person in found.people)
+    return hashlib.sha256(ascii(names).encode()).hexdigest()
+
+
+def _name_keys(name: str) -> tuple[str, ...]:
+    """Return keys for comparing team names, from the strictest to the loosest."""
+    # The separator between two numbers is kept, so that "1.1" and "11" stay different.
+    squashed = ".".join(map(normalise, re.split(r"(?<=\d)[\W_]+(?=\d)", name)))
+    return same_name_key(name), team_key(name), squashed

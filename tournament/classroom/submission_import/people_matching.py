@@ -1,0 +1,187 @@
+"""Finding a download's submitters among the people in a course. This module runs no queries."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from tournament.classroom.rosters.headings import normalised_words
+from tournament.classroom.rosters.row_parser import without_leading_zeros
+from tournament.classroom.submission_downloads.contents import FoundTeam, Person
+from tournament.domain.accounts.names import clean_email
+from tournament.domain.courses.models import CourseRole, Enrolment
+
+# Letters that Unicode does not split into a base letter and an accent.
+_PLAIN = str.maketrans({"ł": "l", "ø": "o", "đ": "d", "\u0131": "i", "æ": "ae", "œ": "oe"})
+_MAX_NAME_LENGTH = 80
+_SHORT_FORM = 3  # letters that a given name shares with its short form, as in Alex and Alexander
+
+
+@dataclass(frozen=True)
+class PersonMatch:
+    """The people whom one submitter may be.
+
+    `doubt` explains why the instructor must decide. Without a doubt, there is at most one
+    candidate, and `evidence` names the detail that matched.
+    """
+
+    label: str
+    candidates: tuple[Enrolment, ...] = ()
+    evidence: str = ""
+    doubt: str = ""
+
+    @property
+    def person(self) -> Enrolment | None:
+        return self.candidates[0] if self.candidates and not self.doubt else None
+
+
+class PeopleIndex:
+    """Index of a course's people by their identifiers and names."""
+
+    def __init__(self, people: Iterable[Enrolment]) -> None:
+        self._index: dict[tuple[str, str], list[Enrolment]] = defaultdict(list)
+        self._names: dict[Enrolment, list[str]] = {}
+        for one in people:
+            words = self._names[one] = _words(one.full_name)
+            keys = {
+                *_identifiers(one.email, one.login, one.number).items(),
+                ("account", one.user.address),
+                ("username", one.user.username),
+                *(("name", key) for key in _name_keys(words)),
+                *(("word", word) for word in words),
+            }
+            for key in keys:
+                if key[1]:
+                    self._index[key].append(one)
+
+    def match(self, found: FoundTeam) -> list[PersonMatch]:
+        """Return one match for each of the team's submitters."""
+        if not found.people:
+            return [self._checked(self._by_label(found.name))]
+        # Moodle's number identifies a participant in one assignment, not a user.
+        has_user_ids = not found.key.startswith("moodle")
+        return [self._checked(self._match(one, has_user_ids)) for one in found.people]
+
+    def _get(self, kind: str, *values: str) -> list[Enrolment]:
+        return _distinct(one for value in values for one in self._index.get((kind, value), ()))
+
+    def _by_label(self, label: str) -> PersonMatch:
+        """Match the name of a folder or file, which may be an identifier or a person's name."""
+        for kind, value in _identifiers(label, label, label).items():
+            if hits := self._get(kind, value):
+                # A short number is more likely to be a team's number.
+                doubt = f"“{label}” may not be a {kind}." if len(value) < 4 else ""
+                return PersonMatch(label, tuple(hits), kind, doubt)
+        match = self._match(Person(name=label), has_user_ids=False)
+        number = without_leading_zeros(label[1:]) if label[0].isalpha() else ""
+        similar = self._get("username", label.lower()) + self._get("student ID", number)
+        if similar and not match.candidates:
+            doubt = f"“{label}” only resembles a username or student ID."
+            return PersonMatch(label, tuple(_distinct(similar)), doubt=doubt)
+        return match
+
+    def _match(self, person: Person, has_user_ids: bool) -> PersonMatch:
+        label = person.name or person.email or person.login or person.student_id or "Anonymous"
+        words = _words(person.name)
+        named = self._get("name", "".join(words), " ".join(sorted(words)))
+        given = _identifiers(person.email, person.login, person.student_id)
+        hits = {kind: self._get(kind, value) for kind, value in given.items()}
+        hits["email"] = hits["email"] or self._get("account", given["email"])
+        if identified := _distinct(one for found in hits.values() for one in found):
+            evidence = next(kind for kind, found in hits.items() if found)
+            first = identified[0]
+            is_other_name = bool(words and self._names[first]) and first not in named
+            if len(identified) > 1:
+                doubt = f"The details of {label} match different people."
+            elif is_other_name and (named or not (hits["email"] or self._overlaps(first, words))):
+                doubt = f"{label} has the {evidence} of {first}, but a different name."
+            else:
+                return PersonMatch(label, (first,), evidence)
+            return PersonMatch(label, tuple(_distinct(identified + named)), doubt=doubt)
+        number = without_leading_zeros(person.platform_id) if has_user_ids else ""
+        numbered = _distinct(self._get("student ID", number) + self._get("login", number))
+        if len(numbered) == 1 and numbered[0] in named:
+            return PersonMatch(label, tuple(numbered), "platform ID and name")
+        if numbered:
+            doubt = f"{label} has the platform ID of {numbered[0]}, but not the same name."
+            return PersonMatch(label, tuple(_distinct(named + numbered)), doubt=doubt)
+        if named:
+            return PersonMatch(label, tuple(named), "name", _name_doubt(label, named[0], given))
+        similar = _distinct(self._similar(words) + self._get("username", given["login"]))
+        doubt = f"{label} only partly matches someone in the course." if similar else ""
+        return PersonMatch(label, tuple(similar), doubt=doubt)
+
+    def _overlaps(self, person: Enrolment, words: list[str]) -> bool:
+        return not set(words).isdisjoint(self._names[person])
+
+    def _similar(self, words: list[str]) -> list[Enrolment]:
+        """Return the people who share one whole name with `words`, and the start of another.
+
+        Canvas removes the spaces from a name, so the search is for substrings.
+        """
+        text = "".join(words)[:_MAX_NAME_LENGTH]
+        parts = {text[start:end] for end in range(len(text) + 1) for start in range(end - 1)}
+        return [
+            one
+            for one in self._get("word", *sorted(parts))
+            if text in self._names[one] or _shares_two_names(self._names[one], text)
+        ]
+
+    @staticmethod
+    def _checked(match: PersonMatch) -> PersonMatch:
+        """Add a doubt unless the match is a single current student."""
+        person = match.person
+        if person is None:
+            return match
+        if len(match.candidates) > 1:
+            doubt = f"{match.label} matches {len(match.candidates)} people."
+        elif person.has_left:
+            doubt = f"{person} has left the course."
+        elif person.role != CourseRole.STUDENT:
+            doubt = f"{person} is a staff member."
+        else:
+            return match
+        return PersonMatch(match.label, match.candidates, doubt=doubt)
+
+
+def _name_doubt(label: str, person: Enrolment, given: dict[str, str]) -> str:
+    """Return the reason why an equal name is not enough, or "" if it is enough."""
+    if not (person.first_name or person.last_name):
+        return f"{label} matches the name of an account that is not on the roster."
+    for kind, value in _identifiers(person.email, person.login, person.number).items():
+        if value and given[kind]:
+            return f"{label} is on the roster with a different {kind}."
+    return ""
+
+
+def _shares_two_names(words: list[str], text: str) -> bool:
+    return any(
+        other[:_SHORT_FORM] in text.replace(word, " ", 1)
+        for word in words
+        if len(word) > 1 and word in text
+        for other in words
+        if len(other) > 1 and other != word
+    )
+
+
+def _identifiers(email: str, login: str, number: str) -> dict[str, str]:
+    return {
+        "email": clean_email(email),
+        "login": without_leading_zeros(login.casefold()),
+        "student ID": without_leading_zeros(number.casefold()),
+    }
+
+
+def _words(name: str) -> list[str]:
+    return [word.translate(_PLAIN) for word in normalised_words(name)]
+
+
+def _name_keys(words: list[str]) -> set[str]:
+    """Return a name's sorted words, and its spellings without spaces from any starting word."""
+    rotations = ("".join(words[start:] + words[:start]) for start in range(len(words)))
+    return {" ".join(sorted(words)), *rotations}
+
+
+def _distinct(people: Iterable[Enrolment]) -> list[Enrolment]:
+    return list(dict.fromkeys(people))

@@ -1,0 +1,146 @@
+"""Applying a planned import, and uploading on behalf of one team. Each is one transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from django.template.defaultfilters import pluralize
+
+from pacman_engine.teams.upload.archive import TeamArchive
+from tournament.classroom.rosters.services import PREVIEW_OUTDATED
+from tournament.classroom.teams import assignment, membership
+from tournament.core.database.transactions import atomically
+from tournament.core.errors import Refusal
+from tournament.core.files import store
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Agent, CourseEvent, ImportedSubmitter, Team
+from tournament.domain.courses import enrolment
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.submissions.uploads import first_report
+
+from .closed_tournaments import closed_tournaments
+from .course_state import key_digest, name_digest
+from .import_plan import Outcome, Plan, Step, plan_import
+from .staff_submissions import StaffSubmission, add_submissions, lock_teams
+from .staging import StagedDownload
+
+
+def import_submissions(
+    *, course: Course, staged: StagedDownload, answers: Mapping[str, str], seen: str, by: User
+) -> str:
+    """Import a download into the course, discard the download, and return a summary.
+
+    `seen` is the digest of the plan that the instructor previewed. Raises Refusal if the plan has
+    changed since, if a question is unanswered, or if the course is archived.
+    """
+
+    def confirmed_plan() -> Plan:
+        plan = plan_import(course, staged.download, answers)
+        if plan.unanswered:
+            subject = plan.unanswered[0].subject
+            raise Refusal(f"Nothing was imported. Answer the question about {subject} first.")
+        if plan.digest != seen:
+            raise Refusal(PREVIEW_OUTDATED)
+        return plan
+
+    def change() -> str:
+        enrolment.lock(course)
+        plan = confirmed_plan()
+        _apply(plan, staged, by)
+        summary = _summary(plan, len(staged.download.skipped))
+        sentence = f"Imported {staged.filename}: {summary}{_deadline_note(plan.on_time_for)}"
+        CourseEvent.objects.create(course=course, actor=by, sentence=sentence)
+        return summary
+
+    for step in confirmed_plan().additions:  # copying is slow, so it is done without any locks
+        staged.copy_to_store(step.found)
+    summary = atomically(change)
+    staged.discard()
+    return summary
+
+
+def upload_for_team(
+    *, team: Team, by: User, filename: str, archive: TeamArchive, deadline: str = ""
+) -> Agent:
+    """Store `archive` as the team's next submission, and record that in the activity log.
+
+    `deadline` is a key of `closed_tournaments`, if the submission is to count as on time. Raises
+    Refusal if the course is archived or if the upload would change nothing.
+    """
+    sha256, report = store.put(archive.to_zip()), first_report(archive)
+
+    def change() -> Agent:
+        course = enrolment.lock(team.course_id)
+        lock_teams(course, [team])
+        on_time_for = closed_tournaments(course).get(deadline)
+        newest = team.agents.first()
+        is_repeat = newest and newest.added_by_id and newest.sha256 == sha256
+        if newest and is_repeat and (not on_time_for or newest.uploaded_at < newest.consent_at):
+            raise Refusal(f"This code has already been uploaded as {newest}.")
+        submission = StaffSubmission(team, sha256, report, on_time_for)
+        (agent,) = add_submissions([submission], by=by, filename=filename, is_imported=False)
+        sentence = f"Uploaded a submission on behalf of a team.{_deadline_note(on_time_for)}"
+        CourseEvent.objects.create(course=course, actor=by, sentence=sentence, agent=agent)
+        return agent
+
+    return atomically(change)
+
+
+def _apply(plan: Plan, staged: StagedDownload, by: User) -> None:
+    course = plan.state.course
+    teams = {step: step.destination.team for step in plan.steps if step.destination.team}
+    for is_baseline in (False, True):
+        new = [s for s in plan.steps if s.new_name and s.destination.is_new_baseline == is_baseline]
+        names = [step.new_name for step in new]
+        made = membership.create_empty_teams(course, names, is_baseline=is_baseline)
+        teams.update(zip(new, made, strict=True))
+    moves = {one.user: team for step, team in teams.items() for one in step.destination.joining}
+    assignment.apply_moves(course, moves)
+    lock_teams(course, list(teams.values()))
+    submissions = [
+        StaffSubmission(
+            teams[step],
+            step.found.sha256,
+            staged.reports[step.found.key],
+            plan.on_time_for if plan.includes_late or not step.found.late else None,
+        )
+        for step in plan.additions
+    ]
+    add_submissions(submissions, by=by, filename=staged.filename, is_imported=True)
+    rows = [_outcome_row(plan, step, teams.get(step)) for step in plan.steps]
+    ImportedSubmitter.objects.filter(course=course, key__in=[row.key for row in rows]).delete()
+    ImportedSubmitter.objects.bulk_create(rows, 200)
+
+
+def _outcome_row(plan: Plan, step: Step, team: Team | None) -> ImportedSubmitter:
+    earlier = plan.state.earlier(step.found)
+    people = dict(earlier.people) if earlier else {}
+    for person in (one for match in step.matches for one in match.candidates):
+        own = plan.state.team_of(person)
+        # A move to another team is asked about when the code next changes, so it is not noted yet.
+        if step.outcome != Outcome.UNCHANGED or not earlier or own is None:
+            people[str(person.pk)] = own.pk if own else None
+    times = (step.submitted_at, earlier.submitted_at if earlier else None)
+    return ImportedSubmitter(
+        course=plan.state.course,
+        key=key_digest(step.found),
+        name=name_digest(step.found),
+        team=team,
+        sha256=step.found.sha256,
+        submitted_at=max(filter(None, times), default=None),
+        people=people,
+    )
+
+
+def _summary(plan: Plan, unreadable: int) -> str:
+    counts, added = plan.counts, len(plan.additions)
+    teams = counts[Outcome.NEW_TEAM]
+    return (
+        f"{added} new submission{pluralize(added)}, {teams} new team{pluralize(teams)},"
+        f" {counts[Outcome.UNCHANGED]} unchanged, {counts[Outcome.SKIPPED] + unreadable} skipped."
+    )
+
+
+def _deadline_note(tournament: Tournament | None) -> str:
+    return f" Counted as on time for {tournament}." if tournament else ""

@@ -1,0 +1,167 @@
+"""Downloads that were uploaded but not yet imported, with the answers given so far.
+
+Each one has a private folder under `VAR_DIR/imports`. Its code enters the file store, which keeps
+files permanently, only when the import is confirmed.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import secrets
+import shutil
+import time
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import asdict, dataclass, replace
+from datetime import datetime
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+from django.conf import settings
+
+from pacman_engine.teams.upload.archive import read_archive
+from pymw_bridge.atomic_file import write_atomically
+from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
+from tournament.classroom.submission_downloads.reader import read_downloads
+from tournament.core.errors import Refusal
+from tournament.core.files import store
+from tournament.domain.courses.models import Course
+from tournament.pipeline.submissions.uploads import display_filename, first_report
+
+KEEP_HOURS = 24
+GONE = (
+    "This download has already been imported, or it was discarded. To import it again, upload it"
+    " again."
+)
+_TOKEN = re.compile(r"[0-9a-f]{32}")
+_MAX_NAME_LENGTH = 60  # characters; a file system allows 255 bytes
+
+
+@dataclass(frozen=True)
+class StagedDownload:
+    """An unconfirmed download. `reports` maps each `FoundTeam.key` to its first check report."""
+
+    folder: Path
+    filename: str
+    download: Download
+    reports: Mapping[str, dict[str, object]]
+
+    @property
+    def token(self) -> str:
+        return self.folder.name
+
+    def answers(self) -> dict[str, str]:
+        try:
+            return dict(json.loads((self.folder / "answers.json").read_bytes()))
+        except FileNotFoundError:
+            return {}
+
+    def save_answers(self, given: Mapping[str, str]) -> dict[str, str]:
+        """Add `given` to the stored answers, and return all answers."""
+        answers = {**self.answers(), **given}
+        with suppress(FileNotFoundError):  # another request has finished the import
+            write_atomically(self.folder / "answers.json", json.dumps(answers).encode())
+        return answers
+
+    def copy_to_store(self, found: FoundTeam) -> None:
+        try:
+            store.put((self.folder / found.sha256).read_bytes())
+        except FileNotFoundError as error:
+            raise Refusal(GONE) from error
+
+    def discard(self) -> None:
+        _delete(self.folder)
+
+
+def stage(course: Course, filename: str, chunks: Iterable[bytes]) -> StagedDownload:
+    """Read an uploaded download and keep its teams for review. Raises DownloadError or OSError."""
+    delete_expired()
+    folder, filename = _folder_of(course.pk) / secrets.token_hex(16), display_filename(filename)
+    folder.mkdir(mode=0o700, parents=True)
+    try:
+        download = _read(folder, filename, chunks)
+        reports = {
+            one.key: first_report(replace(read_archive(folder / one.sha256), remarks=one.remarks))
+            for one in download.teams
+        }
+        document = {"filename": filename, "download": asdict(download), "reports": reports}
+        write_atomically(folder / "download.json", json.dumps(document, default=str).encode())
+    except BaseException:
+        _delete(folder)
+        raise
+    return StagedDownload(folder, filename, download, reports)
+
+
+def load(course: Course, token: str) -> StagedDownload | None:
+    """Return the course's unconfirmed download with this token, or None if it does not exist."""
+    folder = _folder_of(course.pk) / token
+    if not _TOKEN.fullmatch(token) or _is_expired(folder):
+        return None
+    try:
+        document = json.loads((folder / "download.json").read_bytes())
+    except FileNotFoundError:
+        return None
+    parts = document["download"]
+    download = Download(
+        teams=tuple(map(_found_team, parts["teams"])),
+        skipped=tuple(Skipped(**one) for one in parts["skipped"]),
+        formats=tuple(parts["formats"]),
+        warnings=tuple(parts["warnings"]),
+    )
+    return StagedDownload(folder, document["filename"], download, document["reports"])
+
+
+def unconfirmed(course: Course) -> list[StagedDownload]:
+    found = (load(course, folder.name) for folder in _folder_of(course.pk).glob("*"))
+    return sorted(filter(None, found), key=lambda one: one.filename)
+
+
+def delete_expired() -> None:
+    """Delete the downloads that nobody has worked on for `KEEP_HOURS`."""
+    with suppress(OSError):  # another process is deleting them
+        for folder in filter(_is_expired, list(Path(settings.VAR, "imports").glob("*/*"))):
+            _delete(folder)
+
+
+def _delete(folder: Path) -> None:
+    shutil.rmtree(folder, ignore_errors=True)
+
+
+def discard_all(course: int) -> None:
+    _delete(_folder_of(course))
+
+
+def _folder_of(course: int) -> Path:
+    return Path(settings.VAR, "imports", str(course))
+
+
+def _is_expired(folder: Path) -> bool:
+    try:
+        return folder.stat().st_mtime < time.time() - KEEP_HOURS * 3600
+    except FileNotFoundError:
+        return False
+
+
+def _read(folder: Path, filename: str, chunks: Iterable[bytes]) -> Download:
+    def save(data: bytes) -> None:
+        (folder / hashlib.sha256(data).hexdigest()).write_bytes(data)
+
+    with TemporaryDirectory(dir=folder) as temporary:
+        # The reader uses the file's name in its messages.
+        path = Path(temporary, filename[-_MAX_NAME_LENGTH:].lstrip(".") or "download")
+        with path.open("wb") as file:
+            file.writelines(chunks)
+        return read_downloads([path], save=save)
+
+
+def _found_team(fields: dict[str, Any]) -> FoundTeam:
+    at = fields["submitted_at"]
+    return replace(
+        FoundTeam(**fields),
+        people=tuple(Person(**one) for one in fields["people"]),
+        remarks=tuple(fields["remarks"]),
+        submitted_at=datetime.fromisoformat(at) if at else None,
+    )

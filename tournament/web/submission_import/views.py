@@ -1,0 +1,141 @@
+"""The pages of an import: uploading a download, reviewing it, and assigning one submission."""
+
+from __future__ import annotations
+
+import logging
+from threading import Lock
+
+from django.conf import settings
+from django.contrib import messages
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.utils.text import slugify
+from django.views.decorators.http import require_http_methods
+
+from tournament.classroom.submission_downloads.contents import DownloadError
+from tournament.classroom.submission_import import staging
+from tournament.classroom.submission_import.import_plan import Outcome, Plan, plan_import
+from tournament.classroom.submission_import.services import import_submissions
+from tournament.core.errors import Refusal
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.upload_handler import upload_limit
+
+from .forms import AssignForm, DownloadForm
+
+log = logging.getLogger(__name__)
+
+MAX_QUESTIONS = 500
+"""Maximum number of questions on the review page. Each one is a form field."""
+NOT_STORED = "The server could not store the files, and nothing was imported. Its disk may be full."
+_ANSWER_FIELDS = ("team-", "duplicate-", "newer", "unmatched", "deadline", "late", "names")
+_READ_LOCK = Lock()  # limits memory use to one download at a time
+
+
+def _size_limit(request: HttpRequest) -> int:
+    is_allowed = may(request, Resource.MANAGE)
+    return int(settings.IMPORT_MAX_BYTES if is_allowed else settings.UPLOAD_MAX_BYTES)
+
+
+@upload_limit(_size_limit)
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def upload(request: HttpRequest) -> HttpResponse:
+    course = course_of(request)
+    data = (request.POST, request.FILES) if request.method == "POST" else ()
+    form = DownloadForm(*data, was_too_large=getattr(request, "upload_too_large", False))
+    if form.is_valid():
+        file = form.cleaned_data["file"]
+        try:
+            with _READ_LOCK:
+                staged = staging.stage(course, file.name, file.chunks())
+            return redirect("submission_import:review", staged.token)
+        except DownloadError as error:
+            form.add_error("file", str(error))
+        except OSError:
+            log.exception("A download could not be stored")
+            form.add_error("file", NOT_STORED)
+    context = {"form": form, "waiting": staging.unconfirmed(course), "hours": staging.KEEP_HOURS}
+    status = 422 if form.errors else 200
+    return render(request, "submission_import/upload.html", context, status=status)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def review(request: SignedInRequest, token: str) -> HttpResponse:
+    """Show what an import would change. A POST saves the answers, and can confirm the import."""
+    course = course_of(request)
+    staged = staging.load(course, token)
+    if staged is None:
+        return _gone(request)
+    if "discard" in request.POST:
+        staged.discard()
+        return redirect("submission_import:upload")
+    given = {name: request.POST[name] for name in request.POST if name.startswith(_ANSWER_FIELDS)}
+    answers = staged.save_answers(given) if given else staged.answers()
+    if step_id := slugify(request.POST.get("change", "")):
+        return redirect("submission_import:assign", token, step_id)
+    problem = ""
+    if seen := request.POST.get("import"):
+        try:
+            summary = import_submissions(
+                course=course, staged=staged, answers=answers, seen=seen, by=request.user
+            )
+        except Refusal as refusal:
+            problem = str(refusal)
+        except OSError:
+            log.exception("Imported submissions could not be stored")
+            problem = NOT_STORED
+        else:
+            messages.success(request, f"Import finished: {summary}")
+            return redirect("agents:teams")
+        if staging.load(course, token) is None:  # a simultaneous request imported it
+            return _gone(request)
+    context = {
+        **_plan_context(plan_import(course, staged.download, answers)),
+        "staged": staged,
+        "problem": problem,
+        "is_numbered": answers.get("names") == "numbers",
+    }
+    return render(request, "submission_import/review.html", context, status=422 if problem else 200)
+
+
+def _plan_context(plan: Plan) -> dict[str, object]:
+    questions = plan.questions
+    if len(questions) > MAX_QUESTIONS:
+        questions = sorted(questions, key=lambda one: bool(one.answer))[:MAX_QUESTIONS]
+    order, counts = list(Outcome), plan.counts
+    return {
+        "plan": plan,
+        "questions": questions,
+        "steps": sorted(plan.steps, key=lambda step: order.index(step.outcome)),
+        "counts": {outcome.name.lower(): counts[outcome] for outcome in Outcome},
+    }
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def assign(request: HttpRequest, token: str, step_id: str) -> HttpResponse:
+    """Let the instructor choose any team or student for one submission in the download."""
+    course = course_of(request)
+    staged = staging.load(course, token)
+    if staged is None:
+        return _gone(request)
+    plan = plan_import(course, staged.download, staged.answers())
+    step = next((one for one in plan.steps if one.id == step_id), None)
+    if step is None:
+        raise Http404("The download has no such submission.")
+    data = (request.POST,) if request.method == "POST" else ()
+    form = AssignForm(*data, step=step, state=plan.state)
+    if form.is_valid():
+        staged.save_answers({step.id: form.cleaned_data["destination"]})
+        return redirect("submission_import:review", token)
+    context = {"form": form, "step": step, "staged": staged}
+    status = 422 if form.errors else 200
+    return render(request, "submission_import/assign.html", context, status=status)
+
+
+def _gone(request: HttpRequest) -> HttpResponse:
+    messages.info(request, staging.GONE)
+    return redirect("submission_import:upload")
