@@ -29,10 +29,21 @@ function fill(cell) {
   loadGif(cell, gif);
 }
 
+// In a static report, data-film and data-still contain the URLs of the GIF and of its still.
+function figureOf(cell) {
+  const still = element("source", { media: "(prefers-reduced-motion: reduce)", srcset: cell.dataset.still });
+  const image = element("img", { src: cell.dataset.film, alt: "Animation of one match of this pairing" });
+  return element("figure", { className: "film" }, element("picture", {}, still, image));
+}
+
 async function loadGif(cell, gif) {
-  const response = await fetch(`${cell.href}film/`).catch(() => null);
-  if (!response?.ok || activeCell !== cell) return;
-  gif.innerHTML = await response.text();
+  if (cell.dataset.film) {
+    gif.append(figureOf(cell));
+  } else {
+    const response = await fetch(`${cell.href}film/`).catch(() => null);
+    if (!response?.ok || activeCell !== cell) return;
+    gif.innerHTML = await response.text();
+  }
   if (activeCell !== cell) return;
   gif.querySelector("img")?.addEventListener("load", () => { if (activeCell === cell) positionPopover(cell); });
   gif.dispatchEvent(new CustomEvent("live:changed", { bubbles: true }));

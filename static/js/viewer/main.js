@@ -26,7 +26,7 @@ function errorElement(error) {
   return line;
 }
 
-async function start(container) {
+export async function start(container) {
   const { viewer, own = "", open = "" } = container.dataset;
   const sources = ["red", "blue"].map((side) => [side, container.getAttribute(`data-notes-${side}`)]).filter(([, url]) => url);
   const logLoaders = Object.fromEntries(sources.map(([side, url]) => [side, () => loadDocument(url)]));

@@ -175,7 +175,7 @@ def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
         if form == "json":
             file.writelines(chunk.encode() for chunk in as_json(row, table, rows))
         else:
-            _fill(file, table, rows, form)
+            write_spreadsheet(file, table, rows, form)
 
     return build_temp_file(fill)
 
@@ -186,10 +186,10 @@ def write_course_people(form: str, course: AnyCourse = FIRST) -> BinaryIO:
 
 
 def write_rows(name: str, rows: Callable[[], Iterable[Row]], form: str) -> BinaryIO:
-    return build_temp_file(lambda file: _fill(file, name, rows(), form))
+    return build_temp_file(lambda file: write_spreadsheet(file, name, rows(), form))
 
 
-def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
+def write_spreadsheet(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
     if form == "xlsx":
         write_workbook(file, name, rows)
     else:
@@ -215,9 +215,9 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
     """Yield the chunks of one JSON object that contains the tournament's settings and the rows.
 
     The secrets from which match seeds are derived are included only once the tournament has ended
-    and no results are hidden.
+    and no results are hidden. An incremental tournament's secret is never included.
     """
-    is_open = tournament.has_ended and not tournament.cutoff
+    is_open = tournament.has_ended and not (tournament.cutoff or tournament.incremental)
     late = tournament.entries.exclude(secret="").values_list("team__name", "secret")
     document = {
         "tournament": tournament.slug,

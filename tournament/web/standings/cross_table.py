@@ -6,9 +6,10 @@ The table is split into blocks to keep pages small. `cross_table` builds one blo
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import dataclass, field
 
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
@@ -18,6 +19,8 @@ from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.selectors import StandingsLine
 
 BLOCK_SIZE = 16
+Block = tuple[int, int, int]
+"""A block's index, and the positions of its first and last team, counted from 1."""
 
 
 @dataclass
@@ -63,6 +66,10 @@ class Cell:
         return done[-1] if done else next(iter(self.jobs), None)
 
 
+Cells = dict[tuple[int, int], Cell]
+"""Cells keyed by the entry IDs of the row and the column."""
+
+
 @dataclass(frozen=True)
 class Row:
     line: StandingsLine
@@ -95,24 +102,52 @@ def cross_table(
     teams. `row_block` and `column_block` are the indexes of the blocks to use as the rows and as
     the columns.
     """
-    rows = list(lines[row_block * BLOCK_SIZE : (row_block + 1) * BLOCK_SIZE])
-    columns = list(lines[column_block * BLOCK_SIZE : (column_block + 1) * BLOCK_SIZE])
+    rows, columns = axes(tournament, lines)
+    rows = rows[row_block * BLOCK_SIZE : (row_block + 1) * BLOCK_SIZE]
+    columns = columns[column_block * BLOCK_SIZE : (column_block + 1) * BLOCK_SIZE]
     jobs = _jobs(tournament, [*rows, *columns])
     drawn = Gif.objects.filter(match__job__in=[job.pk for job in jobs], sha256__gt="")
-    jobs_with_gif = set(drawn.values_list("match__job", flat=True))
-    cells: dict[tuple[int, int], Cell] = {}
+    cells = cells_of(jobs, set(drawn.values_list("match__job", flat=True)))
+    return CrossTable(columns, [Row(line, row_cells(line, columns, cells)) for line in rows])
+
+
+def axes(
+    tournament: Tournament, lines: Sequence[StandingsLine]
+) -> tuple[list[StandingsLine], list[StandingsLine]]:
+    """Return the teams of the rows and of the columns, without removed teams.
+
+    If teams play only against baselines, the rows are the teams and the columns are the baselines.
+    """
+    active = [line for line in lines if line.rank is not None]
+    if tournament.system != System.BASELINES:
+        return active, active
+    return (
+        [line for line in active if not line.entry.team.is_baseline],
+        [line for line in active if line.entry.team.is_baseline],
+    )
+
+
+def cells_of(jobs: Iterable[Job], jobs_with_gif: Container[int]) -> Cells:
+    """Return both teams' cells for jobs that are in the order of their rounds."""
+    cells: Cells = {}
     for job in jobs:
-        _add_job(cells, job, has_gif=job.pk in jobs_with_gif, first=True)
-        _add_job(cells, job, has_gif=job.pk in jobs_with_gif, first=False)
-    return CrossTable(columns, [Row(line, _row(line, columns, cells)) for line in rows])
+        for pair in ((job.first_id, job.second_id), (job.second_id, job.first_id)):
+            cell = cells.setdefault(pair, Cell())
+            _add_job(cell, job, has_gif=job.pk in jobs_with_gif, first=pair[0] == job.first_id)
+    return cells
 
 
-def _row(
-    line: StandingsLine, columns: list[StandingsLine], cells: dict[tuple[int, int], Cell]
-) -> list[Cell | None]:
+def cell_of(job: Job, *, first: bool) -> Cell:
+    """Return a cell with only one job, for the job's first or second team."""
+    cell = Cell()
+    _add_job(cell, job, has_gif=False, first=first)
+    return cell
+
+
+def row_cells(line: StandingsLine, columns: list[StandingsLine], cells: Cells) -> list[Cell | None]:
     own = line.entry.pk
     return [
-        None if column.entry.pk == own else cells.get((own, column.entry.pk), Cell())
+        None if column.entry.pk == own else cells.get((own, column.entry.pk)) or Cell()
         for column in columns
     ]
 
@@ -137,17 +172,14 @@ def _jobs(tournament: Tournament, lines: list[StandingsLine]) -> list[Job]:
     )
 
 
-def _add_job(cells: dict[tuple[int, int], Cell], job: Job, *, has_gif: bool, first: bool) -> None:
-    pair = (job.first_id, job.second_id) if first else (job.second_id, job.first_id)
-    cell = cells.setdefault(pair, Cell())
+def _add_job(cell: Cell, job: Job, *, has_gif: bool, first: bool) -> None:
     cell.jobs.append(job)
     if job.state == JobState.DONE and not job.annulled:
         cell.tally += tally_of(job_result(job), first=first)
         cell.has_gif = has_gif
 
 
-def blocks(teams: int) -> list[tuple[int, int, int]]:
-    """Return (block index, first rank, last rank) for each block of the table. Ranks start at 1."""
+def blocks(teams: int) -> list[Block]:
     return [
         (start // BLOCK_SIZE, start + 1, min(start + BLOCK_SIZE, teams))
         for start in range(0, teams, BLOCK_SIZE)
@@ -173,32 +205,42 @@ class FormattedCell:
     url: str = ""
     has_gif: bool = False
     label: str = ""
+    gif_url: str = ""
+    still_url: str = ""
 
 
 @dataclass(frozen=True)
 class FormattedRow:
     line: StandingsLine
     cells: list[FormattedCell]
+    url: str
 
 
 def format_rows(table: CrossTable) -> list[FormattedRow]:
-    return [FormattedRow(row.line, _format_row(row, table.columns)) for row in table.rows]
+    return [
+        FormattedRow(
+            row.line, _format_row(row, table.columns), row.line.entry.team.get_absolute_url()
+        )
+        for row in table.rows
+    ]
 
 
 def _format_row(row: Row, columns: list[StandingsLine]) -> list[FormattedCell]:
     return [
-        _format_cell(cell, row.line.entry.team.name, column.entry.team.name)
+        format_cell(cell, row.line.entry.team.name, column.entry.team.name, Job.get_absolute_url)
         for cell, column in zip(row.cells, columns, strict=True)
     ]
 
 
-def _format_cell(cell: Cell | None, own: str, other: str) -> FormattedCell:
+def format_cell(
+    cell: Cell | None, own: str, other: str, job_url: Callable[[Job], str]
+) -> FormattedCell:
     if cell is None:
         return FormattedCell("self")
     pair = f"{own} vs {other}"
     if cell.job is None:
         return FormattedCell("", label=f"{pair}: no pairing to show")
-    url = cell.job.get_absolute_url()
+    url = job_url(cell.job)
     if not cell.result:
         return FormattedCell(cell.state, url=url, label=f"{pair}: {STATE_LABELS[cell.state]}")
     tally = cell.tally

@@ -6,6 +6,7 @@ from tournament.web.tournaments.views import extensions
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
 from tournament.web.tournaments.views import pages as views
+from tournament.web.tournaments.views import report as report_views
 
 app_name = "tournaments"
 
@@ -23,6 +24,7 @@ urlpatterns = [
     path(f"{_SLUG}cross-table/", views.cross_table, name="crosstable"),
     path(f"{_SLUG}jobs/", views.jobs, name="jobs"),
     path(f"{_SLUG}statistics/", views.statistics_tab, name="numbers"),
+    path(f"{_SLUG}report.zip", report_views.report, name="report"),
     path(f"{_SLUG}audit/", views.audit, name="audit"),
     path(f"{_SLUG}settings/", manage_views.settings, name="settings"),
     path(f"{_SLUG}results/", manage_views.set_visibility, name="results"),

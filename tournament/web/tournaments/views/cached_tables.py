@@ -95,7 +95,7 @@ def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Tab
     """
 
     def make() -> str:
-        lines = [line for line in standings(tournament) if line.rank is not None]
+        lines = standings(tournament)
         table = cross_table(tournament, lines, row_block=row_block, column_block=column_block)
         context = {
             "tournament": tournament,

@@ -24,7 +24,6 @@ from tournament.domain.tournaments import deadlines, selectors
 from tournament.domain.tournaments.entrants import agents_of, entrants_of
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.labels import (
-    COMPUTED_BY_PHRASES,
     computed_by_alternatives,
     computed_by_choices,
     effective_computed_by,
@@ -41,8 +40,9 @@ from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
 from tournament.web.stalls import host_shortage, report
-from tournament.web.standings.cross_table import blocks
+from tournament.web.standings.cross_table import Block, blocks
 from tournament.web.standings.statistics_text import statistics_context
+from tournament.web.tournaments.summary import summary
 from tournament.web.tournaments.views.cached_tables import crosstable, standings_table
 
 PER_PAGE = 50
@@ -118,9 +118,11 @@ def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
 def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the paginated table of each team's result against every other team."""
     tournament = get_tournament(request, slug)
-    all_blocks, rows, columns = _blocks(request, tournament)
+    row_blocks, column_blocks = _blocks(tournament)
+    rows, columns = _chosen(request, "rows", row_blocks), _chosen(request, "columns", column_blocks)
     context = {
-        "blocks": all_blocks,
+        "blocks": row_blocks,
+        "column_blocks": column_blocks,
         "row_block": rows,
         "column_block": columns,
         "table": crosstable(tournament, rows, columns).html_for(own_team(request, tournament)),
@@ -132,7 +134,8 @@ def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.STANDINGS)
 def live_cross_table(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament_with_results(request, slug)
-    _, rows, columns = _blocks(request, tournament)
+    row_blocks, column_blocks = _blocks(tournament)
+    rows, columns = _chosen(request, "rows", row_blocks), _chosen(request, "columns", column_blocks)
     return crosstable(tournament, rows, columns).response_for(
         request, own_team(request, tournament)
     )
@@ -219,7 +222,6 @@ def render_tab(
 def header_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     found = progress(tournament)
     manage = may(request, Resource.MANAGE)
-    teams = tournament.entries.count()
     needs: list[selectors.TodoItem] = []
     if manage:
         needs = [
@@ -229,7 +231,7 @@ def header_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
     return {
         "tournament": tournament,
         "began": _since(tournament),
-        "lead": _summary(tournament, teams),
+        "lead": summary(tournament),
         "played_by": effective_computed_by(tournament).label if computed_by_choices() else "",
         "offered": effective_computed_by(tournament) != ComputedBy.SERVER,
         "progress": found,
@@ -249,24 +251,11 @@ def _since(tournament: Tournament) -> datetime | None:
     return tournament.finished_at or tournament.started_at
 
 
-def _summary(tournament: Tournament, teams: int) -> str:
-    """Return a one-line summary of the tournament's size, format and rules."""
-    parts = [
-        counted(teams, "team") if teams else "",
-        "" if tournament.system == System.ROUND_ROBIN else tournament.get_system_display(),
-        counted(tournament.rounds, "round"),
-        f"{tournament.rules} rules",
-        f"{tournament.length} moves per match",
-        COMPUTED_BY_PHRASES[effective_computed_by(tournament)] if computed_by_choices() else "",
-    ]
-    return " · ".join(part for part in parts if part)
-
-
 def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     plan = plan_of(tournament)
     entering = Paginator(plan.entering, PREVIEW_TEAMS_PER_PAGE).get_page(request.GET.get("page"))
     close = tournament.submissions_close_at
-    summary = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
+    size = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
     return {
         "plan": plan,
         "no_host": host_shortage.host_shortage_stall(tournament),
@@ -278,7 +267,7 @@ def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
         "awaited": plan.awaited,
         "takes": format_duration(plan.estimate.seconds) if plan.jobs else "",
         "takes_words": _estimate_caption(tournament, format_duration(plan.estimate.spread)),
-        "start_words": f"{summary} of three matches. Starting locks in the teams' submissions and"
+        "start_words": f"{size} of three matches. Starting locks in the teams' submissions and"
         " all match settings. After that, you can pause or cancel the tournament but not edit it.",
         "urls": {
             action.replace("-", "_"): reverse("tournaments:control", args=[tournament.slug, action])
@@ -320,18 +309,18 @@ def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[di
     ]
 
 
-def _blocks(
-    request: HttpRequest, tournament: Tournament
-) -> tuple[list[tuple[int, int, int]], int, int]:
-    """Return `(all blocks, row block index, column block index)` for the team-by-team results
-    table.
+def _blocks(tournament: Tournament) -> tuple[list[Block], list[Block]]:
+    """Return the blocks into which the cross-table's rows and its columns are split."""
+    active = tournament.entries.filter(state=EntryState.ACTIVE)
+    teams = active.count()
+    if tournament.system != System.BASELINES:
+        return blocks(teams), blocks(teams)
+    baselines = active.filter(team__is_baseline=True).count()
+    return blocks(teams - baselines), blocks(baselines)
 
-    The table is split into blocks to keep pages small. The two indexes come from the request.
-    """
-    all_blocks = blocks(tournament.entries.filter(state=EntryState.ACTIVE).count())
-    last = max(0, len(all_blocks) - 1)
-    wanted = (request.GET.get(name, "0") for name in ("rows", "columns"))
-    rows, columns = (
-        min(int(w), last) if w.isascii() and w.isdigit() and len(w) < 4 else 0 for w in wanted
-    )
-    return all_blocks, rows, columns
+
+def _chosen(request: HttpRequest, name: str, available: list[Block]) -> int:
+    """Return the index of the block that the query parameter `name` selects."""
+    wanted = request.GET.get(name, "0")
+    is_number = wanted.isascii() and wanted.isdigit() and len(wanted) < 4
+    return min(int(wanted), max(0, len(available) - 1)) if is_number else 0

@@ -1,0 +1,106 @@
+"""The public report's replays, GIFs and viewer data, whose file names depend only on content.
+
+The report has one viewer page. It loads a script with the three matches of a pairing, because a
+page that was opened from disk cannot fetch JSON.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any
+
+from pacman_engine.playback import Playback, as_json, build_playback
+from pacman_engine.replay import ReplayError, parse_replay
+from tournament.core.files import store
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.labels import end_label
+from tournament.domain.tournaments.models import Match
+from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_gifs
+from tournament.web.static_report.folder import Files, OutputFile, key_of
+from tournament.web.static_report.team_results import pairing_note
+from tournament.web.tournaments.views.job import verdict_of
+
+VIEWER_PAGE = "match.html"
+
+
+@dataclass
+class MatchFiles:
+    """The files for a tournament's matches, and their URLs relative to the report's folder.
+
+    `watch` and `replay` are keyed by match ID, and lack matches whose replay is missing from the
+    store. `gif` has the URLs of the GIF and of its still, keyed by job ID.
+    """
+
+    files: Files = field(default_factory=dict)
+    watch: dict[int, str] = field(default_factory=dict)
+    replay: dict[int, str] = field(default_factory=dict)
+    gif: dict[int, tuple[str, str]] = field(default_factory=dict)
+
+    def add_stored(self, folder: str, sha256: str, suffix: str) -> str:
+        """Add a file from the store, and return its path in the report."""
+        path = f"{folder}/{sha256[:20]}.{suffix}"
+        self.files[path] = OutputFile(sha256[:20], partial(store.get, sha256))
+        return path
+
+    def pairing_url(self, pairing: Pairing) -> str:
+        """Return the URL of the match that best reflects a pairing's result, or "" if none."""
+        shown = (one for one in pairing.matches if one.number == pairing.job.representative)
+        return next((self.watch.get(one.pk, "") for one in shown), "")
+
+
+def team_page(team: Team) -> str:
+    return f"teams/{file_stem(team)}.html"
+
+
+def match_files(contents: Contents) -> MatchFiles:
+    found = MatchFiles()
+    for job, (gif, still) in load_gifs(contents).items():
+        found.gif[job] = (
+            found.add_stored("gifs", gif, "gif"),
+            found.add_stored("gifs", still, "png"),
+        )
+    for pairing in contents.pairings.values():
+        if matches := [one for one in pairing.matches if store.has(one.replay_sha256)]:
+            _add_pairing(found, pairing, matches)
+    return found
+
+
+def _add_pairing(found: MatchFiles, pairing: Pairing, matches: list[Match]) -> None:
+    job, digests = pairing.job, [one.replay_sha256 for one in matches]
+    teams = job.first.team, job.second.team
+    name = key_of([team.slug for team in teams], job.round, digests)
+    for match in matches:
+        found.replay[match.pk] = found.add_stored("replays", match.replay_sha256, "json")
+        found.watch[match.pk] = f"{VIEWER_PAGE}?pairing={name}&match={match.number}"
+    document = {
+        "teams": [{"name": team.name, "url": team_page(team)} for team in teams],
+        "verdict": verdict_of(job),
+        "note": pairing_note(job),
+        "matches": [_describe(match, found.replay[match.pk]) for match in matches],
+    }
+    script = partial(_script, document, digests)
+    found.files[f"pairings/{name}.js"] = OutputFile(key_of(document), script)
+
+
+def _describe(match: Match, replay: str) -> dict[str, Any]:
+    return {
+        "number": match.number,
+        "redIsFirst": match.red_is_first,
+        "facts": f"{match.layout_name} · {end_label(match.end)}",
+        "ruling": f"Ruling: {match.ruling_words()}." if match.ruling else "",
+        "replay": replay,
+    }
+
+
+def _script(document: dict[str, Any], digests: list[str]) -> bytes:
+    """Return the script that `static/js/viewer/static-report.js` loads for a pairing."""
+    playbacks = [_playback(sha256) for sha256 in digests]
+    return b"showPairing(%s);\n" % as_json({**document, "playbacks": playbacks})
+
+
+def _playback(sha256: str) -> Playback | None:
+    try:
+        return build_playback(parse_replay(store.get(sha256)))
+    except ReplayError:
+        return None

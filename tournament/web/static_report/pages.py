@@ -1,0 +1,180 @@
+"""The pages of the public report: standings, cross-table, teams and the replay viewer."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from tournament.domain.tournaments.models import Entry, Job, Match, Winner
+from tournament.results.standings.selectors import StandingsLine, tables
+from tournament.web.standings.cross_table import (
+    BLOCK_SIZE,
+    Cells,
+    FormattedRow,
+    axes,
+    cells_of,
+    format_cell,
+    row_cells,
+)
+from tournament.web.standings.rating_plots import Axis
+from tournament.web.static_report.contents import Contents, Pairing, load_ratings
+from tournament.web.static_report.folder import Files, OutputFile
+from tournament.web.static_report.match_files import VIEWER_PAGE, MatchFiles, team_page
+from tournament.web.static_report.rendering import assets, render_page
+from tournament.web.static_report.team_results import Row, match_result, team_context
+from tournament.web.tournaments.summary import summary
+from tournament.web.tournaments.views.job import verdict_of
+
+CELLS_PER_PAGE = 1024
+EXPORTED_TABLES = {"standings": "Standings", "jobs": "Pairings", "matches": "Matches"}
+_TABS = {"index.html": "Standings", "cross-table.html": "Cross-table"}
+
+
+class Pages:
+    """Renderer of a report's pages. `previous_ranks` maps team IDs to ranks in the previous run."""
+
+    def __init__(
+        self, contents: Contents, links: MatchFiles, previous_ranks: Mapping[int, int] | None
+    ) -> None:
+        self.contents, self.links, self.previous_ranks = contents, links, previous_ranks
+        self.ratings = load_ratings(contents)
+        self.team_pages = {line.entry.pk: team_page(line.entry.team) for line in contents.lines}
+        self.shared = {
+            "tournament": contents.tournament,
+            "lead": summary(contents.tournament),
+            "assets": {role: path for role, (path, _) in assets().items()},
+        }
+
+    def files(self) -> Files:
+        """Return all pages. The front page is last, so that it appears when its links work."""
+        return {
+            VIEWER_PAGE: self._render("match.html", {}),
+            **{self.team_pages[line.entry.pk]: self._team(line) for line in self.contents.lines},
+            **self._cross_table(),
+            "index.html": self._standings(),
+        }
+
+    def _render(self, template: str, context: dict[str, Any]) -> OutputFile:
+        tabs = [
+            {"url": url, "word": word, "current": url == template} for url, word in _TABS.items()
+        ]
+        return render_page(template, {**self.shared, "tabs": tabs, **context})
+
+    def _standings(self) -> OutputFile:
+        axis = Axis.without_outliers(list(self.ratings.values()))
+        found = tables(self.contents.tournament)
+        leaders = [line for line in self.contents.lines if line.rank and line.tally.jobs][:3]
+        context = {
+            "tables": [
+                (title, [self._standings_row(line, axis) for line in lines])
+                for title, lines in found.items()
+            ],
+            "leaders": [self._standings_row(line, axis) for line in leaders],
+            "featured": self._featured(),
+            "downloads": EXPORTED_TABLES.items(),
+            "has_ratings": bool(self.ratings),
+            "has_movement": bool(self.previous_ranks),
+        }
+        return self._render("index.html", context)
+
+    def _standings_row(self, line: StandingsLine, axis: Axis) -> Row:
+        rating = self.ratings.get(line.entry.pk)
+        row = {
+            "line": line,
+            "url": self.team_pages[line.entry.pk],
+            "rating": rating,
+            "bar": rating and axis.interval(rating),
+        }
+        if self.previous_ranks and line.rank:
+            before = self.previous_ranks.get(line.entry.team_id)
+            row |= {"is_new": not before, "rise": before - line.rank if before else 0}
+        return row
+
+    def _featured(self) -> Row | None:
+        """Return the best team's pairing against its best opponent that can be watched."""
+        best = next((line.entry for line in self.contents.lines if line.rank), None)
+        for pairing in self.contents.pairings_of[best.pk] if best else ():
+            job, url = pairing.job, self.links.pairing_url(pairing)
+            if url and job.counts:
+                return {
+                    "verdict": verdict_of(job),
+                    "url": url,
+                    "gif": self.links.gif.get(job.pk),
+                    "matches": [self._featured_match(match) for match in pairing.matches],
+                }
+        return None
+
+    def _featured_match(self, match: Match) -> Row:
+        result = match_result(match, match.winner)
+        if match.winner != Winner.DRAW:
+            winner = match.red if match.winner == Winner.RED else match.blue
+            result = f"{winner.team.name} {result.lower()}"
+        return {
+            "title": f"Match {match.number}",
+            "layout": match.layout_name,
+            "result": match.ruling_words() if match.ruling else result,
+            "url": self.links.watch.get(match.pk),
+        }
+
+    def _team(self, line: StandingsLine) -> OutputFile:
+        context = team_context(self.contents, line, self._add_links)
+        context |= {"root": "../", "rating": self.ratings.get(line.entry.pk)}
+        return self._render("team.html", context)
+
+    def _add_links(self, row: Row, pairing: Pairing, opponent: Entry) -> None:
+        row["opponent_url"] = self.team_pages[opponent.pk]
+        row["url"] = self.links.pairing_url(pairing)
+        row["gif"], row["still"] = self.links.gif.get(pairing.job.pk, ("", ""))
+        for cell, match in zip(row["matches"], pairing.matches, strict=True):
+            cell["url"] = self.links.watch.get(match.pk, "")
+            cell["replay"] = self.links.replay.get(match.pk, "")
+
+    def _cross_table(self) -> Files:
+        """Return the cross-table, split by rows.
+
+        If there are several pages, each has only the columns that its teams played against. The
+        size of a sparse table, as in the Swiss format, then grows with the number of pairings.
+        """
+        rows, columns = axes(self.contents.tournament, self.contents.lines)
+        size = max(BLOCK_SIZE, CELLS_PER_PAGE // max(1, len(columns)))
+        parts = [rows[start : start + size] for start in range(0, len(rows), size)] or [[]]
+        paths = [f"cross-table{f'-{n + 1}' if n else ''}.html" for n in range(len(parts))]
+        labels = [
+            f"{n * size + 1}\N{EN DASH}{n * size + len(part)}" for n, part in enumerate(parts)
+        ]
+        cells = cells_of((one.job for one in self.contents.pairings.values()), self.links.gif)
+        files = {}
+        for path, part in zip(paths, parts, strict=True):
+            shown = columns if len(parts) == 1 else self._opponents(part, columns)
+            context = {
+                "columns": shown,
+                "rows": [self._cross_table_row(line, shown, cells) for line in part],
+                "parts": list(zip(paths, labels, strict=True)),
+                "path": path,
+                "has_gifs": bool(self.links.gif),
+            }
+            files[path] = self._render("cross-table.html", context)
+        return files
+
+    def _opponents(
+        self, rows: list[StandingsLine], columns: list[StandingsLine]
+    ) -> list[StandingsLine]:
+        jobs = (one.job for line in rows for one in self.contents.pairings_of[line.entry.pk])
+        met = {entry for job in jobs for entry in (job.first_id, job.second_id)}
+        return [line for line in columns if line.entry.pk in met]
+
+    def _cross_table_row(
+        self, line: StandingsLine, columns: list[StandingsLine], cells: Cells
+    ) -> FormattedRow:
+        formatted = []
+        for cell, column in zip(row_cells(line, columns, cells), columns, strict=True):
+            shown = format_cell(cell, line.entry.team.name, column.entry.team.name, self._job_url)
+            if shown.has_gif and cell and cell.job:
+                gif, still = self.links.gif[cell.job.pk]
+                shown = replace(shown, gif_url=gif, still_url=still)
+            formatted.append(shown)
+        return FormattedRow(line, formatted, self.team_pages[line.entry.pk])
+
+    def _job_url(self, job: Job) -> str:
+        return self.links.pairing_url(self.contents.pairings[job.pk])

@@ -1,0 +1,161 @@
+"""A private folder for each team, with its source code, check report, results and logs."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from pacman_engine.match_log import LogDoc, log_for_display
+from pacman_engine.teams.diagnosis.hint_codes import parse_hint
+from tournament.core.database.transactions import snapshot
+from tournament.core.files import store
+from tournament.core.sanitize import plain_document, plain_text
+from tournament.domain.agents.models import Agent, Check
+from tournament.domain.tournaments.labels import end_label
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.results.exports.tables import as_csv
+from tournament.results.standings.selectors import StandingsLine
+from tournament.web.agents.check_progress import steps_of
+from tournament.web.common.templatetags.components import fault_title
+from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
+from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
+from tournament.web.static_report.rendering import render_page, style_sheet
+from tournament.web.static_report.team_results import Row, match_result, side_of, team_context
+from tournament.web.tournaments.views.job import verdict_of
+
+INDEX = "teams.csv"
+
+
+def write_private_files(
+    tournament: Tournament, folder: Path, *, agents: Sequence[Agent] = ()
+) -> None:
+    """Write a subfolder for each team, which can be sent to that team as it is, and an index.
+
+    `agents` are further submissions that did not play. They get their source code and check
+    report. Files that an earlier call wrote for other teams are deleted. All other files in
+    `folder` are kept.
+    """
+    with snapshot():
+        files = _private_files(load_contents(tournament), agents)
+    update_folder(folder, PRIVATE, files)
+
+
+def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
+    lines = {line.entry.team_id: line for line in contents.lines}
+    wanted = {one.pk for one in agents} | {line.entry.agent_id for line in lines.values()}
+    checks = {one.agent_id: one for one in Check.objects.filter(agent__in=wanted)}
+    by_team: dict[int, list[Agent]] = {team: [] for team in lines}
+    for agent in Agent.objects.filter(pk__in=wanted).select_related("team"):
+        by_team.setdefault(agent.team_id, []).append(agent)
+    files, index = {}, []
+    for own in by_team.values():
+        team, line = own[0].team, lines.get(own[0].team_id)
+        for path, file in _team_files(contents, line, own, checks).items():
+            files[f"{file_stem(team)}/{path}"] = file
+        index.append(
+            {
+                "team": team.name,
+                "folder": file_stem(team),
+                "state": line.entry.state if line else own[0].state,
+                "rank": (line and line.rank) or None,
+                "baseline": team.is_baseline,
+            }
+        )
+    files[INDEX] = OutputFile.of("".join(as_csv(index)).encode())
+    return files
+
+
+def _team_files(
+    contents: Contents, line: StandingsLine | None, agents: list[Agent], checks: dict[int, Check]
+) -> Files:
+    files = {"style.css": style_sheet()}
+    submissions = []
+    for agent in agents:
+        source = f"source-v{agent.version}.zip" if store.has(agent.sha256) else ""
+        if source:
+            files[source] = OutputFile(agent.sha256[:20], partial(store.get, agent.sha256))
+        submissions.append({"agent": agent, "source": source, **_check(checks.get(agent.pk))})
+    context = {
+        "tournament": contents.tournament,
+        "team": agents[0].team,
+        "submissions": submissions,
+        "assets": {"style": "style.css"},
+    }
+    if line:
+        context |= team_context(contents, line, partial(_add_log, files, line.entry))
+    files["index.html"] = render_page("private.html", context)
+    return files
+
+
+def _check(check: Check | None) -> dict[str, Any]:
+    if check is None:
+        return {}
+    report = plain_document(check.report)
+    fault = report.get("layout_fault") or report.get("fault")
+    return {"check": check, "report": report, "steps": steps_of(check), "fault": fault}
+
+
+def _add_log(files: Files, own: Entry, row: Row, pairing: Pairing, opponent: Entry) -> None:
+    """Add the team's own log of a pairing to `files`, and link to the log from `row`."""
+    job = pairing.job
+    sha256 = job.first_logs if job.first_id == own.pk else job.second_logs
+    if job.annulled:
+        row["note"] += f" Reason: {job.annulled}"
+    for cell, match in zip(row["matches"], pairing.matches, strict=True):
+        if match.ruling and match.reason:
+            cell["note"] += f". Reason: {match.reason}"
+    if not store.has(sha256):
+        return
+    headings = [
+        f"Match {match.number}: {match_result(match, side)} as {side} on {match.layout_name}"
+        f" ({end_label(match.end)}, move {match.moves})"
+        for match in pairing.matches
+        for side in [side_of(match, own)]
+    ]
+    title = f"{own.team.name} vs {opponent.team.name}, round {job.round}\n{verdict_of(job)}"
+    row["log"] = path = f"logs/round-{job.round}-vs-{file_stem(opponent.team)}.txt"
+    build = partial(_log_file, title, headings, sha256)
+    files[path] = OutputFile(key_of(title, headings, sha256), build)
+
+
+def _log_file(title: str, headings: list[str], sha256: str) -> bytes:
+    parts = [title]
+    for heading, log in zip(headings, json.loads(store.get(sha256)), strict=False):
+        parts += [f"{heading}\n{'=' * len(heading)}", *_paragraphs(log_for_display(log))]
+    return plain_text("\n\n".join(parts) + "\n").encode(errors="replace")
+
+
+def _paragraphs(log: LogDoc) -> Iterator[str]:
+    if seconds := log.get("seconds"):
+        yield (
+            f"Time: {seconds['total']:.2f} s in total, slowest move {seconds['slowest']:.3f} s"
+            f" (move {seconds['slowest_move']})"
+        )
+    for one in log.get("warnings", ()):
+        yield f"Warning: agent {one['agent']} took {one['seconds']} s for move {one['move']}."
+    if log["fault"]:
+        yield from _fault_paragraphs(log["fault"])
+    for stream, title in (("stdout", "Output"), ("stderr", "Error output")):
+        if log[stream]:
+            yield f"{title}\n{'-' * len(title)}\n{log[stream].rstrip()}"
+    if log.get("truncated"):
+        yield "The output was too long, so parts of it were left out."
+    if not (log["stdout"] or log["stderr"]):
+        yield "The agents printed no output."
+
+
+def _fault_paragraphs(fault: dict[str, Any]) -> Iterator[str]:
+    when = f" at move {fault['move']}" if fault.get("move") else ""
+    yield f"{fault_title(fault['kind'])}{when}."
+    lines = ["Traceback (most recent call last):"] if fault.get("traceback") else []
+    for frame in fault.get("traceback") or ():
+        function = f", in {frame['function']}" if frame.get("function") else ""
+        lines.append(f'  File "{frame.get("file")}", line {frame.get("line")}{function}')
+        if frame.get("code"):
+            lines.append(f"    {frame['code'].strip()}")
+    yield "\n".join([*lines, fault["message"]])
+    if fault.get("hint"):
+        yield f"Hint: {parse_hint(fault['hint'])[1]}"

@@ -1,0 +1,67 @@
+"""Rendering of the site's templates, style sheets and scripts for use without the site.
+
+Browsers load neither JavaScript modules nor external SVG symbols from disk. Scripts are therefore
+bundled, and each page contains the icons.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Any
+
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString, mark_safe
+
+from pacman_engine.playback.html_export import STATIC, bundle_modules
+from tournament import __version__
+from tournament.web.static_report.folder import OutputFile
+
+_SHEETS = ("tokens", "base", "frame", "components", "tables", "reports", "tournaments", "ratings")
+
+
+def render_page(template: str, context: dict[str, Any]) -> OutputFile:
+    """Render a template in `templates/static_report/`.
+
+    The variable `offline` tells shared components not to refer to the site.
+    """
+    shared = {"offline": True, "symbols": _symbols(), "version": __version__}
+    return OutputFile.of(render_to_string(f"static_report/{template}", shared | context).encode())
+
+
+@cache
+def style_sheet() -> OutputFile:
+    return _joined_sheets(*_SHEETS, "static-report")
+
+
+@cache
+def assets() -> dict[str, tuple[str, OutputFile]]:
+    """Return the path and content of each asset of the public report, keyed by its role.
+
+    Each path contains the content's digest, so that browsers never use an outdated copy.
+    """
+    files = {
+        "style": ("css", style_sheet()),
+        "script": ("js", _bundle("sort.js", "gif-toggle.js", "crosstab.js", "tabs.js")),
+        "viewer_style": ("css", _joined_sheets("forms", "viewer")),
+        "viewer_script": ("js", _bundle("viewer/static-report.js")),
+        "icon": ("svg", OutputFile.of((STATIC / "img/mark.svg").read_bytes())),
+    }
+    return {
+        role: (f"assets/{role.replace('_', '-')}-{file.key[:8]}.{suffix}", file)
+        for role, (suffix, file) in files.items()
+    }
+
+
+def _joined_sheets(*names: str) -> OutputFile:
+    return OutputFile.of(b"\n".join((STATIC / f"css/{name}.css").read_bytes() for name in names))
+
+
+def _bundle(*entries: str) -> OutputFile:
+    blocks = (f"{{\n{bundle_modules(STATIC / 'js' / entry)}\n}}\n" for entry in entries)
+    return OutputFile.of(f'"use strict";\n{"".join(blocks)}'.encode())
+
+
+@cache
+def _symbols() -> SafeString:
+    images = ((STATIC / f"img/{name}.svg").read_text("utf-8") for name in ("icons", "mark"))
+    return mark_safe("".join(images))  # noqa: S308 - the site's own files

@@ -1,0 +1,103 @@
+"""One team's results, formatted for its public page and for its private folder.
+
+The rows contain only text, because templates render text much faster than models and numbers.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from pacman_engine.trial_text import ordinal
+from tournament.core.plurals import counted
+from tournament.domain.tournaments.models import Entry, Job, Match, Ruling
+from tournament.domain.tournaments.states import JobState
+from tournament.results.standings.selectors import StandingsLine
+from tournament.web.common.templatetags.components import OUTCOME_MARKS
+from tournament.web.standings.cross_table import STATE_LABELS, cell_of, format_cell
+from tournament.web.static_report.contents import Contents, Pairing
+from tournament.web.tournaments.views.job import describe_fault
+
+Row = dict[str, Any]
+AddLinks = Callable[[Row, Pairing, Entry], None]
+"""A function that adds URLs to a row, given the row's pairing and the opponent."""
+
+
+def team_context(contents: Contents, line: StandingsLine, add_links: AddLinks) -> dict[str, Any]:
+    """Return the context for `static_report/_team_results.html`."""
+    pairings = contents.pairings_of[line.entry.pk]
+    rows = []
+    has_rounds = len({one.job.round for one in pairings}) > 1
+    for pairing in pairings:
+        job = pairing.job
+        is_first = job.first_id == line.entry.pk
+        opponent = job.second if is_first else job.first
+        row = _pairing_row(pairing, line.entry, opponent)
+        details = [f"Round {job.round}"] if has_rounds else []
+        row["details"] = " · ".join(details + ["Baseline"] * opponent.team.is_baseline)
+        add_links(row, pairing, opponent)
+        rows.append(row)
+    tally = line.tally
+    return {
+        "line": line,
+        "place": ordinal(line.rank) if line.rank else "",
+        "of_teams": f"of {counted(sum(bool(one.rank) for one in contents.lines), 'team')}",
+        "record": f"{tally.won}\N{EN DASH}{tally.drawn}\N{EN DASH}{tally.lost}",
+        "pairings": rows,
+    }
+
+
+def pairing_note(job: Job) -> str:
+    """Return the reason why a pairing does not count for both teams, or "" if it does."""
+    if job.annulled:
+        return "Annulled: this pairing does not count."
+    if not job.counts:
+        return "Not counted: one of the teams was removed."
+    if job.state != JobState.DONE:
+        return f"No result: {STATE_LABELS[job.state]}."
+    if job.one_sided:
+        return f"Catch-up pairing: it counts only for {job.first.team.name}."
+    return ""
+
+
+def match_result(match: Match, side: str) -> str:
+    """Describe a match as it was played, from one side's point of view, as in "Won by 7"."""
+    if match.end == "void":
+        return "Void"
+    if match.winner == "draw":
+        return "Draw"
+    margin = "forfeit" if match.end == "fault" else abs(match.score)
+    return f"{'Won' if match.winner == side else 'Lost'} by {margin}"
+
+
+def side_of(match: Match, entry: Entry) -> str:
+    return "red" if match.red_is_first == (match.job.first_id == entry.pk) else "blue"
+
+
+def _pairing_row(pairing: Pairing, own: Entry, opponent: Entry) -> Row:
+    job = pairing.job
+    cell = cell_of(job, first=job.first_id == own.pk)
+    shown = format_cell(cell, own.team.name, opponent.team.name, job_url=lambda _: "")
+    outcome = shown.outcome if job.counts else "cancelled"
+    return {
+        "opponent": opponent.team.name,
+        "outcome": outcome,
+        "mark": OUTCOME_MARKS[outcome],
+        "score": shown.score,
+        "label": shown.label,
+        "note": pairing_note(job),
+        "matches": [_match_cell(pairing, match, own) for match in pairing.matches],
+    }
+
+
+def _match_cell(pairing: Pairing, match: Match, own: Entry) -> Row:
+    side = side_of(match, own)
+    notes = [describe_fault(match, f.side, f.move, f.kind) for f in pairing.faults[match.pk]]
+    if match.ruling != Ruling.STANDS:
+        notes.append(f"Ruling: {match.ruling_words()}")
+    return {
+        "result": match_result(match, side),
+        "side": side,
+        "place": f"{side} on {match.layout_name}",
+        "note": ". ".join(notes),
+    }
