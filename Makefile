@@ -1,15 +1,19 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo up check test test-db test-all lint bench soak worker pins screenshots
+.PHONY: help demo demo-volunteers up check test test-db test-all lint bench soak worker pins screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 demo: ## Play a sample tournament, then serve the site on 127.0.0.1:8000 (SERVE=0 to skip serving)
 	@scripts/setup.sh run
 	@DEBUG=1 $(PYTHON_BIN) manage.py demo
+
+demo-volunteers: ## Play the same tournament on two real BOINC clients, then serve the site
+	@scripts/setup.sh volunteers
+	@$(PYTHON_BIN) -m tournament.processes.demo.volunteers
 
 up: ## Run the site (web server, background worker and master) until you press Ctrl-C
 	@scripts/setup.sh run

@@ -4,7 +4,8 @@
 #
 # Usage:
 #     scripts/setup.sh run        everything the site needs
-#     scripts/setup.sh check      plus the Python packages for the quick tests
+#     scripts/setup.sh volunteers plus a BOINC client
+#     scripts/setup.sh check      everything the site needs, plus the Python packages for the quick tests
 #     scripts/setup.sh test       plus a browser and a BOINC client
 #     scripts/setup.sh test-db    plus MariaDB
 #     scripts/setup.sh test-all   plus all other programs and services that tests use
@@ -34,7 +35,7 @@ fi
 
 # --- Build dependencies of mysqlclient, which only the MariaDB tests require -----------------
 kind=dev
-[ "$mode" != run ] || kind=run
+case $mode in run | volunteers) kind=run ;; esac
 requirements=requirements.txt
 [ "$kind" = run ] || requirements=requirements-dev.txt
 if ! .venv/bin/python -c 'import MySQLdb' 2>/dev/null; then
@@ -58,10 +59,12 @@ missing=""
 if [ "$python" != .venv/bin/python ]; then
     missing=$(need python3-venv "$python" -c 'import ensurepip, venv')
 fi
+case $mode in volunteers | test | test-db | test-all)
+    missing="$missing $(need boinc-client has_command boinc)" ;;
+esac
 case $mode in test | test-db | test-all)
     missing="$missing $(need chromium-headless-shell has_command chromium-headless-shell
         need libatomic1 has_library libatomic.so.1
-        need boinc-client has_command boinc
         need fonts-dejavu-core test -d /usr/share/fonts/truetype/dejavu)" ;;
 esac
 case $mode in test-db | test-all)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import argparse
 import hashlib
 import os
+import signal
 import subprocess
 import sys
 import tempfile
@@ -158,6 +159,14 @@ def _manifest_entry(folder: Path, path: Path, open_name: str) -> WorkerFile:
     return WorkerFile(path.relative_to(folder).as_posix(), open_name, sha256)
 
 
+def _on_terminate(*_: object) -> None:
+    """Treat SIGTERM like Ctrl-C. If the build has its own session, stop all of its processes."""
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)
+    if os.getsid(0) == os.getpid():
+        os.killpg(0, signal.SIGTERM)
+    raise KeyboardInterrupt
+
+
 def main() -> int:
     """Build the app, and print its size and SHA-256 for each platform."""
     var = Path(os.environ.get("VAR_DIR") or ROOT / "var")
@@ -175,6 +184,7 @@ def main() -> int:
         help="output folder (default: %(default)s)",
     )
     options = parser.parse_args()
+    signal.signal(signal.SIGTERM, _on_terminate)
     try:
         worker = build(options.to, options.platform or list(SYSTEMS))
     except (CannotBuild, CannotGet) as error:

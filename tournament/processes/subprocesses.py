@@ -34,6 +34,11 @@ def start(
     )
 
 
+def stop_with_parent() -> None:
+    """Ensure that this process gets SIGTERM when its parent dies."""
+    _die_with_parent(os.getppid())()
+
+
 def kill_forks_on_exit() -> None:
     """Ensure that every child that this process forks later is killed when this process dies.
 

@@ -66,7 +66,7 @@ def check_program(**kwargs: Any) -> list[CheckMessage]:
             "work from new tournaments."
             if apps
             else "The volunteer app has not been published, so BOINC clients receive no work.",
-            hint="Build, sign and publish the volunteer app. See 'Publish the volunteer app' in "
+            hint="Run `manage.py boinc_release deploy`, or see 'Publish the volunteer app' in "
             "docs/machines.md.",
             id="tournament.W009",
         )

@@ -1,7 +1,7 @@
 """The current and previous public keys that verify the signature of the volunteer app.
 
-The keys are stored in one file, which `manage.py boinc_release` writes. The private key does not
-belong on the web server.
+The keys are stored in one file, which `manage.py boinc_release` writes. The file contains no
+private key.
 """
 
 from __future__ import annotations

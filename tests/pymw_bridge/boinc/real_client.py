@@ -11,57 +11,22 @@ the end of the `with` block:
 from __future__ import annotations
 
 import re
+import socket
 import subprocess
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 from tests.subprocesses import WAIT_TIMEOUT, Service, await_true, find_program
-from tournament.processes import subprocesses
+from tournament.processes import boinc_client
 
-# Requests to any other machine go to a proxy that does not exist.
-_OPTIONS = {
-    "allow_multiple_clients": "1",
-    "dont_contact_ref_site": "1",
-    "no_info_fetch": "1",
-    "no_gpus": "1",
-    "skip_cpu_benchmarks": "1",
-    "no_priority_change": "1",  # otherwise parallel tests starve the tasks
-    "proxy_info": (
-        "<use_http_proxy/><http_server_name>127.0.0.1</http_server_name>"
-        "<http_server_port>9</http_server_port><no_proxy>127.0.0.1</no_proxy>"
-    ),
-}
-_LOG = ("task", "sched_ops", "file_xfer", "work_fetch_debug", "sched_op_debug")
+_LOG_FLAGS = ("work_fetch_debug", "sched_op_debug")
 _PREFERENCES = {
-    "run_on_batteries": "1",
-    "run_if_user_active": "1",
-    "suspend_cpu_usage": "0",  # otherwise a busy machine suspends the client
-    "cpu_usage_limit": "100",
-    "max_ncpus_pct": "100",
     "leave_apps_in_memory": "0",  # so that a suspended task receives <quit/>
     "disk_interval": "1",  # seconds between checkpoints
-    "work_buf_min_days": "0.0001",
-    "work_buf_additional_days": "0",
-    "disk_max_used_gb": "10",
-    "disk_max_used_pct": "100",
-    "disk_min_free_gb": "0.1",
-    "ram_max_used_busy_pct": "90",
-    "ram_max_used_idle_pct": "90",
 }
-# Retry delays in seconds. By default, a client waits minutes or hours after a failure.
-_DELAYS = {
-    "sched_retry_delay_min": "1",
-    "sched_retry_delay_max": "5",
-    "pers_retry_delay_min": "1",
-    "pers_retry_delay_max": "5",
-    "master_fetch_interval": "5",
-}
-_FLAGS = (
-    *("allow_multiple_clients", "gui_rpc_unix_domain", "skip_cpu_benchmarks"),
-    *("no_info_fetch", "no_gpus", "no_priority_change"),
-)
 _FIELD = re.compile(r"^ {3}(\w[\w ]*): ?(.*)$", re.MULTILINE)
 
 
@@ -92,28 +57,19 @@ class RealClient(Service):
         preferences: Mapping[str, str] | None = None,
     ) -> None:
         self.folder = folder
-        folder.mkdir(parents=True, exist_ok=True)
-        flags = _elements(dict.fromkeys(_LOG, "1"))
-        chosen = _elements({**_OPTIONS, "ncpus": str(cpus), **(options or {})})
-        self._write("cc_config", f"<log_flags>{flags}</log_flags><options>{chosen}</options>")
-        (folder / "global_prefs_override.xml").write_text(
-            f"<global_preferences>{_elements({**_PREFERENCES, **(preferences or {})})}"
-            "</global_preferences>\n"
+        boinc_client.configure(
+            folder,
+            cpus=cpus,
+            proxy_port=_refusing_port(),
+            options=options,
+            preferences={**_PREFERENCES, **(preferences or {})},
+            log_flags=_LOG_FLAGS,
         )
-
-    def _write(self, name: str, contents: str) -> None:
-        (self.folder / f"{name}.xml").write_text(f"<{name}>{contents}</{name}>\n")
 
     def start(self) -> None:
         """Start the client and wait until it accepts commands."""
-        delays = [word for name, value in _DELAYS.items() for word in (f"--{name}", value)]
-        flags = [f"--{flag}" for flag in _FLAGS]
-        with (self.folder / "log.txt").open("ab") as log:
-            self._process = subprocesses.start(
-                [find_program("boinc", "boinc-client"), "--dir", str(self.folder), *flags, *delays],
-                stdout=log,
-                stderr=subprocess.STDOUT,
-            )
+        program = find_program("boinc", "boinc-client")
+        self._process = boinc_client.start(program, self.folder)
         try:
             self.wait_for(self._answers, "the client takes commands")
         except BaseException:
@@ -163,7 +119,7 @@ class RealClient(Service):
 
     def log(self) -> str:
         """Return all client output since the folder was created, for diagnosing a failed test."""
-        return (self.folder / "log.txt").read_text("utf-8", "replace")
+        return (self.folder / boinc_client.LOG_NAME).read_text("utf-8", "replace")
 
     def wait_for(
         self, condition: Callable[[], Any], what: str, limit: float = 4 * WAIT_TIMEOUT
@@ -189,8 +145,14 @@ class RealClient(Service):
         )
 
 
-def _elements(values: Mapping[str, str]) -> str:
-    return "".join(f"<{name}>{value}</{name}>\n" for name, value in values.items())
+@cache
+def _refusing_port() -> int:
+    """Return a loopback port that refuses connections for as long as this process runs."""
+    reserved = socket.socket()
+    reserved.bind(("127.0.0.1", 0))
+    port: int = reserved.getsockname()[1]
+    reserved.detach()
+    return port
 
 
 def _task(fields: dict[str, str]) -> Task:

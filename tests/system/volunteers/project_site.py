@@ -51,13 +51,10 @@ class ProjectSite(Site):
 
     def publish(self, worker: Path) -> None:
         """Sign and publish the volunteer app in the folder `worker`, using the
-        operator's commands.
+        operator's command.
         """
         key = self._folder / "signing.key"
-        release = ("manage.py", "boinc_release")
-        self.run(*release, "keygen", str(key))
-        self.run(*release, "use", f"{key}.pub")
-        self.run(*release, "publish", str(worker), "--key", str(key))
+        self.run("manage.py", "boinc_release", "deploy", str(worker), "--key", str(key))
 
     def people(self) -> Visitor:
         """Create the instructor ada and some students, and return a visitor signed in as ada."""

@@ -1,9 +1,10 @@
-"""The demo's user accounts: one instructor, and one student for each team."""
+"""The demo's user accounts: one instructor, one student for each team, and any volunteers."""
 
 from __future__ import annotations
 
 import secrets
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from tournament.classroom import accounts
 from tournament.domain.accounts.models import User
@@ -33,9 +34,9 @@ def instructor() -> User | None:
     return User.objects.filter(username=INSTRUCTOR, is_demo=True).first()
 
 
-def ensure_accounts(students: int) -> list[Login]:
+def ensure_accounts(students: int, volunteers: Sequence[str] = ()) -> list[Login]:
     """Create the missing demo accounts and return the credentials of the new ones."""
-    names = [INSTRUCTOR, *STUDENTS[:students]]
+    names = [INSTRUCTOR, *STUDENTS[:students], *volunteers]
     existing = {user.username: user for user in User.objects.filter(username__in=names)}
     for user in existing.values():
         if not user.is_demo:
@@ -43,7 +44,10 @@ def ensure_accounts(students: int) -> list[Login]:
                 f"The demo needs the username {user.username}, which belongs to a real account. "
                 "Run the demo with a separate data directory: VAR_DIR=/path/to/demo make demo"
             )
-    return [_create_account(name) for name in names if name not in existing]
+    created = [_create_account(name) for name in names if name not in existing]
+    return [
+        replace(one, role="volunteer") if one.username in volunteers else one for one in created
+    ]
 
 
 def student(number: int) -> User:

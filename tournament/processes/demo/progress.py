@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import socket
 import sys
 import time
 from collections.abc import Callable
@@ -25,6 +26,17 @@ class Stuck(Exception):
     """Raised when the demo has made no progress for `STALL_TIMEOUT` seconds."""
 
 
+def wait_for_web_server(site: SiteProcess, host: str, port: int) -> None:
+    """Wait until the site accepts connections."""
+    deadline = time.monotonic() + STALL_TIMEOUT
+    while time.monotonic() < deadline:
+        try:
+            return socket.create_connection((host, port), POLL_INTERVAL).close()
+        except OSError:
+            site.pause(POLL_INTERVAL)
+    raise Stuck(f"The web server has not started. Look for errors in {site.log}")
+
+
 def wait_for_checks(site: SiteProcess) -> None:
     """Wait until all of the demo's submissions have been checked."""
 
@@ -33,7 +45,7 @@ def wait_for_checks(site: SiteProcess) -> None:
         done = total - left
         return (done / total if total else 1.0), f"{done} of {total} submissions"
 
-    _watch(site, "Checks", probe)
+    watch(site, "Checks", probe)
 
 
 def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
@@ -47,7 +59,7 @@ def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
             return 1.0, note
         return min(found.share, 0.999), f"{note}  {found.eta}".rstrip()
 
-    _watch(site, "Matches", probe)
+    watch(site, "Matches", probe)
 
 
 def wait_for_gifs(site: SiteProcess, tournament: Tournament) -> None:
@@ -58,10 +70,11 @@ def wait_for_gifs(site: SiteProcess, tournament: Tournament) -> None:
         share = found.finished / found.total if found.total else 1.0
         return share, f"{found.finished} of {found.total} GIFs"
 
-    _watch(site, "GIFs", probe)
+    watch(site, "GIFs", probe)
 
 
-def _watch(site: SiteProcess, label: str, probe: ProgressProbe) -> None:
+def watch(site: SiteProcess, label: str, probe: ProgressProbe) -> None:
+    """Show a progress bar until `probe` reports that the stage is complete."""
     # A command's `self.stdout` would end every redraw with a newline.
     bar = Progress(f"{label:<9}", 0, bar=True, log=sys.stdout)
     best, last_progress_at = -1.0, time.monotonic()

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import signal
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -23,10 +22,17 @@ class SiteProcess:
 
     def __init__(self, process: subprocess.Popen[bytes], log: Path) -> None:
         self._process = process
+        self._checks: list[Callable[[], None]] = []
         self.log = log
+
+    def watch(self, check: Callable[[], None]) -> None:
+        """Call `check` before every pause. It raises an exception to end the demo."""
+        self._checks.append(check)
 
     def pause(self, seconds: float) -> None:
         """Sleep for `seconds`. Raise `SiteExited` if the site exits in the meantime."""
+        for check in self._checks:
+            check()
         try:
             self._process.wait(seconds)
         except subprocess.TimeoutExpired:
@@ -40,9 +46,8 @@ class SiteProcess:
             self._process.wait()
 
     def stop(self) -> None:
-        """Send SIGINT to the site and wait until it has exited."""
-        with suppress(ProcessLookupError):
-            self._process.send_signal(signal.SIGINT)
+        """Send SIGTERM to the site and wait until it has exited."""
+        self._process.terminate()
         self._process.wait()
 
 

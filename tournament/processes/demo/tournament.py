@@ -34,15 +34,18 @@ def latest() -> Tournament | None:
     return made.exclude(state=TournamentState.CANCELLED).order_by("-pk").first()
 
 
-def ensure_started(*, again: bool, length: int) -> Tournament:
+def ensure_started(
+    *, again: bool, length: int, computed_by: ComputedBy = ComputedBy.SERVER
+) -> Tournament:
     """Return the latest demo tournament, starting it if it is still a draft.
 
     A new tournament is created if none exists, or if `again` is true and the latest one has
-    finished. `length` is the new tournament's limit on moves per match.
+    finished. `length` is the new tournament's limit on moves per match, and `computed_by` names
+    the machines that may play it.
     """
     found = latest()
     if found is None or (again and found.state == TournamentState.FINISHED):
-        found = _create(length)
+        found = _create(length, computed_by)
     if found.state == TournamentState.DRAFT:
         start_tournament(tournament=found, actor=people.instructor())
         found.refresh_from_db()
@@ -55,7 +58,7 @@ def gif_progress(tournament: Tournament) -> GifProgress:
     return GifProgress(finished, gifs.count())
 
 
-def _create(length: int) -> Tournament:
+def _create(length: int, computed_by: ComputedBy) -> Tournament:
     boards = layout_names()
     number = Tournament.objects.filter(created_by__is_demo=True).count() + 1
     return create_tournament(
@@ -64,6 +67,6 @@ def _create(length: int) -> Tournament:
         teams=entrants.demo_teams(),
         length=length,
         secret=FIXED_SEED,
-        computed_by=ComputedBy.SERVER,  # A demo must not wait for volunteers' hosts.
+        computed_by=computed_by,
         layouts=boards[:: max(1, len(boards) // LAYOUT_COUNT)][:LAYOUT_COUNT],
     )

@@ -1,6 +1,7 @@
 """Publishing and deprecating versions of the volunteer app, and changing its public key.
 
-The app is signed separately, on the machine that has the private key.
+`publish` takes an app that was signed on the machine that has the private key. `deploy` also signs
+the app, for sites that keep the key on the server.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ from django.db import transaction
 
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.releases import API_VERSION, next_number, versions_of
-from pymw_bridge.boinc.signing import UnusableKey, verify, verify_successor
+from pymw_bridge.boinc.signing import SigningKey, UnusableKey, verify, verify_successor
 from pymw_bridge.boinc.transfer.compression import compress
 from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 from tournament.core.files import store
@@ -55,6 +56,32 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
             return [DjangoStore().add_app_version(version) for version in versions]
     except ValueError as error:
         raise CannotRelease(f"{error}. Choose a different version with --number.") from error
+
+
+def deploy(*, worker: WorkerFolder, key: SigningKey) -> list[rows.AppVersion]:
+    """Sign and publish the volunteer app, and return the new versions.
+
+    Nothing is published if clients already receive exactly this app. A site without a public key
+    starts to use `key`. Raise CannotRelease if the site uses another key, or if the app cannot play
+    the site's new tournaments.
+    """
+    if native_app(worker.wasmtime) != native_app():
+        raise CannotRelease(
+            f"The app in {worker.folder} was built by another release and cannot play this site's "
+            "tournaments. Run `make worker` in a checkout of the site's release."
+        )
+    use_key(public_key=key.public_text.strip())
+    if all(_is_current(worker, platform) for platform in worker.files):
+        return []
+    return publish(worker=worker.signed(key.sign_file))
+
+
+def _is_current(worker: WorkerFolder, platform: str) -> bool:
+    """Return True if the newest version in use for the platform has the same files as `worker`."""
+    in_use = AppVersion.objects.workers().filter(app_name=native_app(), platform=platform)
+    newest = in_use.order_by("-number").first()
+    built = {(file.open_name, file.sha256) for file in worker.files[platform]}
+    return newest is not None and set(newest.files.values_list("open_name", "sha256")) == built
 
 
 def register_tab_version() -> None:

@@ -2,50 +2,31 @@
 
 from __future__ import annotations
 
-import socket
 from argparse import ArgumentParser
 from typing import Any
 
 from django.conf import settings
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 from django.template.defaultfilters import pluralize
 
-from pacman_engine.replay import MAX_LENGTH
-from tournament.core import env
 from tournament.core.listen_address import add_bind_arguments, base_url, export_address, is_loopback
-from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.processes.demo import entrants, people, progress, report
+from tournament.processes.demo import people, progress, report
 from tournament.processes.demo import tournament as demo_tournament
+from tournament.processes.demo.base_command import DemoCommand
 from tournament.processes.demo.site_process import SiteExited, SiteProcess, running_site
 from tournament.processes.migrate import bring_up_to_date
 from tournament.processes.sandbox_images import prepare_image
 
 
-class Command(BaseCommand):
+class Command(DemoCommand):
     help = "Play a tournament between sample teams, then serve the site until you press Ctrl-C."
+    make_target = "demo"
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         add_bind_arguments(parser)
         parser.add_argument("--again", action="store_true", help="play another tournament")
-        parser.add_argument(
-            "--length",
-            type=int,
-            default=demo_tournament.LENGTH,
-            help="maximum number of moves per match (default: %(default)s)",
-        )
-        parser.add_argument(
-            "--teams",
-            type=int,
-            default=entrants.MAX_TEAMS,
-            help="number of sample teams (default: %(default)s)",
-        )
-        parser.add_argument(
-            "--no-serve",
-            action="store_true",
-            default=not env.flag("SERVE", default=True),
-            help="exit after printing the standings (same as SERVE=0)",
-        )
+        super().add_arguments(parser)
         parser.add_argument(
             "--new-passwords",
             action="store_true",
@@ -83,22 +64,12 @@ class Command(BaseCommand):
             if options["again"] or not self._is_finished():
                 self._play(site, options)
             if serve:
-                self._write(
-                    f"\nThe site is running at {base_url(options['host'], options['port'])}/"
-                )
-                self._write(f"Log messages and outgoing emails are written to {site.log}")
-                self._write("Press Ctrl-C to stop the site.")
+                self._announce(site, base_url(options["host"], options["port"]))
                 site.wait()
 
     def _play(self, site: SiteProcess, options: dict[str, Any]) -> None:
-        self.stdout.write("Creating sample accounts, teams and submissions...")
-        names = entrants.entrant_names(options["teams"])
-        created = people.ensure_accounts(students=len(names))
-        if created:
-            self._write(report.format_logins(created))
-        entrants.ensure_entrants(names)
-        progress.wait_for_checks(site)
-        self._write(report.format_check_results(entrants.demo_agents()))
+        self._enter_teams(options["teams"])
+        self._await_checks(site)
         tournament = demo_tournament.ensure_started(
             again=options["again"], length=options["length"]
         )
@@ -119,15 +90,6 @@ class Command(BaseCommand):
         tournament = demo_tournament.latest()
         return tournament is not None and tournament.state == TournamentState.FINISHED
 
-    def _show(self, tournament: Tournament) -> None:
-        self._write("", report.format_standings(tournament), report.format_duration(tournament))
-        self._write("", *report.verification_lines(tournament))
-
-    def _write(self, *lines: str) -> None:
-        for line in lines:
-            self.stdout.write(line)
-        self.stdout.flush()
-
     def _check_local_only(self, host: str) -> None:
         if not settings.DEBUG or not is_loopback(host):
             raise CommandError(
@@ -135,22 +97,3 @@ class Command(BaseCommand):
                 "Run `make demo` or `DEBUG=1 pacman-tournament demo`.",
                 returncode=2,
             )
-
-    def _check_numbers(self, options: dict[str, Any]) -> None:
-        for name, minimum, maximum in (("length", 1, MAX_LENGTH), ("teams", 2, entrants.MAX_TEAMS)):
-            if not minimum <= options[name] <= maximum:
-                raise CommandError(
-                    f"--{name} must be between {minimum} and {maximum}.", returncode=2
-                )
-
-    def _check_port(self, host: str, port: int) -> None:
-        with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET) as probe:
-            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            try:
-                probe.bind((host, port))
-            except OSError as error:
-                raise CommandError(
-                    f"Cannot listen on port {port} ({error.strerror}). Choose another port, for "
-                    f"example: WEB_PORT={port + 1} make demo",
-                    returncode=2,
-                ) from error

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import os
 import re
 from argparse import ArgumentParser, ArgumentTypeError
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
-from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
+from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.rows import format_version
 from pymw_bridge.boinc.signing import SigningKey, UnusableKey
 from pymw_bridge.boinc.worker_build_folder import (
@@ -20,24 +19,34 @@ from pymw_bridge.boinc.worker_build_folder import (
     UnusableFolder,
     WorkerFolder,
 )
+from tournament.processes.app_build import build_app
+from tournament.volunteers import private_keys
+from tournament.volunteers.keyring import UnusableKeyring
 from tournament.volunteers.models import TAB, AppVersion
 from tournament.volunteers.services import releases
 from tournament.volunteers.services.releases import CannotRelease
 
 APP_HELP = "the folder built by `make worker`, or a single-file app from an older release"
 NEXT_STEP = "Next, on the site's server, run: manage.py"
+KEY_WARNING = (
+    "Back it up. Anyone who can read it, including an attacker who takes over this site, can run "
+    "programs on every volunteer's computer. To avoid this risk, see 'Keep the signing key "
+    "offline' in docs/machines.md."
+)
 
 
 class Command(BaseCommand):
     help = (
-        "Sign and publish the volunteer app, which BOINC clients download and run. Keep the "
-        "private key on a separate machine and run keygen, sign and introduce there. These three "
-        "commands do not need a database or a running site."
+        "Sign and publish the volunteer app, which BOINC clients download and run. deploy does "
+        "everything in one step and keeps the private key on this server. To keep the key on a "
+        "separate machine instead, run keygen, sign and introduce there. These three commands do "
+        "not need a database or a running site."
     )
     requires_system_checks = []
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
+        _add_deploy_command(commands)
         _add_offline_commands(commands)
         use = commands.add_parser("use", help="set the public key that the site gives to clients")
         use.add_argument("public", type=_text, metavar="KEY.pub", help="the public key file")
@@ -79,21 +88,37 @@ class Command(BaseCommand):
         do: Callable[..., None] = getattr(self, f"_{command}")
         try:
             do(**options)
-        except (CannotRelease, UnusableFolder) as error:
+        except (CannotRelease, UnusableFolder, UnusableKeyring) as error:
             raise CommandError(str(error), returncode=2) from error
         except OSError as error:
             raise CommandError(f"{error.filename}: {error.strerror}", returncode=2) from error
 
+    def _deploy(
+        self, *, worker: Path | None, key: Path | None, platform: list[str], **options: Any
+    ) -> None:
+        path = (key or private_keys.default_path()).expanduser().absolute()
+        signing_key = private_keys.find_site_key(path)  # fails before the slow build
+        if worker is None:
+            try:
+                app = build_app(platform, self.stdout.write)
+            except KeyboardInterrupt:
+                raise CommandError(
+                    "Interrupted. Run the same command again to resume.", returncode=130
+                ) from None
+        else:
+            _reject_option(platform or None, "--platform", "the app in the folder is already built")
+            app = WorkerFolder.read(worker)
+        verb = "Using" if signing_key else "Created"
+        signing_key = signing_key or private_keys.create_key(path)
+        self.stdout.write(f"{verb} the private key {path}\n{KEY_WARNING}")
+        versions = releases.deploy(worker=app, key=signing_key)
+        self._report_published(versions)
+        if not versions:
+            self.stdout.write("This app is already published. Nothing has changed.")
+
     def _keygen(self, *, to: Path, **options: Any) -> None:
-        if to.absolute().is_relative_to(settings.VAR):
-            raise CannotRelease(
-                f"The web server can read {settings.VAR}. Store the private key somewhere else."
-            )
-        key = SigningKey.generate()
-        to.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        _write_new(to, key.dump(), mode=0o600)
-        public = to.with_name(f"{to.name}.pub")
-        _write_new(public, key.public_text.encode(), mode=0o644)
+        private_keys.create_key(to)
+        public = private_keys.public_path(to)
         self.stdout.write(
             f"Created the private key {to}. Back it up and keep it off the web server."
         )
@@ -140,7 +165,10 @@ class Command(BaseCommand):
             _reject_option(signature, "--signature", "a folder already contains its signatures")
         if key or signature:
             found = found.signed(key.sign_file if key else lambda _: signature or "")
-        for version in releases.publish(worker=found, number=number):
+        self._report_published(releases.publish(worker=found, number=number))
+
+    def _report_published(self, versions: Iterable[rows.AppVersion]) -> None:
+        for version in versions:
             size = sum(file.nbytes for file in version.files)
             self.stdout.write(f"Published {version} ({size:,} bytes).")
 
@@ -156,6 +184,31 @@ class Command(BaseCommand):
         if not releases.deprecate(number=number, platform=platform or ""):
             raise CannotRelease(f"Version {format_version(number)} is not in use.")
         self.stdout.write(f"Version {format_version(number)} will no longer be sent to clients.")
+
+
+def _add_deploy_command(commands: Any) -> None:
+    deploy = commands.add_parser(
+        "deploy", help="build, sign and publish the volunteer app, with a key on this server"
+    )
+    deploy.add_argument(
+        "worker",
+        nargs="?",
+        type=_folder,
+        metavar="FOLDER",
+        help="a folder built by `make worker` (default: build the app now)",
+    )
+    deploy.add_argument(
+        "--key",
+        type=Path,
+        help="the private key file, which is created if the site has no key yet "
+        "(default: ~/.config/pacman-tournament/signing-key)",
+    )
+    deploy.add_argument(
+        "--platform",
+        action="append",
+        default=[],
+        help="build only for this BOINC platform (may be repeated; default: all)",
+    )
 
 
 def _add_offline_commands(commands: Any) -> None:
@@ -183,12 +236,6 @@ def _add_offline_commands(commands: Any) -> None:
     )
 
 
-def _write_new(path: Path, content: bytes, *, mode: int) -> None:
-    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
-    with os.fdopen(descriptor, "wb") as file:
-        file.write(content)
-
-
 def _reject_option(value: object, option: str, why: str) -> None:
     if value is not None:
         raise CannotRelease(f"Omit {option}, because {why}.")
@@ -197,6 +244,12 @@ def _reject_option(value: object, option: str, why: str) -> None:
 def _worker(value: str) -> Path:
     """Parse the path of a volunteer app, which is a folder or a single program file."""
     return Path(value) if Path(value).is_dir() else _file(value)
+
+
+def _folder(value: str) -> Path:
+    if not Path(value).is_dir():
+        raise ArgumentTypeError(f"folder not found: {value}")
+    return Path(value)
 
 
 def _file(value: str) -> Path:

@@ -1,0 +1,96 @@
+"""The demo's two volunteers, each with an account and a running BOINC client."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from functools import partial
+
+from django.conf import settings
+from django.core.management.base import CommandError
+
+from tournament.domain.accounts.models import User
+from tournament.processes import boinc_client, subprocesses
+from tournament.processes.child_process import describe_exit
+from tournament.processes.demo.site_process import SiteProcess
+from tournament.volunteers.account_keys import device_key
+from tournament.volunteers.models import Host
+from tournament.volunteers.project import master_url
+from tournament.volunteers.services import devices, hosts
+from tournament.volunteers.services.people import admit
+
+COMPUTERS = {"vera": "vera-laptop", "walt": "walt-desktop"}
+"""The name of each volunteer's computer, by username."""
+MAX_CPUS = 4
+_OPTIONS = {
+    "report_results_immediately": "1",
+    "max_file_xfers": "32",  # Each batch of transfers takes two seconds, however small the files.
+    "max_file_xfers_per_project": "32",
+}
+
+
+def find_client() -> str:
+    """Return the path of the BOINC client. Raise CommandError if it is not installed."""
+    program = shutil.which("boinc")
+    if program is None:
+        raise CommandError(
+            "The BOINC client (the program `boinc`) is not installed. `make demo-volunteers` "
+            "installs it on Debian and Ubuntu, where its package is boinc-client.",
+            returncode=2,
+        )
+    return os.path.abspath(program)
+
+
+@contextmanager
+def running_clients(program: str, site: SiteProcess, instructor: User) -> Iterator[None]:
+    """Approve the volunteers, and run a client for each for the duration of the `with` block.
+
+    `site.pause` raises CommandError if a client exits.
+    """
+    with ExitStack() as stack:
+        for username, computer in COMPUTERS.items():
+            user = User.objects.get(username=username, is_demo=True)
+            admit(user=user, actor=instructor)
+            key = device_key(devices.create_device(user=user, name=computer))
+            client = _start(program, computer, key)
+            stack.callback(_kill, client)
+            site.watch(partial(_check_running, client, computer))
+        yield
+
+
+def connected_hosts() -> list[Host]:
+    """Return the hosts of the clients that have contacted the site."""
+    found = Host.objects.filter(user__username__in=COMPUTERS).select_related("user")
+    return list(found.order_by("user__username"))
+
+
+def trust_hosts(instructor: User) -> None:
+    """Mark both hosts as trusted, so that they share the jobs instead of both playing every job."""
+    for host in connected_hosts():
+        hosts.trust(host=host, actor=instructor)
+
+
+def _start(program: str, computer: str, key: str) -> subprocess.Popen[bytes]:
+    folder = settings.VAR / "clients" / computer
+    # A client pauses for a second or two between tasks, so each one is offered all of the cores.
+    cpus = min(MAX_CPUS, len(os.sched_getaffinity(0)))
+    options = {**_OPTIONS, "device_name": computer}
+    boinc_client.configure(folder, cpus=cpus, proxy_port=settings.WEB_PORT, options=options)
+    return boinc_client.start(program, folder, "--attach_project", master_url(), key)
+
+
+def _check_running(client: subprocess.Popen[bytes], computer: str) -> None:
+    code = client.poll()
+    if code is not None:
+        log = settings.VAR / "clients" / computer / boinc_client.LOG_NAME
+        raise CommandError(f"The BOINC client of {computer} {describe_exit(code)}. See {log}")
+
+
+def _kill(client: subprocess.Popen[bytes]) -> None:
+    """Kill a client and the volunteer apps that it started. Their state is never used again."""
+    subprocesses.signal_group(client, signal.SIGKILL)
+    client.wait()

@@ -1,0 +1,50 @@
+"""The tables that show which host computed which pairing."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from django.template.defaultfilters import pluralize
+
+from tournament.domain.tournaments.models import Job, Tournament
+from tournament.domain.tournaments.states import JobState
+from tournament.volunteers.models import Host
+
+SERVER = "the server"
+
+
+def format_hosts(tournament: Tournament) -> str:
+    """Return the hosts that computed each pairing's accepted result, and each host's total."""
+    volunteers = Host.objects.filter(user__isnull=False).select_related("user")
+    hosts = {host.pk: host for host in volunteers.order_by("user__username")}
+    jobs = Job.objects.filter(tournament=tournament, state=JobState.DONE).defer("spec")
+    lines = ["Which host computed which pairing"]
+    totals: Counter[int] = Counter()
+    shared = rechecked = server_only = 0
+    for job in jobs.select_related("first__team", "second__team").order_by("pk"):
+        own = [pk for pk in hosts if pk in job.hosts]
+        by_server = not own or len(own) < len(job.hosts)
+        totals.update(own)
+        shared += len(own) > 1
+        rechecked += by_server and bool(own)
+        server_only += not own
+        names = [str(hosts[pk]) for pk in own] + [SERVER] * by_server
+        pairing = f"{job.first.team.name} v {job.second.team.name}"
+        lines.append(f"  {pairing:<38} {' and '.join(names)}")
+    lines += ["", "Total per host"]
+    for pk, host in hosts.items():
+        label = f"{host} (volunteer {host.user})"
+        lines.append(f"  {label:<38} {_pairings(totals[pk])}")
+    return "\n".join(
+        [
+            *lines,
+            f"Two hosts computed {_pairings(shared)} independently, with identical results.",
+            f"The server played {_pairings(server_only)} alone, and re-ran {rechecked} to confirm "
+            "a host's result.",
+            "It checked the moves of every match against the rules.",
+        ]
+    )
+
+
+def _pairings(number: int) -> str:
+    return f"{number} pairing{pluralize(number)}"

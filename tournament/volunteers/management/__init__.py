@@ -1,1 +1,0 @@
-"""Django's required parent package for the command in `commands/`."""

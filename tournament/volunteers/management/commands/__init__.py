@@ -1,1 +1,0 @@
-"""The `manage.py boinc_release` command, which publishes the volunteer app."""
