@@ -70,8 +70,8 @@ class TournamentFields(VisibilityForm):
             " teams)",
             System.GROUPS: f"Groups: the best teams of each group play a final (up to {MAX_TEAMS}"
             " teams)",
-            System.BASELINES: "Against baselines only: teams play every baseline but not each"
-            f" other (up to {MAX_TEAMS} teams)",
+            System.BASELINES: "Against baselines only: teams never play each other"
+            f" (up to {MAX_TEAMS} teams)",
         },
         initial=System.ROUND_ROBIN,
         required=False,
