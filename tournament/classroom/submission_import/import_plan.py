@@ -10,10 +10,13 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from itertools import chain, count
 
+from django.db.models import Model
+
 from tournament.classroom.rosters.import_questions import Question, Questions, examples, field_name
 from tournament.classroom.rosters.team_grouping import with_suffix
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam
 from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.models import Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Tournament
@@ -92,6 +95,18 @@ class Plan:
         return [step for step in self.steps if step.adds_submission]
 
     @property
+    def retired(self) -> list[Team]:
+        """The teams without members whose submitters now submit for another team."""
+        decided = [one for one in self.steps if one.outcome != Outcome.UNDECIDED]
+        moved = [one for one in decided if not one.destination.is_skipped]
+        before = {row.team_id for one in moved if (row := self.state.earlier(one.found))}
+        used = {one.destination.team for one in moved}
+        playing = (
+            t for t in self.state.teams.values() if t.plays_without_members and not t.retired
+        )
+        return [team for team in playing if team.pk in before and team not in used]
+
+    @property
     def unanswered(self) -> list[Question]:
         return [question for question in self.questions if not question.answer]
 
@@ -107,7 +122,7 @@ class Plan:
 
 
 def plan_import(course: Course, download: Download, answers: Mapping[str, str]) -> Plan:
-    """Plan the import of a download, given the instructor's answers so far. Runs six queries."""
+    """Plan the import of a download, given the instructor's answers so far. Saves nothing."""
     state, questions = CourseState(course), Questions(answers)
     index = PeopleIndex(state.people)
     plan = Plan(state, [], questions.asked)
@@ -135,7 +150,7 @@ def _choose_destinations(plan: Plan, questions: Questions, answers: Mapping[str,
         suggestion, name = step.suggestion, step.found.name
         chosen = _chosen(step, answers, plan.state)
         if suggestion.doubt:
-            text = f"Who submitted “{name}”? {suggestion.doubt}"
+            text = f"{suggestion.doubt} What should happen to the submission “{name}”?"
             questions.ask(step.id, f"“{name}”", text, choices_for(step, plan.state, chosen))
         if chosen:
             step.send_to(chosen, "your choice")
@@ -174,7 +189,7 @@ def _chosen(step: Step, answers: Mapping[str, str], state: CourseState) -> Desti
 
 def _resolve_duplicates(plan: Plan, questions: Questions) -> None:
     """Ask which submission counts if several are for the same team or the same person."""
-    claims: dict[object, list[Step]] = defaultdict(list)
+    claims: dict[Model, list[Step]] = defaultdict(list)
     for step in plan.additions:
         for owner in filter(None, (step.destination.team, *step.destination.joining)):
             claims[owner].append(step)
@@ -288,7 +303,7 @@ def _choose_deadline(plan: Plan, questions: Questions) -> None:
         answer = questions.ask(
             "late",
             "the late submissions",
-            f"The download marks these submissions as late: {examples(late)}.",
+            f"The download marks these submissions as late: {examples(late)}. Should they count?",
             {"count": "Count them as on time too", "late": "Import them, but count them as late"},
         )
         plan.includes_late = answer == "count"

@@ -104,12 +104,12 @@ class PeopleIndex:
         if len(numbered) == 1 and numbered[0] in named:
             return PersonMatch(label, tuple(numbered), "platform ID and name")
         if numbered:
-            doubt = f"{label} has the platform ID of {numbered[0]}, but not the same name."
+            doubt = f"“{label}” has the platform ID of {numbered[0]}, but a different name."
             return PersonMatch(label, tuple(_distinct(named + numbered)), doubt=doubt)
         if named:
             return PersonMatch(label, tuple(named), "name", _name_doubt(label, named[0], given))
         similar = _distinct(self._similar(words) + self._get("username", given["login"]))
-        doubt = f"{label} only partly matches someone in the course." if similar else ""
+        doubt = f"The name “{label}” is only a partial match." if similar else ""
         return PersonMatch(label, tuple(similar), doubt=doubt)
 
     def _overlaps(self, person: Enrolment, words: list[str]) -> bool:
@@ -135,7 +135,7 @@ class PeopleIndex:
         if person is None:
             return match
         if len(match.candidates) > 1:
-            doubt = f"{match.label} matches {len(match.candidates)} people."
+            doubt = f"“{match.label}” matches {len(match.candidates)} people."
         elif person.has_left:
             doubt = f"{person} has left the course."
         elif person.role != CourseRole.STUDENT:
@@ -148,7 +148,7 @@ class PeopleIndex:
 def _name_doubt(label: str, person: Enrolment, given: dict[str, str]) -> str:
     """Return the reason why an equal name is not enough, or "" if it is enough."""
     if not (person.first_name or person.last_name):
-        return f"{label} matches the name of an account that is not on the roster."
+        return f"“{label}” matches the name of an account that is not on the roster."
     for kind, value in _identifiers(person.email, person.login, person.number).items():
         if value and given[kind]:
             return f"{label} is on the roster with a different {kind}."

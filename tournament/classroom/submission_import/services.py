@@ -97,7 +97,8 @@ def _apply(plan: Plan, staged: StagedDownload, by: User) -> None:
         teams.update(zip(new, made, strict=True))
     moves = {one.user: team for step, team in teams.items() for one in step.destination.joining}
     assignment.apply_moves(course, moves)
-    lock_teams(course, list(teams.values()))
+    lock_teams(course, [*teams.values(), *plan.retired])
+    Team.objects.filter(pk__in=[team.pk for team in plan.retired]).update(retired=True)
     submissions = [
         StaffSubmission(
             teams[step],
@@ -119,7 +120,7 @@ def _outcome_row(plan: Plan, step: Step, team: Team | None) -> ImportedSubmitter
     for person in (one for match in step.matches for one in match.candidates):
         own = plan.state.team_of(person)
         # A move to another team is asked about when the code next changes, so it is not noted yet.
-        if step.outcome != Outcome.UNCHANGED or not earlier or own is None:
+        if step.outcome != Outcome.UNCHANGED or str(person.pk) not in people:
             people[str(person.pk)] = own.pk if own else None
     times = (step.submitted_at, earlier.submitted_at if earlier else None)
     return ImportedSubmitter(

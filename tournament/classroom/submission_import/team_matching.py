@@ -88,14 +88,15 @@ def _from_earlier(
     if team is None:
         if is_same_code and not added:
             return remembered
-        return Suggestion(fresh.options, "You skipped this submitter before, but it has changed.")
+        doubt = "You skipped this submission before, but its code or the roster has changed."
+        return Suggestion(fresh.options, doubt)
     options = [same, *fresh.options]
     joining = tuple(one for one in added if not state.team_of(one))
     larger = Destination(team, joining)
     if earlier.name != name_digest(found):
         doubt = f"This submitter had a different name when you imported it for {team}."
         return Suggestion([larger, *options], doubt)
-    for one in () if is_same_code else people:
+    for one in added if is_same_code else people:
         now = state.team_of(one)
         if now and now.pk not in (team.pk, earlier.people.get(str(one.pk))):
             return Suggestion(options, f"This was imported for {team}, but {one} is now in {now}.")

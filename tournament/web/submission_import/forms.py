@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.conf import settings
@@ -36,7 +36,8 @@ class DownloadForm(forms.Form):
 
     @property
     def max_size(self) -> str:
-        return megabytes(settings.IMPORT_MAX_BYTES)
+        size = settings.IMPORT_MAX_BYTES
+        return f"{size / 1e9:g} GB" if size >= 1e9 else megabytes(size)
 
     def clean_file(self) -> Any:
         if len(self.files.getlist("file")) > 1:
@@ -55,7 +56,8 @@ class AssignForm(forms.Form):
     def __init__(self, *args: Any, step: Step, state: CourseState) -> None:
         is_decided = step.adds_submission or step.destination.team
         current = step.destination if is_decided or step.is_chosen else None
-        super().__init__(*args, initial={"destination": current and current.code})
+        super().__init__(*args)
+        self.initial = {"destination": current and current.code}
         suggested = choices_for(step, state, current, destinations.NEW_BASELINE)
         members: dict[int, list[str]] = {key: [] for key in state.teams}
         alone = {}
@@ -73,7 +75,7 @@ class AssignForm(forms.Form):
             for key, team in state.teams.items()
         }
         groups = {"Submit for a team": teams, "Create a team for a student": alone}
-        self.fields["destination"].choices = [
+        cast("forms.ChoiceField", self.fields["destination"]).choices = [
             ("", "Choose an option"),
             *suggested.items(),
             *(

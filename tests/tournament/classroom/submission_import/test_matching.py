@@ -6,7 +6,7 @@ import pytest
 
 from tournament.classroom.courses.members import claim_roster_entry
 from tournament.classroom.teams import membership
-from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.courses.models import Enrolment
 
 from .import_helpers import (
@@ -138,6 +138,15 @@ def test_a_later_roster_gives_members_to_the_imported_teams(staff):
     Review(staff, moodle("Ama Okafor")).confirm()
     assert (members(), versions()) == ({"Ama Okafor": {"ama"}}, {"Ama Okafor": 1})
     assert not Team.objects.get().plays_without_members
+
+
+def test_a_later_roster_with_teams_can_take_over_the_imported_code(staff):
+    Review(staff, moodle("Ama Okafor")).confirm()
+    add_roster(staff, AMA + "Foxes")
+    foxes = Team.objects.get(name="Foxes")
+    Review(staff, moodle("Ama Okafor")).answer(f"team-{foxes.pk}").confirm()
+    Review(staff, moodle("Ama Okafor")).confirm()
+    assert (list(Team.objects.filter(PLAYS)), foxes.agents.count()) == ([foxes], 1)
 
 
 def test_a_submitter_who_changed_teams_is_asked_about(staff, bobs_team):
