@@ -8,15 +8,17 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from django.utils.text import capfirst
+
 from pacman_engine.trial_text import ordinal
 from tournament.core.plurals import counted
-from tournament.domain.tournaments.models import Entry, Job, Match, Ruling
+from tournament.domain.tournaments.labels import fault_label
+from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Ruling
 from tournament.domain.tournaments.states import JobState
 from tournament.results.standings.selectors import StandingsLine
 from tournament.web.common.templatetags.components import OUTCOME_MARKS
 from tournament.web.standings.cross_table import STATE_LABELS, cell_of, format_cell
 from tournament.web.static_report.contents import Contents, Pairing
-from tournament.web.tournaments.views.job import describe_fault
 
 Row = dict[str, Any]
 AddLinks = Callable[[Row, Pairing, Entry], None]
@@ -43,6 +45,8 @@ def team_context(contents: Contents, line: StandingsLine, add_links: AddLinks) -
         "place": ordinal(line.rank) if line.rank else "",
         "of_teams": f"of {counted(sum(bool(one.rank) for one in contents.lines), 'team')}",
         "record": f"{tally.won}\N{EN DASH}{tally.drawn}\N{EN DASH}{tally.lost}",
+        "points_label": "point" if tally.points == 1 else "points",
+        "forfeits_label": "forfeit" if line.faults == 1 else "forfeits",
         "pairings": rows,
     }
 
@@ -90,9 +94,14 @@ def _pairing_row(pairing: Pairing, own: Entry, opponent: Entry) -> Row:
     }
 
 
+def _fault_note(fault: Fault, side: str) -> str:
+    text = fault_label(fault.kind) + (f" at move {fault.move}" if fault.move else "")
+    return str(capfirst(text)) if fault.side == side else f"Opponent {text}"
+
+
 def _match_cell(pairing: Pairing, match: Match, own: Entry) -> Row:
     side = side_of(match, own)
-    notes = [describe_fault(match, f.side, f.move, f.kind) for f in pairing.faults[match.pk]]
+    notes = [_fault_note(fault, side) for fault in pairing.faults[match.pk]]
     if match.ruling != Ruling.STANDS:
         notes.append(f"Ruling: {match.ruling_words()}")
     return {

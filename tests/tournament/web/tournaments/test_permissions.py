@@ -50,7 +50,7 @@ INSTRUCTOR_PAGES = (
     "/tournaments/new/",
     *(f"{TOURNAMENT}{page}/" for page in ("live/waits", "edit")),
 )
-STAFF_PAGES = ("audit/", "people.csv", "sources.zip", "similar/", "similar/1-2/")
+STAFF_PAGES = ("audit/", "people.csv", "report.zip", "sources.zip", "similar/", "similar/1-2/")
 INSTRUCTOR_ACTIONS = (
     *(f"{TOURNAMENT}pause/", f"{TOURNAMENT}entries/1/out/", f"{TOURNAMENT}entries/1/in/"),
     *("/jobs/{job}/requeue/", "/jobs/{job}/drop/", "/jobs/{job}/count/"),

@@ -147,13 +147,13 @@ def _gif_context(job: Job, gif: Gif) -> dict[str, str]:
 def _card(job: Job, match: Match) -> MatchCard:
     match.job = job
     faults = [
-        describe_fault(match, fault.side, fault.move, fault.kind) for fault in match.faults.all()
+        _describe_fault(match, fault.side, fault.move, fault.kind) for fault in match.faults.all()
     ]
     shown = match.number == job.representative
     return MatchCard(match, match.red, match.blue, end_label(match.end), faults, shown)
 
 
-def describe_fault(match: Match, side: str, move: int, kind: str) -> str:
+def _describe_fault(match: Match, side: str, move: int, kind: str) -> str:
     entry = match.red if side == "red" else match.blue
     when = f" at move {move}" if move else " before the first move"
     return f"{entry.team.name} {fault_label(kind)}{when}"
