@@ -56,21 +56,23 @@ def own_agents(files: Sequence[Member]) -> list[str]:
 
 
 class SharedFiles:
-    """Modules and data files that lie next to several single-file teams."""
+    """The files in a folder of single-file teams, which may share modules and data."""
 
     def __init__(self, files: Sequence[Member]) -> None:
         self._files = files
         self._sources = sources(files)
 
-    def used_by(self, main: Member) -> list[Member]:
-        if not self._files:
+    def used_by(self, main: str) -> list[Member]:
+        """Return the other files that the file `main` imports or mentions."""
+        if main not in self._sources:
             return []
-        code = {**self._sources, main.path: peek(main)}
-        modules = set(imported_files(code, main.path))
-        references = FileReferences(code[path] for path in modules)
-        return [
-            file
-            for file in self._files
-            if file.path in modules
-            or (file.path not in code and references.mentions_file(file.path))
-        ]
+        modules = set(imported_files(self._sources, main))
+        code = FileReferences(self._sources[path] for path in modules)
+
+        def is_used(path: str) -> bool:
+            folder, is_inside, _ = path.partition("/")
+            if is_inside and not code.mentions_folder(folder):
+                return False  # The folder may be another team's submission.
+            return path in modules if path.endswith(".py") else code.mentions_file(path)
+
+        return [file for file in self._files if file.path != main and is_used(file.path)]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
@@ -11,7 +12,7 @@ from pacman_engine.teams.upload.file_selection import cleaned
 from pacman_engine.teams.upload.untar import is_tar, tar_members
 from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, members
 from pacman_engine.teams.upload.zip_encoding import decode_names
-from tournament.classroom.submission_downloads.agent_files import own_agents
+from tournament.classroom.submission_downloads.agent_files import base_name, own_agents
 from tournament.classroom.submission_downloads.tree import (
     ARCHIVE_SUFFIX,
     UNSUPPORTED_ARCHIVE_SUFFIX,
@@ -128,24 +129,35 @@ def _is_archive(file: Member) -> bool:
 def _overlay(layers: list[list[Member]]) -> Merged:
     """Combine layers so that their main files are in the same folder. Earlier layers win."""
     agents = [own_agents(layer) for layer in layers]
-    homes = [_home(layer, its) for layer, its in zip(layers, agents, strict=True)]
-    target = max(
-        (home for home, its in zip(homes, agents, strict=True) if its), key=len, default=""
-    )
+    home = max((_folder(its[0]) for its in agents if its), key=len, default="")
+
+    def moved(path: str, main: str) -> str:
+        return home + path.removeprefix(_folder(main)) if path.startswith(_folder(main)) else path
+
+    places: dict[str, set[str]] = defaultdict(set)
+    for layer, its in zip(layers, agents, strict=True):
+        for file in layer if its else ():
+            places[base_name(file.path)].add(moved(file.path, its[0]))
     merged: dict[str, Member] = {}
-    for layer, home in zip(layers, homes, strict=True):
+    for layer, its in zip(layers, agents, strict=True):
         for file in layer:
-            path = (
-                target + file.path.removeprefix(home) if file.path.startswith(home) else file.path
-            )
+            path = moved(file.path, its[0]) if its else _place(file.path, home, places)
             merged.setdefault(path.lower(), replace(file, path=path))
-    newest = next(((its, home) for its, home in zip(agents, homes, strict=True) if its), None)
-    names = {its[0].rpartition("/")[2] for its in agents if its}
-    if newest and len(newest[0]) == 1 and len(names) > 1:
-        return Merged(list(merged.values()), target + newest[0][0].removeprefix(newest[1]))
-    return Merged(list(merged.values()))
+    mains = [its for its in agents if its]
+    is_renamed = len({base_name(its[0]) for its in mains}) > 1 and len(mains[0]) == 1
+    return Merged(list(merged.values()), moved(mains[0][0], mains[0][0]) if is_renamed else "")
 
 
-def _home(layer: list[Member], agents: list[str]) -> str:
-    """Return the folder of a layer's main file, with a trailing slash unless it is the top."""
-    return agents[0][: agents[0].rfind("/") + 1] if agents else ""
+def _place(path: str, home: str, places: dict[str, set[str]]) -> str:
+    """Return the path of a file that was sent without an agent.
+
+    The file replaces the only file with the same name, or else goes next to the main file.
+    """
+    namesakes = places.get(base_name(path), set())
+    if len(namesakes) == 1 and base_name(path) != "__init__.py":
+        return min(namesakes)
+    return home + path.removeprefix(home)
+
+
+def _folder(path: str) -> str:
+    return path[: path.rfind("/") + 1]

@@ -64,7 +64,7 @@ class Discovery:
     ) -> Iterator[Submission]:
         """Yield a folder's submissions. `archive` is the file whose contents the folder is."""
         rest = folder.children
-        for platform in PLATFORMS:
+        for platform in () if has_framework(folder) else PLATFORMS:
             if selected := platform.select(folder):
                 self.formats[platform.NAME] = None
                 yield from platform.submissions(selected, self.warnings.append)
@@ -76,7 +76,8 @@ class Discovery:
         if _is_one_team(folder, agents, shapes):
             is_small = archive is not None and archive.size <= self.max_file
             team = self._team(_naming_entry(folder), archive if archive and is_small else folder)
-            yield _with_doubt(team) if len(without_versions(agents)) > 1 else team
+            is_plain = all(shapes.of(agent) is Shape.TEAM for agent in agents)
+            yield team if is_plain and len(without_versions(agents)) < 2 else _with_doubt(team)
         else:
             yield from self._children(rest, shapes, depth, _wrapper(folder, agents, shapes))
 
@@ -100,17 +101,15 @@ class Discovery:
     def _teams(self, entries: list[Entry], shapes: Shapes) -> Iterator[Submission]:
         others = [entry for entry in entries if shapes.of(entry) is Shape.NO_AGENT]
         agents = [entry for entry in entries if shapes.of(entry) is not Shape.NO_AGENT]
-        has_scripts = any(entry.is_source for entry in agents)
-        shared = SharedFiles(
-            [file for entry in others if has_scripts for file in entry.members(entry.name)]
-        )
+        scripts = [entry for entry in agents if entry.is_source]
+        pool = [*scripts, *others] if scripts else []
+        shared = SharedFiles([file for entry in pool for file in entry.members(entry.name)])
         used: set[str] = set()
         for entry in agents:
             team = self._team(entry, entry)
-            if entry.is_source:
-                helpers = shared.used_by(team.attempts[0][0])
+            if entry.is_source and (helpers := shared.used_by(entry.name)):
                 used.update(file.path.partition("/")[0] for file in helpers)
-                team = replace(team, attempts=[[*team.attempts[0], *helpers]])
+                team = replace(team, attempts=[[*entry.members(), *helpers]], main=entry.name)
             yield _with_doubt(team) if shapes.of(entry) is Shape.SEVERAL else team
         has_file_teams = any(not entry.is_folder for entry in agents)
         for entry in others:
@@ -124,12 +123,12 @@ class Discovery:
 
 def _is_one_team(folder: Entry, agents: list[Entry], shapes: Shapes) -> bool:
     """Return True if a folder that could hold a class is a single team instead."""
-    if any(shapes.of(agent) is Shape.DOWNLOAD for agent in agents) and not has_framework(folder):
-        return False
-    if has_framework(folder) or (
-        agents and teams.follows_convention(folder) and shapes.of(folder) is Shape.TEAM
-    ):
+    if has_framework(folder):
         return True
+    if any(shapes.of(agent) is Shape.DOWNLOAD for agent in agents):
+        return False
+    if teams.follows_convention(folder) and shapes.of(folder) is Shape.TEAM:
+        return not is_class_name(folder)
     if has_main_file(folder):
         others = [one for one in without_versions(agents) if not is_main_name(one.name)]
         if is_class_name(folder):
@@ -191,7 +190,7 @@ def _is_failed_submission(entry: Entry, has_file_teams: bool) -> bool:
     if _NOT_A_SUBMISSION.fullmatch(entry.name):
         return False
     is_code = entry.is_source or entry.name.endswith(".ipynb")
-    is_packed = UNSUPPORTED_ARCHIVE_SUFFIX.search(entry.name) is not None
+    is_packed = entry.is_archive or UNSUPPORTED_ARCHIVE_SUFFIX.search(entry.name) is not None
     return is_code or is_packed or has_file_teams or not is_attachment(entry.name)
 
 

@@ -6,22 +6,21 @@ from dataclasses import dataclass
 
 from tournament.classroom.submission_downloads.contents import DownloadError
 
-RATIO_FLOOR = 1_000_000_000  # Archives that expand to less than this may have any ratio.
-
 
 @dataclass(frozen=True)
 class DownloadLimits:
     """Limits for all paths that are read together.
 
     `total_bytes` limits the unpacked size, and `entries` the number of files and folders. `ratio`
-    is an archive's maximum compression ratio. `archive_depth` counts archives inside archives, and
-    `folder_depth` counts the levels of a path.
+    is the maximum compression ratio of an archive that expands to more than `ratio_floor` bytes.
+    `archive_depth` counts archives inside archives, and `folder_depth` the levels of a path.
     """
 
     total_bytes: int = 20_000_000_000
     entries: int = 250_000
     submissions: int = 2_000
     ratio: int = 100
+    ratio_floor: int = 2_000_000_000
     archive_depth: int = 3
     folder_depth: int = 40
 
@@ -48,7 +47,7 @@ class Usage:
 
     def check_ratio(self, path: str, packed: int) -> None:
         """Raise `DownloadError` if the total is implausible for an archive of `packed` bytes."""
-        if self.size > max(RATIO_FLOOR, self.limits.ratio * packed):
+        if self.size > max(self.limits.ratio_floor, self.limits.ratio * packed):
             raise DownloadError(
                 f"{path} expands to more than {self.limits.ratio} times its size, which is the "
                 "limit. Check that it is a download of submissions."

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from enum import Enum, auto
 from functools import cache
 
@@ -92,8 +93,9 @@ class Shapes:
         is_crowded = sum(one.is_archive for one in siblings) > _MAX_NESTED_PROBES
         if is_crowded or self._depth >= self._limits.archive_depth:
             return Shape.TEAM
+        usage = Usage(replace(self._limits, ratio_floor=self._max_file))
         try:
-            with open_archive(file, Usage(self._limits), self._max_file) as root:
+            with open_archive(file, usage, self._max_file) as root:
                 return Shapes(self._limits, self._max_file, self._depth + 1, True).of(root)
         except TemporarySpaceError:
             raise

@@ -16,6 +16,7 @@ class Submission:
 
     - `name` is the name in the download, which may not be a valid team name.
     - `attempts` has the files of each attempt to merge, newest first.
+    - `main` is the path of the main file, if the download determines it.
     - `label` distinguishes the submitter from others with the same name.
     - `problem` is a reason to skip the submission without reading it.
     - `advice` is appended to the reason if the submission is skipped.
@@ -26,6 +27,7 @@ class Submission:
     name: str
     path: str
     attempts: Sequence[Sequence[Member]] = ()
+    main: str = ""
     label: str = ""
     people: tuple[Person, ...] = ()
     remarks: tuple[str, ...] = ()

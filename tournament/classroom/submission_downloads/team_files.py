@@ -41,7 +41,7 @@ def read_team(submission: Submission, limits: Limits) -> tuple[TeamArchive, dict
     if len(files) > MAX_ENTRIES_FACTOR * limits.files:
         raise too_many(len(files), limits)
     single = _read_single(files[0], limits) if len(files) == 1 else None
-    team, originals = single or _read_merged(merge(submission.attempts, limits), limits)
+    team, originals = single or _read_merged(submission, limits)
     others = {base_name(path) for path in team.files}
     is_in_starter_code = "capture.py" in others or any(map(is_main_name, others))
     if base_name(team.main) in FRAMEWORK and is_in_starter_code and not submission.baseline:
@@ -68,11 +68,13 @@ def _read_single(file: Member, limits: Limits) -> tuple[TeamArchive, Sequence[Me
     return team, unpack(data, limits)
 
 
-def _read_merged(merged: Merged, limits: Limits) -> tuple[TeamArchive, Sequence[Member]]:
+def _read_merged(submission: Submission, limits: Limits) -> tuple[TeamArchive, Sequence[Member]]:
     """Pass loose files to the upload reader as a zip file, which is the form that it accepts.
 
     A file that is unreadable or too large causes an error only if the agent needs it.
     """
+    merged = merge(submission.attempts, limits)
+    merged.main = merged.main or submission.main
     data, faults = _pack(merged.files, limits)
     if fault := next((fault for path, fault in faults.items() if _is_main(path, merged)), None):
         raise fault

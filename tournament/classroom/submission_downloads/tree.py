@@ -17,6 +17,7 @@ ARCHIVE_SUFFIX = re.compile(r"\.(zip|tgz|tar|tar(-[\w-]+)?\.gz)$", re.IGNORECASE
 UNSUPPORTED_ARCHIVE_SUFFIX = re.compile(r"\.(rar|7z|tar\.(bz2|xz|zst))$", re.IGNORECASE)
 SOURCE_SUFFIX = re.compile(r"\.pyw?(\.txt)?$", re.IGNORECASE)
 _PEEK_BYTES = 2_000_000
+_MAX_NAME = 300  # No file system allows longer names, but a zip file does.
 
 
 @dataclass(slots=True, eq=False)
@@ -66,9 +67,9 @@ class Entry:
     def add(self, path: str, file: Entry | None, max_depth: int) -> None:
         """Add a file at a relative path, or a folder if `file` is None. Junk is left out."""
         parts = unicodedata.normalize("NFC", path).replace("\\", "/").split("/")
-        parts = [part for part in parts if part not in ("", ".")]
+        parts = [_shortened(part) for part in parts if part not in ("", ".")]
         if ".." in parts:
-            parts = [*parts[: parts.index("..")][:max_depth], path.replace("/", "\\")]
+            parts = [*parts[: parts.index("..")][:max_depth], _shortened(path).replace("/", "\\")]
             file = Entry("", fault=path_traversal_error(path))
         elif len(parts) > max_depth:
             parts = parts[:max_depth]
@@ -118,6 +119,12 @@ class Entry:
             yield Member(name or self.name, self.size, self.read, self.fault)
         for child in self.children:
             yield from child.members(f"{name}/{child.name}" if name else child.name)
+
+
+def _shortened(name: str) -> str:
+    """Limit the length of a name, which keeps pattern matching on it fast."""
+    half = _MAX_NAME // 2
+    return name if len(name) <= _MAX_NAME else f"{name[:half]}…{name[-half:]}"
 
 
 def peek(file: Entry | Member, limit: int = _PEEK_BYTES) -> bytes:

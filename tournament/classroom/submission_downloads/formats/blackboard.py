@@ -19,7 +19,7 @@ from tournament.classroom.submission_downloads.tree import Entry, peek
 NAME = "Blackboard"
 # The word "attempt" is translated in other languages.
 _ENTRY = re.compile(
-    r"(?P<prefix>.+?_.+?)_(?P<word>[^\W\d_]+)_(?P<time>\d{4}(?:-\d\d){5})(?:\.txt|_(?P<file>.+))"
+    r"(?P<prefix>[^_]*_.+?)_(?P<word>[^\W\d_]+)_(?P<time>\d{4}(?:-\d\d){5})(?:\.txt|_(?P<file>.+))"
 )
 _SUBMITTER = re.compile(r"(?P<name>.*?) ?(?:\((?P<login>[^()]+)\))?")
 

@@ -11,6 +11,7 @@ from pacman_engine.teams.upload.errors import quote_name
 from pacman_engine.teams.upload.file_selection import FileReferences
 from tournament.classroom.submission_downloads.contents import Person
 from tournament.classroom.submission_downloads.submission import Submission
+from tournament.classroom.submission_downloads.timestamps import TIMESTAMP, time_of
 from tournament.classroom.submission_downloads.tree import Entry, peek
 
 NAME = "Canvas"
@@ -21,7 +22,7 @@ _ANONYMOUS = re.compile(
 _IDS = re.compile(r"(?=_(\d{1,20})_(?:(\d{1,20})_(.+)|(?:text|link)\.html)$)")
 _LATE = re.compile(r"_(?:LATE|late)$")
 _SUBMITTER = re.compile(r"[^A-Z\s]*")
-_DATE = re.compile(r"(?<!\d)20\d\d(?:[-_][01]\d[-_][0-3]\d|[01]\d[0-3]\d_[0-2]\d{3,5})(?!\d)")
+_FINAL_TIMESTAMP = re.compile(rf"_{TIMESTAMP}(?:\.\D\w*)*$")
 _COPY = re.compile(
     r"(?P<stem>.+)-(?:(?P<number>\d{1,2})|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})"
     r"(?P<suffix>(?:\.tar)?\.\w+)?"
@@ -72,21 +73,17 @@ def _readings(name: str) -> list[_File]:
     if found := _ANONYMOUS.fullmatch(name):
         user, late = found["user"], bool(found["late"] or found["late_too"])
         return [_File(f"anon_{user}", user, found["id"] or "", found["file"] or "", late)]
+    # The numbers in a name such as s310_2026_10_05_21_03_00.zip are not IDs.
+    stamp = _FINAL_TIMESTAMP.search(name)
+    ids_end = stamp.start() if stamp and time_of(stamp) else len(name)
     readings = []
     for found in _IDS.finditer(name):
         submitter, late_marks = _LATE.subn("", name[: found.start()])
-        is_date = _DATE.search(name[: found.start() + 16]) and len(found[2] or "") in (2, 4, 6)
-        if _SUBMITTER.fullmatch(submitter) and not (is_date and _is_dated(name, found.start())):
+        if _SUBMITTER.fullmatch(submitter) and found.end(2) <= ids_end:
             readings.append(
                 _File(submitter, found[1], found[2] or "", found[3] or "", bool(late_marks))
             )
     return readings
-
-
-def _is_dated(name: str, ids_start: int) -> bool:
-    """Return True if the supposed IDs are part of a timestamp."""
-    date = _DATE.search(name)
-    return date is not None and date.start() <= ids_start + 1
 
 
 def _plausibility(part: _File, usual: Counter[int]) -> tuple[bool, bool, int, bool]:
