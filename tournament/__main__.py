@@ -42,6 +42,11 @@ def main() -> None:
             error,
         )
 
+    if sys.argv[1:2] == ["run"]:
+        # This command has its own settings, so it must start before Django loads the site's.
+        from tournament.processes.run import cli
+
+        sys.exit(cli.main(sys.argv[2:], program=_program_name()))
     try:
         execute_from_command_line(sys.argv)
     except ImproperlyConfigured as error:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import secrets
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import NamedTemporaryFile
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
@@ -17,6 +17,16 @@ from django.core.exceptions import ImproperlyConfigured
 
 _YES = frozenset({"1", "true", "yes", "on"})
 _NO = frozenset({"", "0", "false", "no", "off"})
+_variables: Mapping[str, str] = os.environ
+
+
+def use_only(variables: Mapping[str, str]) -> None:
+    """Read settings from `variables` and ignore the process's environment.
+
+    Call this before the settings are imported.
+    """
+    global _variables
+    _variables = variables
 
 
 def text(name: str, default: str = "") -> str:
@@ -25,10 +35,10 @@ def text(name: str, default: str = "") -> str:
     The variable `name` + "_FILE" may instead give the path of a file that contains the value. The
     file's content is stripped of surrounding whitespace.
     """
-    path = os.environ.get(f"{name}_FILE")
+    path = _variables.get(f"{name}_FILE")
     if path is None:
-        return os.environ.get(name, default)
-    if name in os.environ:
+        return _variables.get(name, default)
+    if name in _variables:
         raise ImproperlyConfigured(f"Set {name} or {name}_FILE, not both.")
     try:
         return Path(path).read_text("utf-8").strip()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 from typing import Any
 
@@ -24,16 +25,30 @@ def layouts_of(tournament: Tournament) -> list[Layout]:
 
 
 def spec_of(
-    tournament: Tournament, key: str, first: Entry, second: Entry, layouts: list[Layout]
+    tournament: Tournament,
+    key: str,
+    first: Entry,
+    second: Entry,
+    layouts: list[Layout],
+    round_number: int = 1,
 ) -> dict[str, Any]:
     """Build the spec (JSON description) of the job in which the entrants `first` and `second` meet.
 
     The spec uses the runtime and versions pinned at the tournament's start, even if the site has
     been upgraded since.
+
+    The random choices are derived from `key`. In an incremental tournament, they are derived from
+    `round_number` and the two submissions instead, so that a later tournament repeats them.
     """
+    scope, label = tournament.slug, key
+    if tournament.incremental:
+        # The code is part of the label. Otherwise a team could read its seeds from published
+        # replays and prepare its next submission for exactly those matches.
+        teams = [(entry.team.name, entry.agent.sha256) for entry in (first, second)]
+        scope, label = "", json.dumps([round_number, *teams])
     spec = job_spec(
-        tournament=tournament.slug,
-        job=key,
+        tournament=scope,
+        job=label,
         red=_team_spec(first),
         blue=_team_spec(second),
         layouts=layouts,
@@ -46,7 +61,7 @@ def spec_of(
     )
     spec["runtime"]["wasmtime"] = tournament.wasmtime
     pinned = {name: getattr(tournament, name) for name in ("engine_version", "rules_version")}
-    return spec | pinned
+    return spec | pinned | {"job": key}
 
 
 def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> dict[str, Any]:

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import logging
 import os
+import signal
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from typing import Any
 
@@ -22,7 +23,7 @@ from tournament.classroom.practice.runner import PracticeRunner
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.labels import PROJECT_INTERFACE
-from tournament.pipeline.dispatch.dispatcher import Dispatcher, MasterStopped
+from tournament.pipeline.dispatch.dispatcher import Dispatcher, LoopTask, MasterStopped
 from tournament.pipeline.dispatch.validation import Validator
 from tournament.processes.lab_machines import lab_interface
 from tournament.processes.periodic_tasks import PeriodicTasks
@@ -42,12 +43,22 @@ LOCAL_INTERFACES = ("multicore", "generic")
 REMOTE_INTERFACES = (PROJECT_INTERFACE, LAB_INTERFACE)
 
 
-def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = False) -> None:
+def run_master(
+    *,
+    stop: threading.Event,
+    workers: int = 0,
+    until_idle: bool = False,
+    loop_tasks: Sequence[LoopTask] | None = None,
+    retry: bool = True,
+) -> None:
     """Play queued jobs until `stop` is set or, with `until_idle`, until no jobs are left.
 
     A `workers` value of 0 means one worker per core. Raises `LeaseHeld` if another master is
     running. Raises `MasterStopped` if this master cannot continue, after requeuing the jobs that it
     had claimed.
+
+    `loop_tasks` replaces the site's other work: scheduled actions, disputes and practice matches.
+    `retry` is passed to the `Dispatcher`.
     """
     workers = workers or os.cpu_count() or 1
     owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
@@ -58,13 +69,16 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
             _pymw_master(workers, checker) as pymw,
             closing(practice_runner),
         ):
+            if loop_tasks is None:
+                loop_tasks = (PeriodicTasks(), DisputeRunner(pymw), practice_runner)
             dispatcher = Dispatcher(
                 pymw=pymw,
                 checker=checker,
                 owner=owner,
                 workers=workers,
                 computed_by=_computed_by(),
-                loop_tasks=(PeriodicTasks(), DisputeRunner(pymw), practice_runner),
+                loop_tasks=loop_tasks,
+                retry=retry,
             )
             log.info(
                 "Master process started and ready to schedule matches (PyMW interface: %s, "
@@ -75,6 +89,20 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
             dispatcher.run(stop, until_idle=until_idle)
     finally:
         _release_lease(owner)
+
+
+@contextmanager
+def stopped_by_signals() -> Iterator[threading.Event]:
+    """Yield an event that SIGINT and SIGTERM set. Restore the previous signal handlers on exit."""
+    stop = threading.Event()
+    before = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)}
+    for number in before:
+        signal.signal(number, lambda *_: stop.set())
+    try:
+        yield stop
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)
 
 
 @contextmanager

@@ -7,11 +7,14 @@ from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 
+from django.apps import apps
 from django.core.management import call_command
 from django.core.management.base import CommandError
+from django.core.management.sql import emit_post_migrate_signal
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
+from django.db.migrations.recorder import MigrationRecorder
 from django.template.defaultfilters import pluralize
 
 NEWER_DATABASE_ERROR = (
@@ -49,6 +52,32 @@ def bring_up_to_date(write: Callable[[str], object]) -> None:
             write(f"Saved a copy of the database as {_back_up_sqlite(plan[0][0].name)}")
         write(f"Upgrading the database: applying {len(plan)} migration{pluralize(len(plan))}")
     call_command("migrate", verbosity=0)
+
+
+def prepare_quickly(write: Callable[[str], object]) -> None:
+    """Bring an SQLite database up to date, like `bring_up_to_date` but several seconds faster.
+
+    An empty database gets its tables directly from the models. Nothing is done for a database that
+    is already up to date.
+    """
+    loader = MigrationLoader(connection)
+    if not connection.introspection.table_names():
+        _create_tables(loader)
+    elif set(loader.applied_migrations) != set(loader.disk_migrations):
+        bring_up_to_date(write)
+
+
+def _create_tables(loader: MigrationLoader) -> None:
+    """Create all tables and initial rows in one transaction, and mark all migrations as applied."""
+    record = MigrationRecorder.Migration
+    with connection.schema_editor() as editor:
+        editor.create_model(record)
+        for model in apps.get_models():
+            editor.create_model(model)
+        record.objects.bulk_create(
+            record(app=app, name=name) for app, name in loader.disk_migrations
+        )
+        emit_post_migrate_signal(0, False, connection.alias)
 
 
 def _back_up_sqlite(first_migration: str) -> Path:

@@ -30,9 +30,22 @@ def prepare_image(write: WriteLine) -> None:
     """
     if settings.SANDBOX != "wasm" or is_ready():
         return
+    _build(BUILD_COMMAND, write)
+
+
+def prepare_numpy_image(write: WriteLine) -> None:
+    """Build and compile the runtime image with numpy, and wait until it is ready.
+
+    Each progress line is passed to `write`. If the build fails, raises `CommandError` with the
+    reason.
+    """
+    _build([*BUILD_COMMAND, "--numpy"], write)
+
+
+def _build(command: list[str], write: WriteLine) -> None:
     lines = []
     with subprocess.Popen(  # noqa: S603 - our own command
-        BUILD_COMMAND,
+        command,
         cwd=settings.BASE_DIR,
         stdin=subprocess.DEVNULL,
         stderr=subprocess.PIPE,

@@ -184,7 +184,7 @@ def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
     page.locator("#time-limits summary").click()
     estimate = page.locator("[data-worst-case]")
     estimate.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
-    typed = ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5))
+    typed = ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5), (4, 400, 3))
     for system, (rounds, length, move) in zip(System, typed, strict=True):
         page.locator(f"[name=system][value={system}]").check()
         for name, value in (("rounds", rounds), ("length", length), ("move", move)):

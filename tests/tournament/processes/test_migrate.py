@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import sqlite3
 import subprocess
 import sys
@@ -67,3 +68,39 @@ def test_a_database_from_a_newer_version_is_rejected(run, tmp_path):
         assert done.returncode != 0
         assert "newer version" in done.stdout + done.stderr
         assert "agents.0999_later" in done.stdout + done.stderr
+
+
+def schema_and_rows(path):
+    """Return each table's columns, indexes, foreign keys, named constraints and number of rows."""
+    with closing(sqlite3.connect(path)) as database:
+
+        def rows(sql):
+            return database.execute(sql).fetchall()
+
+        def indexes(table):
+            for _, name, unique, _, partial in rows(f"PRAGMA index_list({table})"):
+                yield unique, partial, [row[2] for row in rows(f"PRAGMA index_info('{name}')")]
+
+        return {
+            table: (
+                {row[1:] for row in rows(f"PRAGMA table_info({table})")},
+                sorted(indexes(table)),
+                {row[2:] for row in rows(f"PRAGMA foreign_key_list({table})")},
+                set(re.findall(r'CONSTRAINT "(\w+)"', sql)),
+                rows(f"SELECT count(*) FROM {table}"),
+            )
+            for table, sql in rows("SELECT name, sql FROM sqlite_master WHERE type = 'table'")
+            if table != "sqlite_sequence"
+        }
+
+
+@pytest.mark.slow
+def test_a_quickly_created_database_equals_a_migrated_one_and_is_upgraded_later(run, tmp_path):
+    quickly = UPGRADE.replace("bring_up_to_date", "prepare_quickly")
+    assert run("-c", quickly).returncode == 0
+    copy_migrated_db(tmp_path / "migrated")
+    expected = schema_and_rows(tmp_path / "migrated" / "site.sqlite3")
+    assert schema_and_rows(tmp_path / "var" / "site.sqlite3") == expected
+    assert run("manage.py", "migrate", "-v0", "replays", "zero").returncode == 0
+    assert run("-c", quickly).returncode == 0
+    assert schema_and_rows(tmp_path / "var" / "site.sqlite3") == expected

@@ -18,10 +18,19 @@ log = logging.getLogger(__name__)
 
 TASK = "tournament.tasks.run_work"
 _LOCAL_SCHEMES = ("filesystem:", "memory:")
+_enabled = True
+
+
+def disable() -> None:
+    """Send no more wake-up messages, because this process runs its background tasks itself."""
+    global _enabled
+    _enabled = False
 
 
 def send(kind: str, pk: int) -> None:
     """Notify a background worker that the task with primary key `pk` is in the queue `kind`."""
+    if not _enabled:
+        return
     if app.conf.broker_url.startswith(_LOCAL_SCHEMES):
         _publish([(kind, pk)])
     else:

@@ -24,7 +24,7 @@ from django.db import (
 )
 
 from pymw_bridge.interpreter.wasm import WALL_FACTOR
-from tournament.core.background.transient_errors import transient_cause_in_text
+from tournament.core.background.transient_errors import transient_cause, transient_cause_in_text
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.tournaments import master_lease
@@ -121,6 +121,9 @@ class Dispatcher:
     `owner` is this master process's unique token, which is stored on every job that the process
     claims. `computed_by` is passed only on sites that use volunteers' computers. It is a function
     that takes a PyMW task's key and returns the IDs of the hosts that computed the task.
+
+    After a transient error, such as a full disk, the loop waits and tries again. With
+    `retry=False`, it raises MasterStopped instead.
     """
 
     def __init__(
@@ -132,7 +135,9 @@ class Dispatcher:
         workers: int,
         computed_by: Callable[[str], list[int]] | None = None,
         loop_tasks: Sequence[LoopTask] = (),
+        retry: bool = True,
     ) -> None:
+        self._retry = retry
         self._loop_tasks = loop_tasks
         self._pymw = pymw
         self._checker = checker
@@ -227,12 +232,15 @@ class Dispatcher:
         close_old_connections()
         try:
             self.step()
-        except OperationalError:
-            # The database was busy or unavailable. All jobs are still in flight, so retry.
-            log.warning("The database did not respond; retrying", exc_info=True)
-            connection.close()
-        except OSError:
-            log.warning("A disk operation failed (is the disk full?); retrying", exc_info=True)
+        except (OperationalError, OSError) as error:
+            if not self._retry:
+                raise MasterStopped(transient_cause(error) or str(error)) from error
+            if isinstance(error, OSError):
+                log.warning("A disk operation failed (is the disk full?); retrying", exc_info=True)
+            else:
+                # The database was busy or unavailable. All jobs are still in flight, so retry.
+                log.warning("The database did not respond; retrying", exc_info=True)
+                connection.close()
 
     def _cancel_lost_jobs(self) -> None:
         """Cancel the tasks of jobs that were cancelled or requeued while they were being played."""
@@ -298,6 +306,8 @@ class Dispatcher:
 
         Requeue this job without counting a failure, and start no jobs for `BACKOFF_SECONDS`.
         """
+        if not self._retry:
+            raise MasterStopped(reason)
         log.warning("Job %s was postponed: %s", job.spec["job"], reason)
         self._backoff_until = time.monotonic() + BACKOFF_SECONDS
         claims.release(job=job.claim.job_id, owner=job.claim.owner, reason=reason)

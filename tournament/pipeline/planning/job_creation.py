@@ -13,6 +13,7 @@ from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState, TournamentState
 from tournament.pipeline.blockers import pause
 from tournament.pipeline.job_specs import layouts_of, spec_of
+from tournament.pipeline.planning import result_reuse
 from tournament.pipeline.planning.pairing import Pairer, PairingStep, PlannedPairing
 
 log = logging.getLogger(__name__)
@@ -54,13 +55,16 @@ def add_jobs(tournament: Tournament) -> None:
     teams = len(pairer.teams)
     planned = tournament.schedule.jobs(teams, len(pairer.entries) - teams)
     batches = _batches(step)
+    earlier = result_reuse.finished_jobs(tournament) if tournament.incremental else {}
     for batch in batches:
         jobs = [_build_job(tournament, pairing, layouts) for pairing in batch]
         with transaction.atomic():
             row = Tournament.objects.select_for_update().get(pk=tournament.pk)
             if not row.is_live or (row.events.count(), row.jobs.count()) != (events, written):
                 return
+            reused = result_reuse.copy_outcomes(jobs, earlier)
             Job.objects.bulk_create(jobs, batch_size=BATCH_SIZE)
+            result_reuse.copy_matches(reused)
             Entry.objects.bulk_update(step.changed, ["byes", "in_final_since"])
             written += len(jobs)
             row.unpaired = 0 if step.is_last and batch is batches[-1] else max(1, planned - written)
@@ -79,14 +83,19 @@ def _build_job(tournament: Tournament, pairing: PlannedPairing, layouts: list[La
     A job against a removed team is created as cancelled, so that it can be played if the team is
     reinstated.
     """
+    if tournament.incremental:
+        pairing = result_reuse.in_fixed_order(pairing)
     first, second = pairing.first, pairing.second
     key = f"{tournament.slug}.{pairing.round}.{first.number}-{second.number}"
     if late := first.secret + second.secret:  # the plain key may have been used before
         key += f".{hashlib.sha256(late.encode()).hexdigest()[:6]}"
+    spec = spec_of(tournament, key, first, second, layouts, pairing.round)
+    if tournament.incremental:
+        spec["job"] = key = result_reuse.key_with_digest(key, spec)
     return Job(
         tournament=tournament,
         key=key,
-        spec=spec_of(tournament, key, first, second, layouts),
+        spec=spec,
         state=JobState.WAITING if first.is_active and second.is_active else JobState.CANCELLED,
         **pairing._asdict(),
     )

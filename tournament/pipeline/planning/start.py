@@ -29,7 +29,7 @@ from tournament.domain.tournaments.models import Entry, Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition, check_transition, move
 from tournament.pipeline import controls
-from tournament.pipeline.errors import TOO_FEW_TEAMS, CannotStart, ConcurrentChange
+from tournament.pipeline.errors import AWAITING_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
@@ -198,7 +198,7 @@ def start_ready_tournaments() -> None:
 
 def _abandon_start(tournament: Tournament, why: str) -> None:
     with suppress(IllegalTransition):  # somebody else has already changed its state
-        if tournament.night and why == TOO_FEW_TEAMS:
+        if tournament.night and why in AWAITING_TEAMS:
             controls.cancel(tournament=tournament, actor=None, why=why)
         else:
             revert_to_draft(tournament=tournament, actor=None, why=why)

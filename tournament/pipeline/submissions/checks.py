@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -11,6 +11,7 @@ from django.conf import settings
 from django.db import transaction
 
 from pacman_engine.check_report import Report
+from pacman_engine.layout import Layout
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from pacman_engine.worker_tasks import report_at
@@ -59,11 +60,14 @@ def queue(check: Check) -> None:
     transaction.on_commit(lambda: work.wake(KIND, check.pk))
 
 
-def run_check(check: Check) -> None:
+def run_check(check: Check, *, layouts: Sequence[Layout] = (), gif: bool = True) -> None:
     """Run a submission's check in a background worker, saving the report after each step.
 
     The student's code runs only in child processes. Raise `work.LeaseLost` if another worker has
     taken over the check. Server errors propagate, and the check is then retried.
+
+    `layouts` defaults to the layouts of the course's upcoming tournaments. Pass `gif=False` to skip
+    the GIF of the check's match.
     """
     agent = check.agent
     archive = read_archive(store.path(agent.sha256))
@@ -79,9 +83,12 @@ def run_check(check: Check) -> None:
         WITHOUT_NUMPY: not may_use(archive, "numpy"),
     }
     result = _run_engine_check(
-        archive, agent, lambda report: _save_progress(check, _storable_report(report, notes))
+        archive,
+        agent,
+        lambda report: _save_progress(check, _storable_report(report, notes)),
+        layouts,
     )
-    gif_sha256 = _store_gif(result.get("replay"), check)
+    gif_sha256 = _store_gif(result.get("replay"), check) if gif else ""
     with transaction.atomic():
         work.finish(check, report=_storable_report(result, notes), gif_sha256=gif_sha256)
         apply_verdict(
@@ -92,7 +99,10 @@ def run_check(check: Check) -> None:
 
 
 def _run_engine_check(
-    archive: TeamArchive, agent: Agent, on_step: Callable[[Report], None]
+    archive: TeamArchive,
+    agent: Agent,
+    on_step: Callable[[Report], None],
+    layouts: Sequence[Layout] = (),
 ) -> Report:
     """Run the game engine's check of a submission and return the report.
 
@@ -100,7 +110,7 @@ def _run_engine_check(
     locally.
     """
     image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
-    layouts = upcoming_layouts(agent.team.course_id)
+    layouts = layouts or upcoming_layouts(agent.team.course_id)
     if image is not None and not offers_native():
         with suppress(lab_workers.LabUnavailable):
             report: Report = lab_workers.run_in_lab(

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-import signal
-import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from tournament.domain.tournaments.master_lease import LeaseHeld
 from tournament.pipeline.dispatch.dispatcher import MasterStopped
-from tournament.processes.master import run_master
+from tournament.processes.master import run_master, stopped_by_signals
 from tournament.processes.sandbox_images import prepare_image
 
 MAX_WORKERS = 256
@@ -43,21 +39,7 @@ class Command(BaseCommand):
             raise CommandError(f"--workers must be between 1 and {MAX_WORKERS}.", returncode=2)
         prepare_image(self.stdout.write)
         try:
-            with _stopped_by_signals() as stop:
+            with stopped_by_signals() as stop:
                 run_master(stop=stop, workers=workers, until_idle=options["until_idle"])
         except (LeaseHeld, MasterStopped) as error:
             raise CommandError(str(error), returncode=2) from error
-
-
-@contextmanager
-def _stopped_by_signals() -> Iterator[threading.Event]:
-    """Yield an event that SIGINT and SIGTERM set. Restore the previous signal handlers on exit."""
-    stop = threading.Event()
-    before = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)}
-    for number in before:
-        signal.signal(number, lambda *_: stop.set())
-    try:
-        yield stop
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)

@@ -1,0 +1,156 @@
+"""Tests that run `manage.py run` as an instructor would, from submissions to a report."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import sys
+
+import pytest
+
+from tests.live_site import ROOT
+from tests.pymw_bridge.celery.brokers import Redis, running
+from tests.subprocesses import Program
+from tests.tournament.processes.run.command import SAMPLES, Workspace
+
+pytestmark = pytest.mark.slow
+CRASHES_IN_MATCHES = """
+from captureAgents import CaptureAgent
+def createTeam(first, second, isRed):
+    return [Agent(first), Agent(second)]
+class Agent(CaptureAgent):
+    moves = 0
+    def chooseAction(self, state):
+        print("secret" + "-output")
+        self.moves += 1
+        return 1 / 0 if self.moves > 40 else "Stop"  # secret-source
+"""
+
+
+def all_text(folder):
+    return b"".join(file.read_bytes() for file in folder.rglob("*") if file.is_file())
+
+
+def test_a_dry_run_lists_the_submissions_and_writes_nothing(workspace):
+    workspace.environment["VAR_DIR"] = str(workspace.path / "var")
+    options = ("--dry-run", "--json", "--skip-late", "--exclude", "OkaforAda")
+    found = json.loads(workspace.run(*options, submissions=SAMPLES / "canvas.zip").stdout)
+    assert {team["name"] for team in found["teams"]} == {"ghostbusters7", "núñezinés"}
+    assert len(found["skipped"]) == 3
+    assert "ghostbusters7" in workspace.run("--dry-run", submissions=SAMPLES / "canvas.zip").stdout
+    assert not any(workspace.path.iterdir())
+
+
+def test_bad_submissions_are_listed_and_private_data_stays_out_of_the_report(three_teams):
+    workspace = three_teams
+    workspace.write("teams/<b>=Crash/myTeam.py", CRASHES_IN_MATCHES)
+    workspace.write("teams/typo/myTeam.py", "def createTeam(:\n")
+    workspace.write("teams/escape/myTeam.py", "def createTeam(*a): raise Exception('\\x1b[2J')")
+    workspace.write("teams/no_show/notes.txt", "Sorry")
+    # A site's settings must not affect the command.
+    site = {
+        "DATABASE_URL": "postgres://x",
+        "SANDBOX": "process",
+        "VAR_DIR": f"{workspace.path}/var",
+    }
+    workspace.environment |= site
+    printed = workspace.run("--length", "200", "--gifs").stdout
+
+    assert workspace.teams() == {"Owls", "Foxes", "Żółwie", "<b>=Crash"}
+    assert {one.name for one in workspace.path.iterdir()} == {"teams", "results", "results-private"}
+    for text in (printed, (workspace.private / "skipped.txt").read_text("utf-8")):
+        assert re.search(r"typo.*SyntaxError", text)
+        assert re.search(r"no_show\S* \w+", text)
+        assert "\x1b" not in text
+    assert printed.index("final standings") < printed.index("GIFs")
+    assert len(list(workspace.out.rglob("*.gif"))) == 6
+    ((secret,),) = workspace.query("SELECT secret FROM tournaments_tournament")
+    public, private = all_text(workspace.out), all_text(workspace.private / "teams")
+    for text in (b"secret-output", b"secret-source", b"ZeroDivisionError", b"SyntaxError"):
+        assert (text in public, text in private) == (False, True), text
+    assert secret.encode() not in public + private
+    assert b"<b>=Crash" not in (workspace.out / "index.html").read_bytes()
+
+
+def test_a_rerun_plays_only_the_pairings_that_changed(three_teams, tmp_path, runtime_image):
+    workspace = three_teams
+    workspace.add("Moles", "homebound")
+    workspace.run("--seed", "1", "--length", "300")
+    first = workspace.digests()
+    assert (workspace.played(), len(first)) == (6, 18)
+
+    shutil.rmtree(workspace.out)
+    workspace.run("--length", "300")
+    assert (workspace.played(), workspace.digests()) == (6, first)
+    assert workspace.query("SELECT count(*) FROM tournaments_tournament") == [(1,)]
+
+    shutil.move(workspace.path / "teams/Foxes", workspace.path / "Foxes")
+    workspace.run("--length", "300")
+    assert (workspace.played(), workspace.teams()) == (6, {"Owls", "Moles", "Żółwie"})
+    before = {row["team"]: row["rank"] for row in workspace.export("standings")}
+
+    shutil.move(workspace.path / "Foxes", workspace.path / "teams/Foxes")
+    workspace.add("Żółwie", "pathfinder")
+    printed = workspace.run("--length", "300").stdout
+    assert workspace.played() == 6 + 3
+    after = {row["team"]: row["rank"] for row in workspace.export("standings")}
+    assert after["Żółwie"] < before["Żółwie"]
+    assert re.search(rf"Żółwie .* up {before['Żółwie'] - after['Żółwie']}\n", printed)
+    assert re.search(r"Foxes .* new\n", printed)
+
+    fresh = Workspace(tmp_path / "fresh", runtime_image.path.parent)
+    shutil.copytree(workspace.path / "teams", fresh.path / "teams")
+    fresh.run("--seed", "1", "--length", "300", "--workers", "1")
+    assert fresh.digests() == workspace.digests()
+
+
+def test_a_team_whose_new_code_fails_the_check_does_not_play_with_its_old_code(three_teams):
+    three_teams.run()
+    three_teams.add("Owls", extra="\nimport torch\ntorch.zeros(1)\n")
+    assert "torch" in three_teams.run().stdout
+    assert (three_teams.teams(), three_teams.played()) == ({"Foxes", "Żółwie"}, 3)
+
+
+def test_teams_can_play_against_baselines_only(three_teams):
+    assert "--baselines" in three_teams.run("--format", "baselines", code=2).stderr
+    three_teams.add("../staff/easy", "wanderer")
+    three_teams.add("../staff/hard", "pathfinder")
+    three_teams.run("--format", "baselines", "--baselines", "staff", "--baselines", "greedy")
+    assert {(job["first"], job["second"]) for job in three_teams.export("jobs")} == {
+        (team, baseline)
+        for team in ("Owls", "Foxes", "Żółwie")
+        for baseline in ("easy", "hard", "greedy")
+    }
+
+
+def test_unusable_input_gives_one_message(workspace):
+    assert "missing.zip" in workspace.run(submissions="missing.zip", code=2).stderr
+    assert not any(workspace.path.iterdir())
+    (workspace.path / "cut.zip").write_bytes((SAMPLES / "canvas.zip").read_bytes()[:1500])
+    assert "cut.zip" in workspace.run(submissions="cut.zip", code=2).stderr
+    workspace.add("Owls")
+    workspace.write("teams/no_show/notes.txt", "Sorry")
+    assert "no_show" in workspace.run(code=2).stdout
+    assert "Owl" in workspace.run("--exclude", "Owl", code=2).stderr
+    assert not workspace.out.exists()
+
+
+def test_a_report_is_not_replaced_from_another_private_folder(three_teams):
+    three_teams.run()
+    before = all_text(three_teams.out)
+    assert "--private" in three_teams.run("--private", "other", code=2).stderr
+    assert all_text(three_teams.out) == before
+
+
+@pytest.mark.stack
+def test_a_lab_machine_checks_and_plays(three_teams, tmp_path):
+    broker = Redis(tmp_path / "broker")
+    worker = [sys.executable, "-u", str(ROOT / "manage.py"), "worker", "--play", "--processes", "1"]
+    lab_settings = {"CELERY_BROKER_URL": broker.url, "VAR_DIR": str(tmp_path / "lab")}
+    with running(broker), Program(worker, three_teams.environment | lab_settings) as lab:
+        lab.await_line("broker: redis://")
+        three_teams.run("--interface", "celery", "--broker", broker.url)
+        for _ in range(3):
+            lab.await_line("job:play_job computed in")
+    assert three_teams.played() == 3

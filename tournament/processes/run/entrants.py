@@ -1,0 +1,129 @@
+"""Storing and checking the teams of a download, so that each has its current submission."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from django.conf import settings
+from django.core.management.base import CommandError
+from django.db import transaction
+
+from pacman_engine.layout import Layout
+from pacman_engine.numpy_image import Phase, standing
+from pacman_engine.teams.diagnosis.fault_messages import readable_message
+from pacman_engine.teams.diagnosis.native_only import imports
+from pacman_engine.teams.upload.archive import read_archive
+from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
+from tournament.classroom.teams.membership import create_empty_teams
+from tournament.core.files import store
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.models import Agent, Check, Team
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import FIRST
+from tournament.pipeline.submissions import checks, uploads
+from tournament.processes.run import output
+from tournament.processes.run.background import run_tasks
+from tournament.processes.sandbox_images import prepare_numpy_image
+
+MAX_REASON_LENGTH = 300
+
+
+@dataclass(frozen=True)
+class Entrants:
+    """The checked submissions of a run.
+
+    `skipped` explains each submission that does not play. `unchecked` counts those among them whose
+    check failed for a reason other than their code.
+    """
+
+    ready: list[Agent]
+    rejected: list[Agent]
+    skipped: list[Skipped]
+    unchecked: int
+
+
+def check_teams(found: Sequence[FoundTeam], layouts: Sequence[Layout], workers: int) -> Entrants:
+    """Store the submissions that have changed, check them, and return the outcome for all teams.
+
+    The teams' archives must be in the file store. A team plays only with the submission in the
+    download, never with an earlier one.
+    """
+    keys = _store_submissions(found)
+    _prepare_numpy(Agent.objects.filter(pk__in=keys, state=AgentState.CHECKING))
+    errors = run_tasks(
+        Check.objects.filter(agent__in=keys),
+        partial(checks.run_check, layouts=layouts, gif=False),
+        label="Checks",
+        workers=workers,
+    )
+    agents = Agent.objects.select_related("team", "check_row").in_bulk(keys)
+    ready, rejected, skipped, unchecked = [], [], [], 0
+    for team, agent in zip(found, map(agents.__getitem__, keys), strict=True):
+        if agent.state == AgentState.READY:
+            ready.append(agent)
+        elif agent.state == AgentState.REJECTED:
+            rejected.append(agent)
+            skipped.append(Skipped(team.path, f"{team.name} {_rejection(agent)}"))
+        else:
+            unchecked += 1
+            error = errors.get(agent.check_row.pk) or "numpy is still being set up."
+            skipped.append(Skipped(team.path, f"{team.name} could not be checked. {error}"))
+    return Entrants(ready, rejected, skipped, unchecked)
+
+
+@transaction.atomic
+def _store_submissions(found: Sequence[FoundTeam]) -> list[int]:
+    """Return the primary key of each team's submission, creating the missing rows."""
+    known = set(Team.objects.values_list("name_key", flat=True))
+    create_empty_teams(
+        lock(FIRST), [one.name for one in found if same_name_key(one.name) not in known]
+    )
+    teams = {team.name_key: team for team in Team.objects.all()}
+    latest = {agent.team_id: agent for agent in Agent.objects.order_by("version")}
+    keys = []
+    for one in found:
+        team = teams[same_name_key(one.name)]
+        if (team.name, team.is_baseline) != (one.name, one.baseline):
+            team.name, team.is_baseline = one.name, one.baseline
+            team.save()
+        agent = latest.get(team.pk)
+        if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent):
+            archive = replace(read_archive(store.path(one.sha256)), remarks=one.remarks)
+            agent = uploads.add_version(
+                team=team, user=None, filename=one.path, archive=archive, quota=False
+            )
+        keys.append(agent.pk)
+    return keys
+
+
+def _is_check_outdated(agent: Agent) -> bool:
+    """Return True if the check ran in another sandbox, or failed only because numpy was missing."""
+    if agent.state == AgentState.CHECKING:
+        return False
+    report = agent.check_row.report
+    lacked_numpy = "numpy" in report["lacks"] and settings.NUMPY
+    return bool(lacked_numpy or report["backend"] != settings.SANDBOX)
+
+
+def _prepare_numpy(agents: Iterable[Agent]) -> None:
+    """Build the runtime image with numpy if it is missing and one of the submissions needs it."""
+    if settings.SANDBOX != "wasm" or not settings.NUMPY or standing().phase == Phase.READY:
+        return
+    for agent in agents:
+        if imports(read_archive(store.path(agent.sha256)), "numpy"):
+            output.write(f"{agent.team} uses numpy. Setting it up takes a few minutes, once.")
+            try:
+                prepare_numpy_image(output.write)
+            except CommandError:
+                output.write("Could not set up numpy. Teams that need it cannot play in this run.")
+            return
+
+
+def _rejection(agent: Agent) -> str:
+    report = agent.check_row.report
+    message = readable_message(report["fault"]["message"])[:MAX_REASON_LENGTH]
+    advice = " To allow other packages, use --sandbox native." if agent.native_only else ""
+    return f"did not pass the check: {message.rstrip('.')}.{advice}"

@@ -1,0 +1,115 @@
+"""Choosing the tournament of a run: the most recent one if nothing has changed, or else a new one.
+
+Earlier tournaments stay in the database, so that a new one can reuse their results.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import secrets
+from collections.abc import Sequence
+from dataclasses import asdict
+from typing import Any
+
+from django.db import transaction
+
+from tournament.domain.agents.models import Agent
+from tournament.domain.layouts.selectors import layouts_named
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.pipeline import controls
+from tournament.pipeline.planning.drafts import create_tournament
+from tournament.pipeline.planning.pinned_versions import pins_for
+from tournament.pipeline.planning.start import start_tournament
+from tournament.processes.run import output
+from tournament.processes.run.options import FORM_FIELDS, flag
+from tournament.processes.run.private_folder import PrivateFolder
+from tournament.results.standings.selectors import standings
+
+_ENDED = (TournamentState.FINISHED, TournamentState.CANCELLED)
+
+
+def tournament_for(
+    agents: Sequence[Agent], settings: dict[str, Any], seed: str, folder: PrivateFolder
+) -> Tournament:
+    """Return a started tournament between `agents`, and print how it differs from the last one.
+
+    `settings` are keyword arguments for `create_tournament`. Without a `seed`, the last
+    tournament's secret is used again, or a random one if there is none.
+    """
+    last = Tournament.objects.exclude(started_at=None).order_by("pk").last()
+    secret = hashlib.sha256(os.fsencode(seed)).hexdigest() if seed else last and last.secret
+    settings = {**settings, "secret": secret or secrets.token_hex(32)}
+    inputs = _digest(agents, settings)
+    if last and last.pk == folder.tournament_for(inputs) and _can_continue(last):
+        resuming = "Resuming the interrupted run."
+        output.write("Nothing has changed since the last run." if last.has_ended else resuming)
+        return last
+    tournament = _start(agents, settings)
+    folder.record(inputs, tournament.pk)
+    if last:
+        output.write(*_changes(last, tournament))
+    return tournament
+
+
+def previous_ranks(tournament: Tournament) -> dict[int, int] | None:
+    """Return each team's rank in the last finished tournament before this one, by team ID.
+
+    Return None if there is no such tournament.
+    """
+    finished = Tournament.objects.filter(state=TournamentState.FINISHED, pk__lt=tournament.pk)
+    previous = finished.order_by("pk").last()
+    if previous is None:
+        return None
+    return {line.entry.team_id: line.rank for line in standings(previous) if line.rank}
+
+
+def _digest(agents: Sequence[Agent], settings: dict[str, Any]) -> str:
+    """Return a digest of everything that determines a tournament's results."""
+    inputs = [
+        settings,
+        sorted((agent.team.name, agent.team.is_baseline, agent.sha256) for agent in agents),
+        [layout.text for layout in layouts_named(settings["layouts"])],
+        asdict(pins_for(settings["backend"], agents)),
+    ]
+    return hashlib.sha256(json.dumps(inputs, sort_keys=True).encode()).hexdigest()
+
+
+def _can_continue(tournament: Tournament) -> bool:
+    """Return False if the tournament has stopped with pairings that could not be played."""
+    if tournament.state == TournamentState.FINISHED:
+        return not tournament.jobs.filter(state=JobState.UNDECIDED).exists()
+    return tournament.state == TournamentState.RUNNING
+
+
+def _start(agents: Sequence[Agent], settings: dict[str, Any]) -> Tournament:
+    for earlier in Tournament.objects.exclude(state__in=_ENDED):
+        controls.cancel(tournament=earlier, actor=None, why="A later run replaced it.")
+    with transaction.atomic():
+        teams = [agent.team for agent in agents]
+        draft = create_tournament(actor=None, teams=teams, incremental=True, **settings)
+        # Release the name, so that the next run can use it too.
+        Tournament.objects.filter(pk=draft.pk).update(name_key=f" {draft.pk}")
+    return start_tournament(tournament=draft, actor=None, wait=False)
+
+
+def _changes(last: Tournament, current: Tournament) -> list[str]:
+    before, after = (
+        dict(one.entries.values_list("team__name", "agent__sha256")) for one in (last, current)
+    )
+    old, new = _option_values(last), _option_values(current)
+    changes = {
+        "Changed teams": [name for name in after if before.get(name, after[name]) != after[name]],
+        "New teams": [name for name in after if name not in before],
+        "Removed teams": [name for name in before if name not in after],
+        "Changed options": [option for option in new if old[option] != new[option]],
+    }
+    return [f"{title}: {output.listed(names)}" for title, names in changes.items() if names]
+
+
+def _option_values(tournament: Tournament) -> dict[str, Any]:
+    values = {**vars(tournament), **tournament.limits}
+    fields = {**FORM_FIELDS, "layouts": "layouts", "seed": "secret"}
+    return {flag(option): values.get(field) for option, field in fields.items()}

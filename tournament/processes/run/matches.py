@@ -1,0 +1,89 @@
+"""Playing a tournament's jobs in this process, with a progress bar and a time estimate."""
+
+from __future__ import annotations
+
+import time
+
+from tournament.core.plurals import counted
+from tournament.domain.tournaments import master_lease
+from tournament.domain.tournaments.models import MasterSeat, Tournament
+from tournament.domain.tournaments.progress import progress
+from tournament.domain.tournaments.selectors import AUTO_PAUSED
+from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.pipeline.controls import finish_if_complete
+from tournament.pipeline.dispatch.dispatcher import MasterStopped
+from tournament.processes.master import run_master, stopped_by_signals
+from tournament.processes.run import output
+from tournament.processes.run.background import progress_bar
+from tournament.processes.run.errors import RunError
+
+REDRAW_INTERVAL = 1.0
+
+
+def play(tournament: Tournament, workers: int) -> None:
+    """Play the jobs that have no result yet, and print how many there were.
+
+    Raises KeyboardInterrupt after SIGINT or SIGTERM, and RunError if this machine cannot continue.
+    """
+    if tournament.has_ended:
+        return
+    done_before = _played(tournament)
+    started = time.monotonic()
+    if not finish_if_complete(tournament=tournament):
+        _run_master(tournament, workers)
+    tournament.refresh_from_db()
+    if tournament.state != TournamentState.FINISHED:
+        reason = tournament.events.filter(action=AUTO_PAUSED).order_by("pk").last()
+        raise RunError(reason.sentence if reason else "The tournament did not finish.")
+    played = _played(tournament) - done_before
+    reused = tournament.jobs.filter(state=JobState.DONE).count() - played
+    duration = f" in {time.monotonic() - started:.0f} s" if played else ""
+    earlier = f" and reused {reused} from earlier runs" if reused else ""
+    output.write(f"Played {counted(played, 'pairing')}{duration}{earlier}.")
+
+
+def _played(tournament: Tournament) -> int:
+    """Return the number of finished jobs, without those that were copied from earlier runs."""
+    return tournament.jobs.filter(state=JobState.DONE, attempt__gt=0).count()
+
+
+def _run_master(tournament: Tournament, workers: int) -> None:
+    # The private folder is locked, so a master that still holds the lease has ended.
+    master_lease.release(MasterSeat.row().owner)
+    bar = _MatchProgress(tournament)
+    try:
+        with stopped_by_signals() as stop:
+            run_master(stop=stop, workers=workers, until_idle=True, loop_tasks=[bar], retry=False)
+        if stop.is_set():
+            raise KeyboardInterrupt
+        bar.draw()
+    except MasterStopped as error:
+        raise RunError(f"{error} Finished pairings are saved for the next run.") from error
+    finally:
+        bar.line.done()
+
+
+class _MatchProgress:
+    """A task for the dispatcher's loop that shows the progress of the jobs that are not reused."""
+
+    def __init__(self, tournament: Tournament) -> None:
+        self.line = progress_bar("Pairings")
+        self._tournament = tournament
+        self._next_draw = 0.0
+
+    def step(self) -> bool:
+        if time.monotonic() >= self._next_draw:
+            self._next_draw = time.monotonic() + REDRAW_INTERVAL
+            self.draw()
+        return False
+
+    def draw(self) -> None:
+        self._tournament.refresh_from_db(fields=["state", "unpaired"])
+        found = progress(self._tournament)
+        reused = found.done - _played(self._tournament)
+        if total := found.total - reused:
+            share = (found.share * found.total - reused) / total
+            note = f"{found.done - reused} of {total}  {found.eta}"
+            self.line(
+                1.0 if self._tournament.has_ended else min(max(0.0, share), 0.999), note.rstrip()
+            )

@@ -1,0 +1,277 @@
+"""The options of the `run` command, from the command line and from a TOML file."""
+
+from __future__ import annotations
+
+import argparse
+import difflib
+import os
+import tomllib
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, fields
+from pathlib import Path
+from typing import Any, NoReturn
+
+from pacman_engine.agents import team_names
+from pacman_engine.teams.limits import TimeLimits
+from tournament.domain.tournaments.formats import Schedule, System
+from tournament.processes.run.errors import RunError
+
+DESCRIPTION = (
+    "Play a tournament between the submissions in a download or folder, and write a static report. "
+    "Needs no site, account or settings."
+)
+DEFAULT_NAME = "Pacman tournament"
+INTERFACES = ("multicore", "generic", "inline", "celery")
+MAX_WORKERS = 256
+MAX_CONFIG_BYTES = 100_000
+FORM_FIELDS = {
+    "name": "name",
+    "format": "system",
+    "rounds": "rounds",
+    "group_size": "group_size",
+    "finalists": "finalists",
+    "rules": "rules",
+    "mazes": "mazes",
+    "length": "length",
+    "sandbox": "backend",
+    "startup_limit": "startup",
+    "move_limit": "move",
+    "warning_threshold": "warning",
+    "warning_limit": "warnings",
+    "total_limit": "total",
+}
+"""Maps each option that the site's tournament form validates to the name of its form field."""
+_PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts")
+
+
+@dataclass(frozen=True)
+class Options:
+    """The parsed options. `form` has those in `FORM_FIELDS`, as text, keyed by form field."""
+
+    submissions: Sequence[Path] = ()
+    out: Path = Path("results")
+    private: Path | None = None
+    baselines: Sequence[str] = ()
+    exclude: Sequence[str] = ()
+    skip_late: bool = False
+    layouts: Sequence[str] = ()
+    seed: str = ""
+    workers: int = field(default_factory=lambda: os.cpu_count() or 1)
+    interface: str = INTERFACES[0]
+    broker: str = ""
+    gifs: bool = True
+    dry_run: bool = False
+    json: bool = False
+    traceback: bool = False
+    form: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def private_folder(self) -> Path:
+        """The absolute path of the private folder. By default, it is beside the report."""
+        out = self.out.resolve()
+        return self.private.resolve() if self.private else out.parent / f"{out.name}-private"
+
+
+class _Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        raise RunError(f"{message}. Use --help to list the options.")
+
+
+def build_parser(program: str) -> argparse.ArgumentParser:
+    """Return the command's parser. Options that are not given are absent from its results."""
+    parser = _Parser(
+        f"{program} run",
+        usage="%(prog)s PATH [PATH ...] [--out DIR] [options]",
+        description=DESCRIPTION,
+        argument_default=argparse.SUPPRESS,
+    )
+    _add_file_options(parser)
+    _add_tournament_options(parser.add_argument_group("tournament"))
+    _add_limit_options(parser.add_argument_group("time limits per agent"))
+    _add_machine_options(parser.add_argument_group("where matches run"))
+    return parser
+
+
+def _add_file_options(parser: argparse.ArgumentParser) -> None:
+    add = parser.add_argument
+    add("submissions", nargs="*", type=_path, metavar="PATH",
+        help="a download from a learning platform, or a folder or archive of teams")  # fmt: skip
+    add("--out", type=_path, metavar="DIR", help="folder for the public report (default: results)")
+    add("--private", type=_path, metavar="DIR",
+        help="folder for code, logs and the database (default: OUT-private)")  # fmt: skip
+    add("--config", type=_path, metavar="FILE", help="TOML file with any of these options")
+    add("--baselines", action="append", metavar="PATH|NAME",
+        help="a folder of baselines, one team, or a built-in team; can be repeated")  # fmt: skip
+    add("--exclude", action="append", metavar="TEAM", help="leave a team out; can be repeated")
+    add("--skip-late", action=argparse.BooleanOptionalAction,
+        help="leave out submissions that the download marks as late")  # fmt: skip
+    add("--gifs", action=argparse.BooleanOptionalAction,
+        help="render one GIF per pairing after the standings (default: yes)")  # fmt: skip
+    add("--dry-run", action="store_true", help="list the submissions; play and write nothing")
+    add("--json", action="store_true", help="print the list of --dry-run as JSON")
+    add("--traceback", action="store_true", help="show the traceback of an error")
+
+
+def _add_tournament_options(group: argparse._ArgumentGroup) -> None:
+    add = group.add_argument
+    formats = ",".join(value.replace("_", "-") for value in System.values)
+    add("--name", help=f"title of the report (default: {DEFAULT_NAME})")
+    add("--format", type=_format, metavar=f"{{{formats}}}",
+        help="`baselines`: teams play only against baselines (default: round-robin)")  # fmt: skip
+    add("--rounds", metavar="N", help="meetings per pair of teams, or Swiss rounds (default: 1)")
+    add("--group-size", metavar="N", help=f"teams per group (default: {Schedule.group_size})")
+    add("--finalists", metavar="N", help=f"finalists per group (default: {Schedule.finalists})")
+    add(
+        "--rules",
+        type=str.lower,
+        choices=("modern", "classic"),
+        help="game rules (default: modern)",
+    )
+    add("--layouts", action="append", metavar="LIST",
+        help="built-in layouts, .lay files or folders of them (default: all built-in)")  # fmt: skip
+    add("--mazes", metavar="SEEDS", help="seeds of additional random mazes, such as 7,42")
+    add("--length", metavar="MOVES", help="moves per match, of all four agents (default: 1200)")
+    add("--seed", metavar="TEXT",
+        help="the same seed gives the same results (default: random, then remembered)")  # fmt: skip
+
+
+def _add_limit_options(group: argparse._ArgumentGroup) -> None:
+    for option, unit, text in (
+        ("startup_limit", "SECONDS", "time to load and initialise"),
+        ("move_limit", "SECONDS", "a longer move forfeits the match"),
+        ("warning_threshold", "SECONDS", "a longer move gets a warning"),
+        ("warning_limit", "N", "this many warnings forfeit the match"),
+        ("total_limit", "SECONDS", "time for all moves of a match"),
+    ):
+        default = getattr(TimeLimits(), FORM_FIELDS[option])
+        group.add_argument(flag(option), metavar=unit, help=f"{text} (default: {default:g})")
+
+
+def _add_machine_options(group: argparse._ArgumentGroup) -> None:
+    add = group.add_argument
+    add("--workers", type=_workers, metavar="N", help="parallel jobs (default: one per CPU core)")
+    add("--interface", type=str.lower, choices=INTERFACES,
+        help="the PyMW interface; `celery` plays on lab machines (default: multicore)")  # fmt: skip
+    add("--broker", metavar="URL", help="the lab's message broker (default: $CELERY_BROKER_URL)")
+    add("--sandbox", type=str.lower, choices=("wasm", "native"),
+        help="`native` is for agents that need packages such as torch (default: wasm)")  # fmt: skip
+
+
+def flag(option: str) -> str:
+    """Return an option's name on the command line, such as `--group-size` for `group_size`."""
+    return f"--{option.replace('_', '-')}"
+
+
+def _path(text: str) -> Path:
+    if not text:
+        raise argparse.ArgumentTypeError("the path is empty")
+    return Path(os.path.expanduser(text))
+
+
+def _format(text: str) -> str:
+    value = text.lower().replace("-", "_").replace(" ", "_").removesuffix("_only")
+    if value not in System.values:
+        choices = ", ".join(one.replace("_", "-") for one in System.values)
+        raise argparse.ArgumentTypeError(f"choose one of {choices}")
+    return value
+
+
+def _workers(text: str) -> int:
+    if not (text.isascii() and text.isdigit() and 1 <= int(text) <= MAX_WORKERS):
+        raise argparse.ArgumentTypeError(f"use a whole number from 1 to {MAX_WORKERS}")
+    return int(text)
+
+
+def parse_options(arguments: Sequence[str], program: str) -> Options:
+    """Parse the command line, whose options override those in its `--config` file.
+
+    Raises RunError if an option is invalid. The values in `Options.form` are validated later.
+    """
+    given = _parse(arguments, program)
+    if config := given.pop("config", None):
+        given = {**_read_config(config, program), **given}
+    form = {FORM_FIELDS[name]: given.pop(name) for name in FORM_FIELDS if name in given}
+    options = Options(**given, form={"name": DEFAULT_NAME, "backend": "wasm", **form})
+    if not options.submissions:
+        raise RunError(
+            f"Give the download or folder that contains the submissions, for example: {program} "
+            "run submissions.zip --out results/"
+        )
+    if options.json and not options.dry_run:
+        raise RunError("--json needs --dry-run. A full run writes standings.json into --out.")
+    if options.broker and options.interface != "celery":
+        raise RunError("--broker needs --interface celery.")
+    return options
+
+
+def _parse(arguments: Sequence[str], program: str) -> dict[str, Any]:
+    given = vars(build_parser(program).parse_intermixed_args(arguments))
+    return {name: value for name, value in given.items() if value != []}
+
+
+def _read_config(path: Path, program: str) -> dict[str, Any]:
+    """Return the options in a TOML file. Its relative paths start at the file's own folder."""
+    try:
+        with path.open("rb") as file:
+            data = file.read(MAX_CONFIG_BYTES + 1)
+        if len(data) > MAX_CONFIG_BYTES:
+            raise RunError(f"The file is larger than {MAX_CONFIG_BYTES // 1000} kB.")
+        is_utf16 = data.startswith((b"\xff\xfe", b"\xfe\xff"))
+        table = tomllib.loads(data.decode("utf-16" if is_utf16 else "utf-8-sig"))
+        arguments = [
+            argument
+            for key, value in table.items()
+            for argument in _as_arguments(key.replace("-", "_"), value, path.absolute().parent)
+        ]
+        return _parse(arguments, program)
+    except OSError as error:
+        raise RunError(f"Cannot read {path}: {error.strerror}.") from error
+    except UnicodeDecodeError as error:
+        raise RunError(f"Cannot read {path}. Save the file as UTF-8.") from error
+    except tomllib.TOMLDecodeError as error:
+        raise RunError(f"{path} is not valid TOML: {error}.") from error
+    except RunError as error:
+        raise RunError(f"{path}: {error}") from error
+
+
+def _as_arguments(key: str, value: Any, folder: Path) -> Iterator[str]:
+    """Yield the command-line arguments that correspond to one key of a TOML file."""
+    if key == "no_gifs" and isinstance(value, bool):
+        key, value = "gifs", not value
+    _check_key(key, value)
+    values = value if isinstance(value, list) else [value]
+    if isinstance(value, bool):
+        if value or key in ("gifs", "skip_late"):
+            yield flag(key if value else f"no_{key}")
+    elif key in _PATH_KEYS:
+        for text in map(str, values):
+            path = folder / os.path.expanduser(text)
+            is_name = key == "layouts" or (key == "baselines" and text in team_names())
+            found = text if is_name and not path.exists() else str(path)
+            yield found if key == "submissions" else f"{flag(key)}={found}"
+    elif key == "mazes":
+        yield f"--mazes={','.join(map(str, values))}"
+    else:
+        yield from (f"{flag(key)}={one}" for one in values)
+
+
+def _check_key(key: str, value: Any) -> None:
+    known = {*FORM_FIELDS, *(one.name for one in fields(Options))} - {"form"}
+    if isinstance(value, dict):
+        raise RunError(f"Remove the heading [{key}]. All options belong at the top level.")
+    if key not in known:
+        similar = "".join(
+            f" Did you mean {one}?" for one in difflib.get_close_matches(key, known, 1)
+        )
+        raise RunError(f"There is no option named {key}.{similar}")
+    is_switch = isinstance(getattr(Options(), key, None), bool)
+    if is_switch != isinstance(value, bool):
+        raise RunError(f"{key} must {'' if is_switch else 'not '}be true or false.")
+    if isinstance(value, list) and key not in (
+        "submissions",
+        "baselines",
+        "layouts",
+        "exclude",
+        "mazes",
+    ):
+        raise RunError(f"{key} takes one value, not a list.")

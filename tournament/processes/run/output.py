@@ -1,0 +1,53 @@
+"""The text that the `run` command prints about the submissions that it has read."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TextIO
+
+from tournament.classroom.submission_downloads.contents import Download, Skipped
+from tournament.core.plurals import counted
+from tournament.core.sanitize import plain_text
+
+MAX_NAMES = 10
+
+
+def write(*lines: str, file: TextIO | None = None) -> None:
+    """Print lines of text without their control characters, which students' files can contain."""
+    for line in lines:
+        print(plain_text(line), file=file, flush=True)
+
+
+def download_lines(download: Download) -> list[str]:
+    """Return a summary of what was read, followed by the reader's warnings."""
+    baselines = sum(team.baseline for team in download.teams)
+    found = counted(len(download.teams) - baselines, "team")
+    if baselines:
+        found += f" and {counted(baselines, 'baseline')}"
+    formats = f" ({', '.join(download.formats)})" if download.formats else ""
+    lines = [f"Found {found}{formats}."]
+    if late := [team.name for team in download.teams if team.late]:
+        lines.append(f"Late: {listed(late)}. To leave late submissions out, use --skip-late.")
+    return [*lines, *(f"Note: {warning}" for warning in download.warnings)]
+
+
+def team_lines(download: Download) -> list[str]:
+    """Return one line per team, with the number of its files and its location in the download."""
+    return [
+        f"  {team.name}{' (baseline)' if team.baseline else ''}: "
+        f"{counted(len(team.files), 'file')} from {team.path}"
+        for team in download.teams
+    ]
+
+
+def skipped_lines(skipped: Sequence[Skipped]) -> list[str]:
+    """Return a heading and one line per skipped submission, or nothing if none was skipped."""
+    lines = [" ".join(f"{one.path}: {one.reason}".split()) for one in skipped]
+    heading = f"Skipped {counted(len(lines), 'submission')}:"
+    return [heading, *(f"  {line}" for line in lines)] if lines else []
+
+
+def listed(names: Sequence[str]) -> str:
+    """Join the first `MAX_NAMES` names with commas, and count the rest."""
+    rest = len(names) - MAX_NAMES
+    return ", ".join(names[:MAX_NAMES]) + (f" and {rest} more" if rest > 0 else "")

@@ -1,0 +1,121 @@
+"""The steps of a full run, from reading the submissions to writing the report."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from pymw_bridge.atomic_file import write_atomically
+from tournament.classroom.submission_downloads.contents import Skipped
+from tournament.core.background.work import WorkState
+from tournament.core.files import store
+from tournament.core.plurals import counted
+from tournament.core.sanitize import plain_text
+from tournament.domain.layouts.selectors import layouts_named
+from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import JobState
+from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
+from tournament.processes.migrate import prepare_quickly
+from tournament.processes.run import history, matches, output
+from tournament.processes.run.background import run_tasks
+from tournament.processes.run.entrants import check_teams
+from tournament.processes.run.errors import RunError
+from tournament.processes.run.options import Options
+from tournament.processes.run.private_folder import PrivateFolder
+from tournament.processes.run.submissions import read_submissions
+from tournament.processes.run.tournament_settings import tournament_settings
+from tournament.processes.sandbox_images import prepare_image
+from tournament.processes.standings_text import format_standings
+from tournament.results.replays.gif_rendering import run_gif
+from tournament.results.replays.models import Gif
+from tournament.web.static_report.private_files import write_private_files
+from tournament.web.static_report.report import write_report
+
+INCOMPLETE = 1
+
+
+def run_tournament(options: Options, folder: PrivateFolder) -> int:
+    """Play the tournament, write the report and the private files, and return the exit code."""
+    prepare_quickly(output.write)
+    settings = tournament_settings(options)
+    download = read_submissions(options, save=store.put)
+    output.write(*output.download_lines(download))
+    skipped = list(download.skipped)
+    _check_size(settings, [team.baseline for team in download.teams], skipped)
+    prepare_image(output.write)
+
+    entrants = check_teams(download.teams, layouts_named(settings["layouts"]), options.workers)
+    skipped += entrants.skipped
+    _check_size(settings, [agent.team.is_baseline for agent in entrants.ready], skipped)
+    listing = "".join(f"{line}\n" for line in output.skipped_lines(skipped))
+    write_atomically(folder.skipped, plain_text(listing).encode())
+    output.write(*output.skipped_lines(skipped))
+
+    tournament = history.tournament_for(entrants.ready, settings, options.seed, folder)
+    matches.play(tournament, options.workers)
+    ranks = history.previous_ranks(tournament)
+    output.write("", *format_standings(tournament, ranks).splitlines(), "")
+
+    out = options.out.resolve()
+    write_report(tournament, out, previous_ranks=ranks)
+    write_private_files(tournament, folder.teams, agents=entrants.rejected)
+    output.write(
+        f"Report (safe to publish):      {_short(out / 'index.html')}",
+        f"Code, logs and check reports:  {_short(folder.teams)}",
+    )
+    if options.gifs and _render_gifs(tournament, options.workers, folder):
+        write_report(tournament, out, previous_ranks=ranks)
+    return INCOMPLETE if _report_failures(tournament, entrants.unchecked, folder) else 0
+
+
+def _check_size(
+    settings: dict[str, Any], baselines: list[bool], skipped: Sequence[Skipped]
+) -> None:
+    """Raise RunError if there are too few or too many teams. `baselines` has one flag per team."""
+    schedule = Schedule(*(settings[name] for name in vars(Schedule())))
+    problem = size_error(schedule, baselines.count(False), baselines.count(True))
+    if not problem:
+        return
+    output.write(*output.skipped_lines(skipped))
+    if problem == NO_BASELINE:
+        raise RunError(
+            "--format baselines needs a baseline that can play. Add one with --baselines."
+        )
+    needed = 1 if schedule.system == System.BASELINES else 2
+    if problem in AWAITING_TEAMS:
+        teams = counted(baselines.count(False), "team")
+        raise RunError(f"{teams} can play, but this tournament needs at least {needed}.")
+    raise RunError(problem)
+
+
+def _render_gifs(tournament: Tournament, workers: int, folder: PrivateFolder) -> bool:
+    """Render the tournament's missing GIFs. Return False if none was missing."""
+    gifs = Gif.objects.filter(match__job__tournament=tournament)
+    if not gifs.exclude(state=WorkState.DONE).exists():
+        return False
+    output.write("Adding GIFs to the report. To skip them, press Ctrl-C or use --no-gifs.")
+    if errors := run_tasks(gifs, run_gif, label="GIFs", workers=workers):
+        output.write(f"Could not render {counted(len(errors), 'GIF')}. See {_short(folder.log)}")
+    return True
+
+
+def _report_failures(tournament: Tournament, unchecked: int, folder: PrivateFolder) -> bool:
+    """Print the work that this computer failed to do, and return True if there was any."""
+    undecided = tournament.jobs.filter(state=JobState.UNDECIDED)
+    for job in undecided.select_related("first__team", "second__team"):
+        output.write(f"Could not play {job.first.team} against {job.second.team}. {job.reason}")
+    if not (unchecked or undecided.exists()):
+        return False
+    output.write(
+        "The results are incomplete. Run the same command again to retry. For details, see "
+        f"{_short(folder.log)}"
+    )
+    return True
+
+
+def _short(path: Path) -> str:
+    """Return the path relative to the working directory if it is inside that directory."""
+    return os.path.relpath(path) if path.is_relative_to(Path.cwd()) else str(path)
