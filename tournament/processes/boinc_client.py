@@ -6,14 +6,21 @@ works without the pauses that protect a volunteer's computer.
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 from collections.abc import Iterable, Mapping
 from pathlib import Path
+from urllib.parse import urlsplit
 from xml.sax.saxutils import escape
 
+from pymw_bridge.atomic_file import open_atomic
+from pymw_bridge.interpreter import wasm
+from pymw_bridge.interpreter.images import Image
 from tournament.processes import subprocesses
 
 LOG_NAME = "log.txt"
+CODE_FOLDER = "pymw_code"
+"""The volunteer app's cache of machine code, in a client's project folder."""
 _SWITCHES = (
     "allow_multiple_clients",
     "no_info_fetch",  # no version check and no list of projects
@@ -96,6 +103,30 @@ def start(program: str, folder: Path, *arguments: str) -> subprocess.Popen[bytes
             stdout=log,
             stderr=subprocess.STDOUT,
         )
+
+
+def project_folder(folder: Path, url: str) -> Path:
+    """Return the folder in which the client in `folder` stores the files of a project."""
+    where = urlsplit(url)
+    name = f"{where.netloc}{where.path}".strip("/").replace("/", "_").replace(":", "_")
+    return folder / "projects" / name
+
+
+def copy_machine_code(image: Image, folder: Path) -> Path:
+    """Copy the image's machine code into `folder`, as if the volunteer app had compiled it.
+
+    The code comes from the Python runtime's cache. Both runtimes generate identical code.
+    """
+    if not wasm.is_compiled(image):
+        wasm.prepare(image)
+    folder.mkdir(mode=0o700, exist_ok=True)
+    # Making `_code_path` public would change the runtime image, which contains that module.
+    with (
+        wasm._code_path(image).open("rb") as source,
+        open_atomic(folder / f"{image.sha256[:32]}.code") as copy,  # A job may already be running.
+    ):
+        shutil.copyfileobj(source, copy)
+    return folder
 
 
 def _elements(values: Mapping[str, str]) -> str:

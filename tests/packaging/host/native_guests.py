@@ -16,8 +16,9 @@ from unittest.mock import patch
 
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.nested import REPLACEMENTS
+from tournament.processes.boinc_client import copy_machine_code
 
-from .native_host import LIBRARY, SANITIZERS, SOURCES, compiled, copy_machine_code
+from .native_host import LIBRARY, SANITIZERS, SOURCES, compiled
 
 
 class Refused(Exception):

@@ -15,9 +15,9 @@ from pathlib import Path
 
 import wasmtime
 
-from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.images import Image
 from tests.isolation import FULL_PATH
+from tournament.processes.boinc_client import copy_machine_code
 
 from .wasm_component import compiler
 
@@ -57,21 +57,6 @@ def compiled(name: str, sources: list[Path], *flags: str) -> Path:
         subprocess.run([*command, "-o", part, *_LIBRARIES], check=True)
         part.replace(program)
     return program
-
-
-def copy_machine_code(image: Image, folder: Path) -> Path:
-    """Copy the image's machine code into `folder`, as if an earlier job had compiled it.
-
-    The code comes from the Python runtime's cache. Both runtimes generate identical code.
-    """
-    wasm.prepare(image)
-    folder.mkdir(mode=0o700, exist_ok=True)
-    source = wasm._code_path(image)
-    code = folder / f"{image.sha256[:32]}.code"
-    part = code.with_suffix(".part")
-    shutil.copyfile(source, part)
-    part.replace(code)  # Atomic, because a job may already be running.
-    return folder
 
 
 class Host:

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from pathlib import Path
-from urllib.parse import urlsplit
 
 from pymw_bridge.interpreter.images import Image
-from tests.packaging.host.native_host import copy_machine_code
 from tests.pymw_bridge.boinc.real_client import RealClient, Task
+from tournament.processes import boinc_client
 
 
 def project_folder(client: RealClient, url: str) -> Path:
     """Return the folder in which an attached BOINC client stores the files of the
     project at `url`.
     """
-    where = urlsplit(url)
-    name = f"{where.netloc}{where.path}".strip("/").replace("/", "_").replace(":", "_")
-    return client.folder / "projects" / name
+    return boinc_client.project_folder(client.folder, url)
 
 
 def attach(client: RealClient, url: str, key: str, image: Image) -> None:
@@ -27,7 +24,7 @@ def attach(client: RealClient, url: str, key: str, image: Image) -> None:
     client.attach(url, key)
     folder = project_folder(client, url)
     client.wait_for(folder.is_dir, "the project has a folder")
-    copy_machine_code(image, folder / "pymw_code")
+    boinc_client.copy_machine_code(image, folder / boinc_client.CODE_FOLDER)
 
 
 def task_in_progress(client: RealClient) -> Task | None:

@@ -15,7 +15,7 @@ from tests.subprocesses import Program, await_gone, command_of, descendants
 from tournament.processes.demo.volunteers.clients import COMPUTERS
 
 pytestmark = [pytest.mark.stack, pytest.mark.long]
-TIMEOUT = 900.0  # seconds; each client first compiles the runtime image
+TIMEOUT = 900.0  # seconds
 SHORT = ("--teams", "3", "--length", "40")
 FINGERPRINT = r"^Fingerprint.* ([0-9a-f]{64})$"
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from unittest.mock import patch
 
 import pytest
 from django.core.management import CommandError
@@ -10,11 +11,12 @@ from django.core.management import CommandError
 from tournament.processes.demo.volunteers import clients, environment
 
 
-def test_the_demo_shares_only_the_runtime_images_with_a_real_site(tmp_path, monkeypatch):
+def test_the_demo_shares_only_the_runtime_images_with_a_real_site(tmp_path):
     real = {"DATABASE_URL_FILE": "x", "CELERY_BROKER_URL": "x", "SITE_URL": "x", "EMAIL_HOST": "x"}
-    variables = {**real, "VAR_DIR": str(tmp_path), "WEB_HOST": "x", "WEB_PORT": "8001"}
-    monkeypatch.setattr(os, "environ", variables)
-    environment.use_demo_settings()
+    given = {**real, "VAR_DIR": str(tmp_path), "WEB_HOST": "x", "WEB_PORT": "8001"}
+    with patch.dict(os.environ, given, clear=True):
+        environment.use_demo_settings()
+        variables = dict(os.environ)
     assert not real.keys() & variables.keys()
     assert variables["VAR_DIR"] == str(tmp_path / environment.FOLDER_NAME)
     assert variables["IMAGES_DIR"] == str(tmp_path / "images")

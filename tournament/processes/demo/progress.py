@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 
 from pacman_engine.cli.progress import Progress
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.processes.demo import entrants
 from tournament.processes.demo import tournament as demo_tournament
@@ -49,7 +49,12 @@ def wait_for_checks(site: SiteProcess) -> None:
 
 
 def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
-    """Wait until the tournament is finished."""
+    """Wait until the tournament is finished.
+
+    The remaining time is shown only if the server plays. The estimate is far too high for
+    volunteers' hosts, which queue many short jobs.
+    """
+    shows_estimate = tournament.computed_by == ComputedBy.SERVER
 
     def probe() -> tuple[float, str]:
         tournament.refresh_from_db()
@@ -57,7 +62,7 @@ def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
         note = f"{found.matches} of {found.all_matches} matches"
         if tournament.has_ended:
             return 1.0, note
-        return min(found.share, 0.999), f"{note}  {found.eta}".rstrip()
+        return min(found.share, 0.999), f"{note}  {found.eta}".rstrip() if shows_estimate else note
 
     watch(site, "Matches", probe)
 

@@ -9,10 +9,12 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from functools import partial
+from pathlib import Path
 
 from django.conf import settings
 from django.core.management.base import CommandError
 
+from pymw_bridge.interpreter.images import Image
 from tournament.domain.accounts.models import User
 from tournament.processes import boinc_client, subprocesses
 from tournament.processes.child_process import describe_exit
@@ -74,8 +76,22 @@ def trust_hosts(instructor: User) -> None:
         hosts.trust(host=host, actor=instructor)
 
 
+def share_machine_code(image: Image) -> None:
+    """Give the attached clients this machine's compiled copy of the runtime image.
+
+    Each client would otherwise compile the image on one core before its first job.
+    """
+    for computer in COMPUTERS.values():
+        project = boinc_client.project_folder(_folder(computer), master_url())
+        boinc_client.copy_machine_code(image, project / boinc_client.CODE_FOLDER)
+
+
+def _folder(computer: str) -> Path:
+    return Path(settings.VAR, "clients", computer)
+
+
 def _start(program: str, computer: str, key: str) -> subprocess.Popen[bytes]:
-    folder = settings.VAR / "clients" / computer
+    folder = _folder(computer)
     # A client pauses for a second or two between tasks, so each one is offered all of the cores.
     cpus = min(MAX_CPUS, len(os.sched_getaffinity(0)))
     options = {**_OPTIONS, "device_name": computer}
@@ -86,7 +102,7 @@ def _start(program: str, computer: str, key: str) -> subprocess.Popen[bytes]:
 def _check_running(client: subprocess.Popen[bytes], computer: str) -> None:
     code = client.poll()
     if code is not None:
-        log = settings.VAR / "clients" / computer / boinc_client.LOG_NAME
+        log = _folder(computer) / boinc_client.LOG_NAME
         raise CommandError(f"The BOINC client of {computer} {describe_exit(code)}. See {log}")
 
 

@@ -9,6 +9,7 @@ from django.core.management.base import CommandError
 from django.urls import reverse
 
 from pymw_bridge.boinc.signing import SigningKey
+from tournament.core.files import runtime_images
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import ComputedBy
 from tournament.processes import app_build
@@ -78,12 +79,13 @@ class Command(DemoCommand):
         tournament = demo_tournament.ensure_started(
             again=False, length=length, computed_by=ComputedBy.VOLUNTEERS
         )
+        if image := runtime_images.store().get(tournament.image):
+            clients.share_machine_code(image)
         self._write(
-            "The clients now download the app and the runtime image, and compile the image.",
+            "The clients now download the app, the runtime image and their first jobs.",
             f"To watch them, sign in as {people.INSTRUCTOR} at {_hosts_url()}",
         )
         progress.wait_for_matches(site, tournament)
-        progress.wait_for_gifs(site, tournament)
         self._write("", format_hosts(tournament))
         self._show(tournament)
 
