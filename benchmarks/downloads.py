@@ -33,13 +33,14 @@ def run() -> Iterator[dict[str, Any]]:
     for name, write in (("Canvas", _write_canvas), ("Gradescope", _write_gradescope)):
         with tempfile.TemporaryDirectory() as folder:
             path = Path(folder, "download.zip")
-            with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+            with zipfile.ZipFile(path, "w") as archive:
                 write(archive)
             reference, read = _in_new_process("extract", path), _in_new_process("read", path)
             yield {"name": f"{name}: size", "value": path.stat().st_size / 1e6, "unit": "MB"}
             yield {"name": "… read", "value": read["seconds"], "unit": "s", "at_most": 60}
             yield {"name": "… peak memory", "value": read["memory"], "unit": "MB", "at_most": 500}
             yield {"name": "… extract with zipfile", "value": reference["seconds"], "unit": "s"}
+            yield {"name": "… CPU of read", "value": read["cpu"], "unit": "s"}
             yield {"name": "… CPU of read / extract", "value": read["cpu"] / reference["cpu"]}
 
 
@@ -61,28 +62,34 @@ def _submissions() -> Iterator[tuple[int, dict[str, bytes]]]:
         yield number, files
 
 
+def _add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
+    """Add a file, without spending time on compressing random data."""
+    level = 0 if name.endswith((".pdf", ".bin", ".zip")) else 1
+    archive.writestr(name, data, zipfile.ZIP_DEFLATED, level)
+
+
 def _write_canvas(download: zipfile.ZipFile) -> None:
     for number, files in _submissions():
         buffer = io.BytesIO()
-        with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        with zipfile.ZipFile(buffer, "w") as archive:
             for name, data in files.items():
-                archive.writestr(f"contest/{name}", data)
+                _add(archive, f"contest/{name}", data)
         name = f"student{number}_{4000 + number}_{90000 + number}_contest.zip"
-        download.writestr(name, buffer.getvalue())
+        _add(download, name, buffer.getvalue())
 
 
 def _write_gradescope(download: zipfile.ZipFile) -> None:
     metadata = []
     for number, files in _submissions():
         for name, data in files.items():
-            download.writestr(f"assignment_1_export/submission_{number}/{name}", data)
+            _add(download, f"assignment_1_export/submission_{number}/{name}", data)
         metadata.append(
             f"submission_{number}:\n  :submitters:\n  - :name: Student {number}\n"
             f"    :email: s{number}@uni.example\n  :results:\n    tests:\n"
             + "    - {name: a test, score: 1.0, output: passed}\n"
             * 50
         )
-    download.writestr("assignment_1_export/submission_metadata.yml", "".join(metadata))
+    _add(download, "assignment_1_export/submission_metadata.yml", "".join(metadata).encode())
 
 
 def _in_new_process(action: str, path: Path) -> dict[str, float]:

@@ -8,7 +8,7 @@ from tournament.classroom.submission_downloads.contents import Download
 
 
 def as_json(download: Download) -> dict[str, Any]:
-    """Return the teams and the skipped submissions in the format that docs/downloads.md defines."""
+    """Return the teams and the skipped submissions in the format that docs/run.md defines."""
     return {
         "teams": [
             {

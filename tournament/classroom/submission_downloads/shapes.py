@@ -106,7 +106,9 @@ class Shapes:
         is_class = is_class_name(folder)
         if has_framework(folder) or (has_main_file(folder) and not is_class):
             return Shape.TEAM
-        if any(platform.select(folder) for platform in PLATFORMS):
+        # A team's own files, such as run_10_5000_a.py, may be named like a platform's.
+        selected = (entry for platform in PLATFORMS for entry in platform.select(folder))
+        if any(self.of(entry) is not Shape.NO_AGENT for entry in selected):
             return Shape.DOWNLOAD
         agents = self.agents_in(folder)
         if not agents:

@@ -30,6 +30,8 @@ from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.tree import SOURCE_SUFFIX, peek
 
 _MAX_REMARKS = 5
+# The upload reader takes a zip with the default date of 1980 for a team that it has already read.
+_DATE = (2000, 1, 1, 0, 0, 0)
 
 
 def read_team(submission: Submission, limits: Limits) -> tuple[TeamArchive, dict[str, str]]:
@@ -115,7 +117,7 @@ def _pack(files: Sequence[Member], limits: Limits) -> tuple[bytes, dict[str, Arc
             if is_attachment(file.path):
                 references = references or FileReferences(code)
                 if not references.mentions_extension(file.path):
-                    archive.writestr(zipfile.ZipInfo(file.path), b"")
+                    archive.writestr(zipfile.ZipInfo(file.path, _DATE), b"")
                     continue
             try:
                 if file.size > left and not file.fault:
@@ -126,8 +128,7 @@ def _pack(files: Sequence[Member], limits: Limits) -> tuple[bytes, dict[str, Arc
                 continue
             left -= len(data)
             code += [data] if file.path.endswith(".py") else []
-            archive.writestr(zipfile.ZipInfo(file.path), data)
-        archive.comment = b"loose files"  # A canonical zip would skip the upload reader's rules.
+            archive.writestr(zipfile.ZipInfo(file.path, _DATE), data)
     return buffer.getvalue(), faults
 
 

@@ -127,6 +127,11 @@ def test_archives_inside_a_submission(read, files):
     assert result.files("a") == {"myTeam.py": NEW}
 
 
+def test_files_named_like_a_platforms_do_not_split_a_team(read):
+    result = read({"a/src/myTeam.py": NEW, "a/runs/run_10_5000_plot.py": b"", "b.py": OLD})
+    assert (result.names, result.skipped) == ({"a", "b"}, [])
+
+
 def test_several_agents_in_one_submission_are_not_guessed(read):
     result = read(downloaded(["a/x.zip", "a/y.zip", "b/x/myTeam.py", "b/y/myTeam.py", "c.py"]))
     assert (result.names, result.skipped) == ({"c"}, ["a", "b"])
