@@ -57,8 +57,8 @@ def assert_accessible_and_responsive(page: Page) -> None:
     [
         "out/index.html",
         "out/cross-table.html",
-        "out/teams/early-birds.html",
-        "private/early-birds/index.html",
+        "out/teams/night-owls.html",
+        "private/night-owls/index.html",
     ],
 )
 def test_a_page_is_accessible_and_responsive(page: Page, folder: Path, path: str):

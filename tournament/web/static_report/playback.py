@@ -7,9 +7,9 @@ same document, but examines only the frames in which something changes.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import compress, count, islice, pairwise
-from operator import attrgetter, is_not, ne
+from operator import attrgetter, is_not, itemgetter, ne, sub
 from typing import Any
 
 from pacman_engine.layout import bit_numbers
@@ -20,6 +20,9 @@ from pacman_engine.playback.rle import encode_runs
 from pacman_engine.replay import LETTERS, Replay, parse_replay, play_through
 from pacman_engine.state import AGENTS, AgentState, State
 
+Track = list[tuple[int, AgentState]]
+"""Each of an agent's states, with the frame in which it begins."""
+
 
 def stored_playback(data: bytes) -> Playback:
     """Return the playback document of a replay from the file store. Raises `ValueError`."""
@@ -28,8 +31,10 @@ def stored_playback(data: bytes) -> Playback:
     replay = parse_replay(document)
     states = list(play_through(replay))
     layout = states[0].layout
-    tracks = list(zip(*map(attrgetter("agents"), states), strict=True))
-    scores, food, capsules = zip(*map(attrgetter("score", "food", "capsules"), states), strict=True)
+    agents, scores, food, capsules = (
+        list(map(attrgetter(name), states)) for name in ("agents", "score", "food", "capsules")
+    )
+    tracks = [_changes(list(map(itemgetter(agent), agents)), is_not) for agent in range(AGENTS)]
     capsule_bits = [
         (frame, sum(layout.bit(*cell) for cell in cells)) for frame, cells in _changes(capsules)
     ]
@@ -40,7 +45,7 @@ def stored_playback(data: bytes) -> Playback:
     return {
         **build_playback({**replay, "moves": ""}),
         "moves": len(states) - 1,
-        "agents": [_agent(track, layout.height) for track in tracks],
+        "agents": [_agent(track, layout.height, len(states)) for track in tracks],
         "dots": list(_periods(_changes(food), len(states))),
         "capsules": list(_periods(capsule_bits, len(states))),
         "score": encode_runs(scores),
@@ -50,24 +55,33 @@ def stored_playback(data: bytes) -> Playback:
     }
 
 
-def _changes(values: Sequence[Any]) -> list[tuple[int, Any]]:
+def _changes(
+    values: Sequence[Any], differ: Callable[[Any, Any], Any] = ne
+) -> list[tuple[int, Any]]:
     """Return `(frame, value)` for the first frame and for each frame with a new value."""
-    frames = compress(count(1), map(ne, values, islice(values, 1, None)))
+    frames = compress(count(1), map(differ, values, islice(values, 1, None)))
     return [(frame, values[frame]) for frame in (0, *frames)]
 
 
-def _agent(track: Sequence[AgentState], height: int) -> dict[str, Any]:
-    xs, ys, directions, is_pacman, scared, carrying, *_ = zip(*track, strict=True)
-    faces, pacman = encode_runs(directions), encode_runs(is_pacman)
-    faces[::2] = map(LETTERS.__getitem__, faces[::2])
-    pacman[::2] = map(int, pacman[::2])
-    return {
-        "cell": encode_runs([x * height + y for x, y in zip(xs, ys, strict=True)]),
-        "faces": faces,
-        "pacman": pacman,
-        "scared": encode_runs(scared),
-        "carrying": encode_runs(carrying),
+def _agent(track: Track, height: int, total: int) -> dict[str, Any]:
+    frames, states = list(map(itemgetter(0), track)), list(map(itemgetter(1), track))
+    fields: dict[str, list[Any]] = {
+        "cell": [one.x * height + one.y for one in states],
+        "faces": [LETTERS[one.direction] for one in states],
+        "pacman": [1 if one.is_pacman else 0 for one in states],
+        "scared": [one.scared for one in states],
+        "carrying": [one.carrying for one in states],
     }
+    return {name: _runs(values, frames, total) for name, values in fields.items()}
+
+
+def _runs(values: list[Any], frames: list[int], total: int) -> list[Any]:
+    """Run-length encode `total` frames, given the frame in which each of the values begins."""
+    is_new = [True, *map(ne, values, values[1:])]
+    starts = list(compress(frames, is_new))
+    runs: list[Any] = starts * 2
+    runs[::2], runs[1::2] = compress(values, is_new), map(sub, [*starts[1:], total], starts)
+    return runs
 
 
 def _periods(changes: list[tuple[int, int]], frames: int) -> Iterator[list[int]]:
@@ -81,20 +95,19 @@ def _periods(changes: list[tuple[int, int]], frames: int) -> Iterator[list[int]]
                 yield [cell, first_frames[cell], frame]
 
 
-def _possible_deaths(replay: Replay, tracks: list[Sequence[AgentState]]) -> set[int]:
+def _possible_deaths(replay: Replay, tracks: list[Track]) -> set[int]:
     """Return the frames in which an agent that is on its start cell may just have been eaten.
 
     An agent that only waits there during its own turn is left out.
     """
     frames = set()
     for agent, track in enumerate(tracks):
-        x, y = track[0].cell
-        for frame in compress(count(1), map(is_not, track, islice(track, 1, None))):
-            now = track[frame]
+        x, y = track[0][1].cell
+        for (_, before), (frame, now) in pairwise(track):
             if now[0] == x and now[1] == y:
                 is_own_turn = (replay["starter"] + frame - 1) % AGENTS == agent
                 waits = is_own_turn and replay["moves"][frame - 1] == "-"
-                if not (waits and now == track[frame - 1]):
+                if not (waits and now == before):
                     frames.add(frame)
     return frames
 
