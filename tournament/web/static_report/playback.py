@@ -7,21 +7,21 @@ same document, but examines only the frames in which something changes.
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Sequence
-from itertools import compress, count, islice, pairwise
-from operator import attrgetter, is_not, itemgetter, ne, sub
+from collections.abc import Iterator
+from itertools import compress, pairwise
+from operator import ne, sub
 from typing import Any
 
 from pacman_engine.layout import bit_numbers
 from pacman_engine.playback import Playback, build_playback
 from pacman_engine.playback.highlights import Highlight, deciding_move, find_highlights
 from pacman_engine.playback.result_text import describe_ending
-from pacman_engine.playback.rle import encode_runs
 from pacman_engine.replay import LETTERS, Replay, parse_replay, play_through
 from pacman_engine.state import AGENTS, AgentState, State
 
-Track = list[tuple[int, AgentState]]
-"""Each of an agent's states, with the frame in which it begins."""
+Track = tuple[list[int], list[AgentState]]
+"""The frames in which an agent's state changes, and its state in each of them."""
+_AGENTS = tuple(range(AGENTS))
 
 
 def stored_playback(data: bytes) -> Playback:
@@ -29,42 +29,62 @@ def stored_playback(data: bytes) -> Playback:
     document = json.loads(data)
     document.pop("evidence", None)  # It is slow to validate, and the viewer does not use it.
     replay = parse_replay(document)
-    states = list(play_through(replay))
-    layout = states[0].layout
-    agents, scores, food, capsules = (
-        list(map(attrgetter(name), states)) for name in ("agents", "score", "food", "capsules")
-    )
-    tracks = [_changes(list(map(itemgetter(agent), agents)), is_not) for agent in range(AGENTS)]
-    capsule_bits = [
-        (frame, sum(layout.bit(*cell) for cell in cells)) for frame, cells in _changes(capsules)
-    ]
-    eventful = {frame for frame, _ in _changes(scores) + capsule_bits} | _possible_deaths(
-        replay, tracks
-    )
-    decided = deciding_move(replay, states)
+    tracks, events, moments = _simulate(replay)
+    layout, total = events[0][1].layout, len(replay["moves"]) + 1
+    # Each frame has the state of the latest event, whose score is still current.
+    ends = [*(frame for frame, _ in events[1:]), total]
+    scoring: list[State] = []
+    for (frame, state), end in zip(events, ends, strict=True):
+        scoring += [state] * (end - frame)
+    capsules = [(n, sum(layout.bit(*cell) for cell in state.capsules)) for n, state in events]
+    moments += find_highlights({"moves": "", "faults": replay["faults"]}, ())
+    decided = deciding_move(replay, scoring)
     return {
         **build_playback({**replay, "moves": ""}),
-        "moves": len(states) - 1,
-        "agents": [_agent(track, layout.height, len(states)) for track in tracks],
-        "dots": list(_periods(_changes(food), len(states))),
-        "capsules": list(_periods(capsule_bits, len(states))),
-        "score": encode_runs(scores),
-        "moments": [list(one) for one in _highlights(replay, states, sorted(eventful - {0}))],
+        "moves": total - 1,
+        "agents": [_agent(track, layout.height, total) for track in tracks],
+        "dots": list(_periods([(frame, state.food) for frame, state in events], total)),
+        "capsules": list(_periods(capsules, total)),
+        "score": _runs([one.score for _, one in events], [frame for frame, _ in events], total),
+        "moments": [list(one) for one in moments],
         "decided": decided and {"move": decided[0], "text": list(decided[1])},
         "end": describe_ending(replay),
     }
 
 
-def _changes(
-    values: Sequence[Any], differ: Callable[[Any, Any], Any] = ne
-) -> list[tuple[int, Any]]:
-    """Return `(frame, value)` for the first frame and for each frame with a new value."""
-    frames = compress(count(1), map(differ, values, islice(values, 1, None)))
-    return [(frame, values[frame]) for frame in (0, *frames)]
+def _simulate(replay: Replay) -> tuple[list[Track], list[tuple[int, State]], list[Highlight]]:
+    """Return each agent's track, the frames with an event and their states, and the highlights.
+
+    An event is a change in the food, the capsules or the score, or an agent's arrival on its start
+    cell, where it may have respawned. Keeping all states would make the garbage collector slow.
+    """
+    states = play_through(replay)
+    before = next(states)
+    tracks = [([0], [one]) for one in before.agents]
+    homes = [one.cell for one in before.agents]
+    events, moments = [(0, before)], list[Highlight]()
+    for frame, (letter, after) in enumerate(zip(replay["moves"], states, strict=True), start=1):
+        is_event = after.food != before.food or after.score != before.score
+        is_event = is_event or after.capsule_eaten is not None
+        old, new = before.agents, after.agents
+        for agent in _AGENTS:
+            if (now := new[agent]) is not old[agent]:
+                frames, seen = tracks[agent]
+                frames.append(frame)
+                seen.append(now)
+                if now[:2] == homes[agent]:
+                    waits = letter == "-" and after.agent_moved == agent and now == old[agent]
+                    is_event = is_event or not waits
+        if is_event:
+            events.append((frame, after))
+            found = find_highlights({"moves": letter, "faults": ()}, (before, after))
+            moments += [one._replace(move=frame) for one in found]
+        before = after
+    return tracks, events, moments
 
 
 def _agent(track: Track, height: int, total: int) -> dict[str, Any]:
-    frames, states = list(map(itemgetter(0), track)), list(map(itemgetter(1), track))
+    frames, states = track
     fields: dict[str, list[Any]] = {
         "cell": [one.x * height + one.y for one in states],
         "faces": [LETTERS[one.direction] for one in states],
@@ -93,28 +113,3 @@ def _periods(changes: list[tuple[int, int]], frames: int) -> Iterator[list[int]]
                 first_frames[cell] = frame
             else:
                 yield [cell, first_frames[cell], frame]
-
-
-def _possible_deaths(replay: Replay, tracks: list[Track]) -> set[int]:
-    """Return the frames in which an agent that is on its start cell may just have been eaten.
-
-    An agent that only waits there during its own turn is left out.
-    """
-    frames = set()
-    for agent, track in enumerate(tracks):
-        x, y = track[0][1].cell
-        for (_, before), (frame, now) in pairwise(track):
-            if now[0] == x and now[1] == y:
-                is_own_turn = (replay["starter"] + frame - 1) % AGENTS == agent
-                waits = is_own_turn and replay["moves"][frame - 1] == "-"
-                if not (waits and now == before):
-                    frames.add(frame)
-    return frames
-
-
-def _highlights(replay: Replay, states: list[State], frames: list[int]) -> Iterator[Highlight]:
-    for frame in frames:
-        one_move = {"moves": replay["moves"][frame - 1], "faults": []}
-        for found in find_highlights(one_move, states[frame - 1 : frame + 1]):
-            yield found._replace(move=frame)
-    yield from find_highlights({"moves": "", "faults": replay["faults"]}, states)
