@@ -22,7 +22,7 @@ from typing import Any
 
 from django.conf import settings
 
-from pacman_engine.teams.upload.archive import read_archive
+from pacman_engine.teams.upload.archive import Limits, read_archive
 from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
 from tournament.classroom.submission_downloads.reader import read_downloads
@@ -149,12 +149,13 @@ def _read(folder: Path, filename: str, chunks: Iterable[bytes]) -> Download:
     def save(data: bytes) -> None:
         (folder / hashlib.sha256(data).hexdigest()).write_bytes(data)
 
+    limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
     with TemporaryDirectory(dir=folder) as temporary:
         # The reader uses the file's name in its messages.
         path = Path(temporary, filename[-_MAX_NAME_LENGTH:].lstrip(".") or "download")
         with path.open("wb") as file:
             file.writelines(chunks)
-        return read_downloads([path], save=save)
+        return read_downloads([path], save=save, limits=limits)
 
 
 def _found_team(fields: dict[str, Any]) -> FoundTeam:

@@ -1,6 +1,4 @@
-"""The text that the demo prints: its accounts, the final standings and how to verify
-the results.
-"""
+"""The text that the demo prints: its accounts, its checks and how to verify the results."""
 
 from __future__ import annotations
 
@@ -16,7 +14,6 @@ from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.models import Backend, Match, Tournament
 from tournament.processes.demo import entrants
 from tournament.processes.demo.people import Login
-from tournament.results.standings.selectors import standings
 
 
 def format_logins(accounts: Iterable[Login]) -> str:
@@ -35,19 +32,6 @@ def format_check_results(agents: Iterable[Agent]) -> str:
     return f"{ready} of {len(agents)} submissions passed the check" + (
         f"; rejected: {', '.join(rejected)}." if rejected else "."
     )
-
-
-def format_standings(tournament: Tournament) -> str:
-    """Return the final standings as a plain-text table."""
-    head = f"{'':>3} {'team':<28} {'points':>6} {'won':>4} {'drawn':>5} {'lost':>4} "
-    lines = [f"{tournament.name}, final standings", f"{head}{'score':>6} {'forfeits':>8}"]
-    for line in standings(tournament):
-        tally = line.tally
-        lines.append(
-            f"{line.rank or '-':>3} {line.entry.team.name:<28} {tally.points:>6} {tally.won:>4} "
-            f"{tally.drawn:>5} {tally.lost:>4} {tally.score:>+6} {line.faults:>8}"
-        )
-    return "\n".join(lines)
 
 
 def format_duration(tournament: Tournament) -> str:
