@@ -50,6 +50,7 @@ def run_master(
     until_idle: bool = False,
     loop_tasks: Sequence[LoopTask] | None = None,
     retry: bool = True,
+    task_name: str = "",
 ) -> None:
     """Play queued jobs until `stop` is set or, with `until_idle`, until no jobs are left.
 
@@ -58,7 +59,7 @@ def run_master(
     had claimed.
 
     `loop_tasks` replaces the site's other work: scheduled actions, disputes and practice matches.
-    `retry` is passed to the `Dispatcher`.
+    `retry` and `task_name` are passed to the `Dispatcher`.
     """
     workers = workers or os.cpu_count() or 1
     owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
@@ -79,6 +80,7 @@ def run_master(
                 computed_by=_computed_by(),
                 loop_tasks=loop_tasks,
                 retry=retry,
+                task_name=task_name,
             )
             log.info(
                 "Master process started and ready to schedule matches (PyMW interface: %s, "

@@ -123,7 +123,7 @@ class Dispatcher:
     that takes a PyMW task's key and returns the IDs of the hosts that computed the task.
 
     After a transient error, such as a full disk, the loop waits and tries again. With
-    `retry=False`, it raises MasterStopped instead.
+    `retry=False`, it raises MasterStopped instead. `task_name` replaces `PLAY_JOB_TASK`.
     """
 
     def __init__(
@@ -136,8 +136,10 @@ class Dispatcher:
         computed_by: Callable[[str], list[int]] | None = None,
         loop_tasks: Sequence[LoopTask] = (),
         retry: bool = True,
+        task_name: str = "",
     ) -> None:
         self._retry = retry
+        self._task_name = task_name
         self._loop_tasks = loop_tasks
         self._pymw = pymw
         self._checker = checker
@@ -361,7 +363,7 @@ class Dispatcher:
             auto_pause.pause_and_requeue(claim=claim, reason=reason)
             return
         try:
-            task = submit(self._pymw, job.spec, claim.task_key)
+            task = submit(self._pymw, job.spec, claim.task_key, self._task_name)
         except store.Missing:
             auto_pause.pause_and_requeue(claim=claim, reason=AGENT_MISSING)
             return
@@ -392,13 +394,13 @@ class Dispatcher:
             self._jobs[pk].saved_progress = fraction
 
 
-def submit(pymw: PymwMaster, spec: dict[str, Any], key: str) -> PymwTask:
-    """Submit a job spec to PyMW.
+def submit(pymw: PymwMaster, spec: dict[str, Any], key: str, task_name: str = "") -> PymwTask:
+    """Submit a job spec to PyMW, as the task `task_name` or else as `PLAY_JOB_TASK`.
 
     Raise `store.Missing` if a team's code archive is not in the file store.
     """
     task: PymwTask = pymw.submit_task(
-        PLAY_JOB_TASK,
+        task_name or PLAY_JOB_TASK,
         input_data=(spec,),
         data_files=_data_files(spec),
         timeout=job_timeout(spec),

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import time
 
+from django.conf import settings
+
+from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.core.plurals import counted
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import MasterSeat, Tournament
@@ -18,6 +21,8 @@ from tournament.processes.run.background import progress_bar
 from tournament.processes.run.errors import RunError
 
 REDRAW_INTERVAL = 1.0
+LOCAL_TASK = "pacman_engine.local_job:play"
+"""The task for local workers. Lab machines accept only the dispatcher's default task."""
 
 
 def play(tournament: Tournament, workers: int) -> None:
@@ -53,7 +58,14 @@ def _run_master(tournament: Tournament, workers: int) -> None:
     bar = _MatchProgress(tournament)
     try:
         with stopped_by_signals() as stop:
-            run_master(stop=stop, workers=workers, until_idle=True, loop_tasks=[bar], retry=False)
+            run_master(
+                stop=stop,
+                workers=workers,
+                until_idle=True,
+                loop_tasks=[bar],
+                retry=False,
+                task_name="" if settings.PYMW_INTERFACE == LAB_INTERFACE else LOCAL_TASK,
+            )
         if stop.is_set():
             raise KeyboardInterrupt
         bar.draw()
