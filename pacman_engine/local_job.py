@@ -11,6 +11,6 @@ from pacman_engine.job import play_job
 def play(spec: Mapping[str, Any]) -> dict[str, Any]:
     """Play a job without a progress callback, which PyMW would pass to `play_job` itself.
 
-    Each progress report switches threads, and those switches add about 8% to a match's CPU time.
+    Each progress report costs CPU time, because it switches threads.
     """
     return play_job(spec)

@@ -12,6 +12,8 @@ from typing import Any
 
 from django.conf import settings
 
+MAX_WORKERS = 256
+"""The highest value of the `--workers` option."""
 _PR_SET_PDEATHSIG = 1
 _prctl = ctypes.CDLL(None, use_errno=True).prctl
 

@@ -33,7 +33,7 @@ _IN_MEMORY = 16_000_000  # Temporary copies up to this size are not written to d
 
 
 class TemporarySpaceError(DownloadError):
-    """Raised when a temporary file cannot be written, which is no fault of a submission."""
+    """Raised when a temporary file cannot be written, for example because the disk is full."""
 
 
 class _GuardedFile:

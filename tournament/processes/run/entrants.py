@@ -114,7 +114,7 @@ def _prepare_numpy(agents: Iterable[Agent]) -> None:
         return
     for agent in agents:
         if imports(read_archive(store.path(agent.sha256)), "numpy"):
-            output.write(f"{agent.team} uses numpy. Setting it up takes a few minutes, once.")
+            output.write(f"{agent.team} uses numpy. The one-time set-up takes a few minutes.")
             try:
                 prepare_numpy_image(output.write)
             except CommandError:

@@ -15,6 +15,7 @@ from pacman_engine.agents import team_names
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.processes.run.errors import RunError
+from tournament.processes.subprocesses import MAX_WORKERS
 
 DESCRIPTION = (
     "Play a tournament between the submissions in a download or folder, and write a static report. "
@@ -22,7 +23,6 @@ DESCRIPTION = (
 )
 DEFAULT_NAME = "Pacman tournament"
 INTERFACES = ("multicore", "generic", "inline", "celery")
-MAX_WORKERS = 256
 MAX_CONFIG_BYTES = 100_000
 FORM_FIELDS = {
     "name": "name",

@@ -45,7 +45,10 @@ class PrivateFolder:
         return self.path / "run.lock"
 
     def tournament_for(self, inputs: str) -> int | None:
-        """Return the primary key of the most recent tournament if `inputs` is its digest."""
+        """Return the primary key of the most recent tournament, or None if its inputs differ.
+
+        `inputs` is a digest of the current teams and settings.
+        """
         try:
             record = json.loads((self.data / "run.json").read_bytes())
         except (FileNotFoundError, ValueError):

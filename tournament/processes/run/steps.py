@@ -103,7 +103,7 @@ def _render_gifs(tournament: Tournament, workers: int, folder: PrivateFolder) ->
 
 
 def _report_failures(tournament: Tournament, unchecked: int, folder: PrivateFolder) -> bool:
-    """Print the work that this computer failed to do, and return True if there was any."""
+    """Report failed pairings and incomplete results. Return True if the results are incomplete."""
     undecided = tournament.jobs.filter(state=JobState.UNDECIDED)
     for job in undecided.select_related("first__team", "second__team"):
         output.write(f"Could not play {job.first.team} against {job.second.team}. {job.reason}")

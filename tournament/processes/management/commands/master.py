@@ -10,8 +10,7 @@ from tournament.domain.tournaments.master_lease import LeaseHeld
 from tournament.pipeline.dispatch.dispatcher import MasterStopped
 from tournament.processes.master import run_master, stopped_by_signals
 from tournament.processes.sandbox_images import prepare_image
-
-MAX_WORKERS = 256
+from tournament.processes.subprocesses import MAX_WORKERS
 
 
 class Command(BaseCommand):
