@@ -65,7 +65,8 @@ def test_swiss_rounds_rank_the_best_first_and_give_all_equally_many_jobs(db, ano
     assert len(set(pairs(cup))) == len(pairs(cup)) == 34
     lines = tables(cup)[""]
     assert [line.tally.jobs for line in lines] == [6] * 9
-    assert (lines[0].entry.team, lines[0].tally.points) == (teams[0], 18)
+    # For some secrets, a second team also wins every pairing and has the better opponents.
+    assert teams[0] in [line.entry.team for line in lines if line.tally.points == 18]
     order = [(line.tally.points, line.opponents) for line in lines]
     assert order == sorted(order, reverse=True)
     assert [line.entry.totals.rank for line in lines] == [line.rank for line in lines]
