@@ -10,14 +10,14 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from pacman_engine.playback import Playback, as_json
+from pacman_engine.playback import Playback, as_json, build_playback
+from pacman_engine.replay import parse_replay
 from tournament.core.files import store
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Match
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_gifs
 from tournament.web.static_report.folder import Files, OutputFile, key_of
-from tournament.web.static_report.playback import stored_playback
 from tournament.web.static_report.team_results import pairing_note
 from tournament.web.tournaments.views.job import verdict_of
 
@@ -101,6 +101,6 @@ def _script(document: dict[str, Any], digests: list[str]) -> bytes:
 
 def _playback(sha256: str) -> Playback | None:
     try:
-        return stored_playback(store.get(sha256))
+        return build_playback(parse_replay(store.get(sha256)))
     except ValueError:  # The stored file is damaged, so the viewer reports a missing match.
         return None
