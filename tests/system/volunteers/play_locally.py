@@ -18,7 +18,7 @@ def digests() -> dict[str, list[str]]:
     from pymw_bridge import Master, get_interface
     from tournament.core.files import store
     from tournament.domain.tournaments.models import Job
-    from tournament.pipeline.dispatch.dispatcher import PLAY_JOB_TASK
+    from tournament.pipeline.dispatch.job_tasks import PLAY_JOB_TASK
 
     with Master(get_interface("multicore", workers=os.cpu_count() or 1)) as master:
         tasks = {}

@@ -22,7 +22,7 @@ from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match
 from tournament.pipeline.blockers import blocking_reason
-from tournament.pipeline.dispatch.dispatcher import PymwMaster, PymwTask, submit
+from tournament.pipeline.dispatch.job_tasks import PymwMaster, PymwTask, submit
 from tournament.results.notices.services import Notification, notify_teams
 
 from .models import MAX_TEXT, Contest

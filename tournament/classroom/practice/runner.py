@@ -23,7 +23,7 @@ from pymw_bridge import Master, get_interface
 from tournament.core.background.transient_errors import transient_cause_in_text
 from tournament.core.files import store
 from tournament.domain.tournaments.transitions import move
-from tournament.pipeline.dispatch.dispatcher import PymwTask, job_timeout
+from tournament.pipeline.dispatch.job_tasks import PymwTask, job_timeout
 
 from . import opponents, selectors, services
 from .models import Practice, PracticeMatch, PracticeState

@@ -23,7 +23,6 @@ from django.db import (
     connection,
 )
 
-from pymw_bridge.interpreter.wasm import WALL_FACTOR
 from tournament.core.background.transient_errors import transient_cause, transient_cause_in_text
 from tournament.core.files import store
 from tournament.core.plurals import counted
@@ -33,13 +32,13 @@ from tournament.domain.tournaments.selectors import completed_tournaments
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import finish_if_complete
 from tournament.pipeline.dispatch import auto_pause, claims
+from tournament.pipeline.dispatch.job_tasks import PymwMaster, PymwTask, submit
 from tournament.pipeline.dispatch.result_storage import Claim, assimilate, record_failure
 from tournament.pipeline.dispatch.starter import Starter
 from tournament.pipeline.planning.start import has_pending_start
 
 log = logging.getLogger(__name__)
 
-PLAY_JOB_TASK = "pacman_engine.job:play_job"
 JOBS_PER_WORKER = 4
 # Volunteer hosts poll at most every few seconds, so enough jobs must be queued in advance.
 MAX_JOBS_WITH_VOLUNTEERS = 2_000
@@ -49,11 +48,6 @@ HOUSEKEEPING_INTERVAL = 5.0
 BACKOFF_SECONDS = 30.0
 # The validator of volunteers' outputs shares the same processes, so limit this loop's share.
 MAX_VALIDATIONS = 16
-STARTS_PER_MATCH = 4
-MATCHES_PER_JOB = 3
-TIMEOUT_MARGIN = 60.0
-# Wall-clock seconds allowed per reference second of sandbox fuel before the machine is blamed.
-WALL_PER_SECOND = {"wasm": float(WALL_FACTOR)}
 
 AGENT_MISSING = (
     "A submission is missing from the server's file store. Ask the site's operator to restore it"
@@ -64,24 +58,6 @@ AGENT_MISSING = (
 
 class MasterStopped(Exception):
     """The master process cannot continue. `str()` explains why and what to do."""
-
-
-class PymwTask(Protocol):
-    """The part of a PyMW task's interface that the dispatcher uses."""
-
-    progress: float
-    times: Any
-
-    def done(self) -> bool: ...
-    def result(self) -> Any: ...
-    def cancel(self) -> bool: ...
-    def add_done_callback(self, call: Any) -> None: ...
-
-
-class PymwMaster(Protocol):
-    """The part of the `pymw_bridge.Master` interface that the dispatcher uses."""
-
-    def submit_task(self, executable: Any, *arguments: Any, **options: Any) -> Any: ...
 
 
 class Checker(Protocol):
@@ -123,7 +99,7 @@ class Dispatcher:
     that takes a PyMW task's key and returns the IDs of the hosts that computed the task.
 
     After a transient error, such as a full disk, the loop waits and tries again. With
-    `retry=False`, it raises MasterStopped instead. `task_name` replaces `PLAY_JOB_TASK`.
+    `retry=False`, it raises MasterStopped instead. `task_name` is passed to `job_tasks.submit`.
     """
 
     def __init__(
@@ -392,37 +368,6 @@ class Dispatcher:
         claims.save_progress(owner=self._owner, progress=changed)
         for pk, fraction in changed.items():
             self._jobs[pk].saved_progress = fraction
-
-
-def submit(pymw: PymwMaster, spec: dict[str, Any], key: str, task_name: str = "") -> PymwTask:
-    """Submit a job spec to PyMW, as the task `task_name` or else as `PLAY_JOB_TASK`.
-
-    Raise `store.Missing` if a team's code archive is not in the file store.
-    """
-    task: PymwTask = pymw.submit_task(
-        task_name or PLAY_JOB_TASK,
-        input_data=(spec,),
-        data_files=_data_files(spec),
-        timeout=job_timeout(spec),
-        key=key,
-    )
-    return task
-
-
-def _data_files(spec: dict[str, Any]) -> list[tuple[str, str]]:
-    """Return the teams' archives as (path in the file store, file name in the spec) pairs."""
-    wanted = {team["file"]: team["sha256"] for team in spec["teams"]}
-    return [(str(store.path(sha256)), name) for name, sha256 in wanted.items()]
-
-
-def job_timeout(spec: dict[str, Any], matches: int = MATCHES_PER_JOB) -> float:
-    """Return the number of seconds after which a job must be stuck.
-
-    The timeout is the total time that the job's agents may use, plus a margin.
-    """
-    limits = spec["limits"]
-    agents: float = STARTS_PER_MATCH * (limits["startup"] + limits["total"] + limits["final"])
-    return matches * agents * WALL_PER_SECOND.get(spec["backend"], 1.0) + TIMEOUT_MARGIN
 
 
 def _execution_seconds(job: InFlightJob) -> float:

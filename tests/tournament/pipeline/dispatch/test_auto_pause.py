@@ -15,7 +15,7 @@ from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.selectors import course_todos, tournament_todos
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
-from tournament.pipeline.dispatch import dispatcher
+from tournament.pipeline.dispatch import dispatcher, job_tasks
 
 pytestmark = pytest.mark.django_db(transaction=True)
 MISSING_RUNTIME = {"image": "ab" * 32, "wasmtime": WASMTIME_VERSION}
@@ -116,4 +116,4 @@ def test_the_job_deadline_covers_all_time_limits_of_its_agents():
     spec = started_tournament(make_builtin_teams("baseline", "greedy")).jobs.get().spec
     limits = spec["limits"]
     reference = 3 * 4 * (limits["startup"] + limits["total"] + limits["final"])
-    assert dispatcher.job_timeout(spec) > reference * dispatcher.WALL_FACTOR
+    assert job_tasks.job_timeout(spec) > reference * job_tasks.WALL_FACTOR
