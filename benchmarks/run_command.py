@@ -5,6 +5,9 @@
 The command plays a round robin of full-length matches between 20 copies of the built-in teams. The
 reference is the same jobs, passed directly to `play_job` in one process per core. CPU times include
 all descendant processes.
+
+A shared machine's speed changes by more than the overhead within minutes. To measure the overhead,
+the command therefore plays a second time, while the reference runs beside it.
 """
 
 from __future__ import annotations
@@ -19,6 +22,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ProcessPoolExecutor
 from contextlib import closing, suppress
 from itertools import cycle
 from pathlib import Path
@@ -32,6 +36,7 @@ TEAMS = 20
 CORES = os.cpu_count() or 1
 ROOT = Path(__file__).resolve().parent.parent
 PR_SET_CHILD_SUBREAPER = 36
+WORKER_NICENESS = 5  # `NICE` in tournament.processes.master, which needs Django to import
 PLAY_DIRECTLY = """
 import json, sys
 from pacman_engine.job import play_job
@@ -46,24 +51,28 @@ class Cost(NamedTuple):
 
 
 def run() -> Iterator[dict[str, Any]]:
-    """Measure a first run, the same matches played directly, and two reruns."""
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)  # so that orphans' CPU time counts too
+    """Measure a first run, its reruns, and its overhead over the same matches played directly."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         _write_teams(folder / "warm-up", 2)
         _run_command(folder, "warm-up")  # compiles the bytecode, as an installation does
         main_files = _write_teams(folder / "teams", TEAMS)
         first = _run_command(folder, "teams")
-        direct = _play_directly(folder, folder / "teams-report-private" / "data")
+        _write_teams(folder / "copy", TEAMS)
+        with ProcessPoolExecutor(2) as pool:  # each process adds up the CPU time of its children
+            beside = pool.submit(_run_command, folder, "copy")
+            direct = pool.submit(_play_directly, folder, folder / "teams-report-private" / "data")
         unchanged = _run_command(folder, "teams")
         # The teams differ in cost, so one team of each kind is changed in turn.
         changed = []
         for file in main_files[: len(good_team_names())]:
             file.write_bytes(file.read_bytes() + b"# changed\n")
             changed.append(_run_command(folder, "teams").cpu)
-    yield {"name": "the matches played directly, CPU", "value": direct.cpu, "unit": "s"}
+    command, reference = beside.result().cpu, direct.result().cpu
+    yield {"name": "the matches played directly, CPU", "value": reference, "unit": "s"}
+    yield {"name": "the command at the same time, CPU", "value": command, "unit": "s"}
+    yield {"name": "command / direct, CPU", "value": command / reference, "at_most": 1.1}
     yield {"name": "first run, CPU", "value": first.cpu, "unit": "s"}
-    yield {"name": "first run / direct, CPU", "value": first.cpu / direct.cpu, "at_most": 1.1}
     yield _percent("cores busy in the first run", first.cpu / first.wall / CORES, at_least=90)
     mean = sum(changed) / len(changed)
     yield _percent("one team changed / first run, mean CPU", mean / first.cpu, at_most=15)
@@ -100,11 +109,13 @@ def _play_directly(folder: Path, data: Path) -> Cost:
     for core in range(CORES):
         (folder / f"{core}.json").write_text(json.dumps(specs[core::CORES]))
     commands = [[sys.executable, "-c", PLAY_DIRECTLY, f"{core}.json"] for core in range(CORES)]
-    return _measure(commands, folder)
+    # With the workers' niceness, the reference gets an equal share of the cores.
+    return _measure([["nice", "-n", str(WORKER_NICENESS), *one] for one in commands], folder)
 
 
 def _measure(commands: Sequence[Sequence[str]], folder: Path) -> Cost:
     """Run the commands in parallel in `folder`, and return their total cost."""
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)  # so that orphans' CPU time counts too
     environment = os.environ | {
         "IMAGES_DIR": str(current_image().path.parent),
         "PYTHONPATH": str(ROOT),
@@ -112,10 +123,9 @@ def _measure(commands: Sequence[Sequence[str]], folder: Path) -> Cost:
         "PYTHONDONTWRITEBYTECODE": "",
     }
     cpu, started = _children_cpu(), time.monotonic()
-    processes = [
-        subprocess.Popen(command, cwd=folder, env=environment, stdout=subprocess.DEVNULL)
-        for command in commands
-    ]
+    # Linux shares the cores between sessions first, and each of the command's workers has its own.
+    options: dict[str, Any] = {"stdout": subprocess.DEVNULL, "start_new_session": True}
+    processes = [subprocess.Popen(one, cwd=folder, env=environment, **options) for one in commands]
     if any([process.wait() for process in processes]):  # noqa: C419 - waits for every process
         raise AssertionError(f"A command failed: {commands}")
     wall = time.monotonic() - started
