@@ -7,6 +7,7 @@ slow moves.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from functools import partial
 from time import monotonic
 from typing import TYPE_CHECKING, Any
 
@@ -16,7 +17,9 @@ from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.job_random import JobRandom
 from pacman_engine.layout import Layout
 from pacman_engine.playback import build_debug_log, build_playback
+from pacman_engine.recorded_opponent import RecordedMatch, describe_repetition, find_divergence
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
+from pacman_engine.replay import Replay
 from pacman_engine.rerun import with_evidence
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
@@ -61,39 +64,96 @@ def practise(
     `notes` (debug logs by side) and `replay`. The returned dict has those three keys, plus `fault`
     (the error by which the team forfeited, if any) and `warnings`.
     """
-    side, messages = Side(match["side"]), list(team.notes)
-    own = [side] if opponent else list(Side)
-    archives = [team if one is side else opponent or team for one in Side]
-    watched = RecordingOpener(
-        warn_about_written_files(opener(METERED_BACKEND, team, image), team, messages.append)
-    )
+    side = Side(match["side"])
+    run = _LiveMatch(team, opponent, side, image, show)
     other = Contestant(match["opponent"], opener(METERED_BACKEND, opponent or team, image), {})
-    red, blue = (Contestant(OWN_NAME, watched, {}) if one is side else other for one in Side)
+    red, blue = (Contestant(OWN_NAME, run.open_team, {}) if one is side else other for one in Side)
+    return run.play(spec_of(match, image), red, blue, _LIMITS)
 
-    def snapshot(record: MatchRecord) -> Document:
-        replay = with_evidence(record, archives, image, _LIMITS)
-        notes = {str(one): build_debug_log(replay, one, record.logs[one]) for one in own}
+
+def practise_against_recording(
+    replay: Replay,
+    side: Side,
+    team: TeamArchive,
+    substitute: TeamArchive,
+    image: Image,
+    show: Callable[[Document], None],
+) -> Document:
+    """Like `practise`, but play `team` on `side` against the opponent's moves in `replay`.
+
+    The updates and the result also have the key `divergence`, which is None or the list of a
+    `Divergence`'s fields. The result's `repetition` is a sentence that compares the two matches.
+    """
+
+    def compared(update: Document) -> Document:
+        return {**update, "divergence": find_divergence(replay, update["replay"], side)}
+
+    run = _LiveMatch(team, substitute, side, image, lambda update: show(compared(update)))
+    open_substitute = opener(METERED_BACKEND, substitute, image)
+    match = RecordedMatch(replay, side, run.open_team, open_substitute, version_of(image))
+    played = compared(run.play(match.spec, match.red, match.blue, match.limits))
+    return {**played, "repetition": describe_repetition(replay, played["replay"], side)}
+
+
+class _LiveMatch:
+    """A practice match that sends updates to `show` and collects warnings about the student's team.
+
+    The student's team must be started with `open_team`. Without an `opponent`, the team plays both
+    sides.
+    """
+
+    def __init__(
+        self,
+        team: TeamArchive,
+        opponent: TeamArchive | None,
+        side: Side,
+        image: Image,
+        show: Callable[[Document], None],
+    ) -> None:
+        self._side, self._image, self._show = side, image, show
+        self._own_sides = [side] if opponent else list(Side)
+        self._archives = [team if one is side else opponent or team for one in Side]
+        self._messages = list(team.notes)
+        self._next_update = 0.0
+        self.open_team = RecordingOpener(
+            warn_about_written_files(
+                opener(METERED_BACKEND, team, image), team, self._messages.append
+            )
+        )
+
+    def play(
+        self, spec: MatchSpec, red: Contestant, blue: Contestant, limits: TimeLimits
+    ) -> Document:
+        record = play_match(spec, red, blue, limits=limits, follow=partial(self._update, limits))
+        account = self.open_team.account
+        slow = [move["move"] for move in record.logs[self._side]["warnings"]]
+        messages = [
+            *self._messages,
+            unused_imports_note(account.tolerated),
+            *time_limit_warnings(summarise_times(account, limits, spec.length), limits),
+            slow_moves_warning(slow, "practice", limits) if slow else "",
+            *idle_warnings(record.replay, self._side),
+        ]
+        faults = (record.logs[one]["fault"] for one in self._own_sides)
+        return {
+            **self._snapshot(record, limits),
+            "fault": readable_fault(next(filter(None, faults), None)),
+            "warnings": list(filter(None, messages)),
+        }
+
+    def _update(self, limits: TimeLimits, so_far: Callable[[], MatchRecord]) -> None:
+        if (began := monotonic()) >= self._next_update:
+            part = self._snapshot(so_far(), limits)
+            self._show({**part, "film": {**part["film"], **_IN_PROGRESS}})
+            pause = (monotonic() - began) / _MAX_UPDATE_FRACTION
+            self._next_update = began + max(_MIN_UPDATE_INTERVAL, pause)
+
+    def _snapshot(self, record: MatchRecord, limits: TimeLimits) -> Document:
+        replay = with_evidence(record, self._archives, self._image, limits)
+        notes = {
+            str(one): build_debug_log(replay, one, record.logs[one]) for one in self._own_sides
+        }
         return {"film": build_playback(replay), "notes": notes, "replay": replay}
-
-    due = 0.0
-
-    def follow(so_far: Callable[[], MatchRecord]) -> None:
-        nonlocal due
-        if (began := monotonic()) >= due:
-            part = snapshot(so_far())
-            show({**part, "film": {**part["film"], **_IN_PROGRESS}})
-            due = began + max(_MIN_UPDATE_INTERVAL, (monotonic() - began) / _MAX_UPDATE_FRACTION)
-
-    record = play_match(spec_of(match, image), red, blue, limits=_LIMITS, follow=follow)
-    slow = [move["move"] for move in record.logs[side]["warnings"]]
-    messages += [
-        unused_imports_note(watched.account.tolerated),
-        *time_limit_warnings(summarise_times(watched.account, _LIMITS, LENGTH), _LIMITS),
-        slow_moves_warning(slow, "practice", _LIMITS) if slow else "",
-        *idle_warnings(record.replay, side),
-    ]
-    fault = readable_fault(next(filter(None, (record.logs[one]["fault"] for one in own)), None))
-    return {**snapshot(record), "fault": fault, "warnings": list(filter(None, messages))}
 
 
 def play_without_updates(

@@ -61,11 +61,12 @@ def rerun_match(
         Contestant(replay[side], opener(backend, team, image), options)
         for side, team, options in zip(("red", "blue"), teams, evidence["options"], strict=True)
     )
-    record = play_match(_spec(replay), red, blue, limits=limits, progress=progress)
+    record = play_match(spec_of_replay(replay), red, blue, limits=limits, progress=progress)
     return _attach_evidence(record, evidence)
 
 
-def _spec(replay: Replay) -> MatchSpec:
+def spec_of_replay(replay: Replay) -> MatchSpec:
+    """Return the spec of the match that a replay records."""
     return MatchSpec(
         layout=Layout.stored(replay["layout"], replay["layout_name"]),
         rules=Rules.named(replay["rules"]),

@@ -5,8 +5,8 @@
     python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS]]
 
 - `people` creates the users ada (an instructor), bob, eve and kim, all with `PASSWORD`.
-- `teams` creates the team NAME for USER and uploads the sample team TEAM. With the prefix `slow-`,
-  the sample takes seconds to play. The prefix `pensive-` gives a shorter delay.
+- `teams` creates the team NAME for USER and uploads TEAM, a sample team or a folder. With the
+  prefix `slow-`, the sample takes seconds to play. The prefix `pensive-` gives a shorter delay.
 - `start` starts a tournament between all submissions that are ready. WHO selects where it is
   computed: `server`, `trusted`, `volunteers` or `deadline`.
 """
@@ -71,14 +71,15 @@ def team(user: str, name: str, sample: str) -> None:
 
     member = User.objects.get(username=user)
     created = membership.create_team(user=member, name=name)
-    uploads.upload(team=created, user=member, filename=f"{sample}.zip", data=archive(sample))
+    filename = f"{os.path.basename(sample)}.zip"
+    uploads.upload(team=created, user=member, filename=filename, data=archive(sample))
 
 
 def archive(sample: str) -> bytes:
     from pacman_engine.teams.upload.archive import TeamArchive, find_team
 
     pace, _, name = sample.rpartition("-")
-    if not pace:
+    if pace not in SLOW_MOVES:
         return find_team(sample).to_zip()
     inner = find_team(name)
     files = {

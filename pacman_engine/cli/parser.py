@@ -53,6 +53,7 @@ def build_parser() -> argparse.ArgumentParser:
     commands = parser.add_subparsers(metavar="COMMAND", required=True)
     _add_new(commands)
     _add_play(commands)
+    _add_debug(commands)
     _add_check(commands)
     _add_compare(commands)
     _add_replays(commands)
@@ -144,6 +145,21 @@ def _add_play(commands: Commands) -> None:
     parser.add_argument(
         "--json", metavar="FILE|-", help="write the result as JSON (use - for stdout)"
     )
+
+
+def _add_debug(commands: Commands) -> None:
+    text = "Play your team again in a recorded match, against the opponent's recorded moves."
+    parser = _command(commands, "debug", text, _lazy("debug"))
+    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
+    parser.add_argument("team", metavar="TEAM", help=f"your team: {_TEAM}")
+    _add_main(parser, "--main")
+    parser.add_argument(
+        "--side",
+        choices=("red", "blue"),
+        help="your team's side (default: the side that ran this code, or else that forfeited)",
+    )
+    _add_sandbox(parser)
+    parser.add_argument("--save", metavar="FILE", help=_REPLAY)
 
 
 def _add_rules(parser: argparse.ArgumentParser) -> None:

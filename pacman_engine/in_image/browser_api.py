@@ -1,8 +1,8 @@
 """Handlers for requests from a web page to the engine, which runs as WebAssembly in the browser.
 
-A request is a JSON object whose `do` key is "open", "play", "check", "compare" or "prove". Team
-archives are passed as files. Responses and progress updates are also JSON. If a file is not a valid
-team, the response has a `refused` message.
+A request is a JSON object whose `do` key is one of the names in `_HANDLERS`. Team archives are
+passed as files. Responses and progress updates are also JSON. If a file is not a valid team, the
+response has a `refused` message.
 """
 
 from __future__ import annotations
@@ -14,8 +14,9 @@ from typing import Any
 
 from pacman_engine.check import check_in_turn
 from pacman_engine.comparison import Comparison, Plan, Result
+from pacman_engine.faults import Side
 from pacman_engine.layout import Layout
-from pacman_engine.practice import play_without_updates, practise
+from pacman_engine.practice import play_without_updates, practise, practise_against_recording
 from pacman_engine.replay import unsupported_rules_error, verify
 from pacman_engine.rerun import first_difference, rerun_match, unsupported_version_error
 from pacman_engine.runtime import find_image
@@ -67,6 +68,19 @@ def _play(request: Document, slot: RequestIO) -> Document:
     team, opponent = _team(request, slot), parse_archive(stored) if stored else None
     return practise(
         request["match"], team, opponent, find_image(request["image"]), slot.send_update
+    )
+
+
+def _debug(request: Document, slot: RequestIO) -> Document:
+    if foreign := unsupported_rules_error(request["replay"]):
+        return {"refused": foreign}
+    return practise_against_recording(
+        request["replay"],
+        Side(request["side"]),
+        _team(request, slot),
+        parse_archive(slot.read("opponent")),
+        find_image(request["image"]),
+        slot.send_update,
     )
 
 
@@ -139,4 +153,11 @@ def _verify(request: Document, slot: RequestIO) -> Document:
     return {"difference": first_difference(replay, played)}
 
 
-_HANDLERS = {"open": _open, "play": _play, "check": _check, "compare": _compare, "prove": _verify}
+_HANDLERS = {
+    "open": _open,
+    "play": _play,
+    "debug": _debug,
+    "check": _check,
+    "compare": _compare,
+    "prove": _verify,
+}

@@ -20,8 +20,9 @@ class IdleTeam:
     tolerated: tuple[MissingModule, ...] = ()
 
     @property
-    def fuel(self) -> None:
+    def fuel(self) -> int | None:
         """Always None, because this team does not run in a sandbox."""
+        return None
 
     def ready(self) -> None:
         """Return immediately, because an idle team needs no start-up."""

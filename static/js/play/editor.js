@@ -84,11 +84,12 @@ export class Editor {
     this.unmark();
   }
 
-  // Move the cursor to a line, highlight the line and show `message` below it. The page does not scroll.
-  mark(number, message) {
+  // Move the cursor to a line, highlight the line and show the optional `fault` below it. The page does not
+  // scroll.
+  mark(number, fault) {
     const { view } = this, { doc } = view.state;
     const { from, to, text } = doc.line(Math.max(1, Math.min(doc.lines, number)));
-    const below = message ? [cm.Decoration.widget({ widget: new ErrorWidget(message), block: true, side: 1 }).range(to)] : [];
+    const below = fault ? [cm.Decoration.widget({ widget: new ErrorWidget(fault.message), block: true, side: 1 }).range(to)] : [];
     const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
     view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: setMarks.of(all) });
     const { lineHeight } = getComputedStyle(view.scrollDOM);

@@ -36,6 +36,15 @@ export function play(team, url, match, options) {
   return callWithOpponent(url, team, { do: "play", match: { ...match, layout: config.boards[match.board] } }, options);
 }
 
+// Play a team on `side` against the opponent's moves in a recorded match. `recorded` is { replay, image }. The
+// teams run in the match's own runtime image if there is one, and the referee runs in the current image.
+export async function repeat(team, { replay, image: recordedImage }, side, options) {
+  const opponent = await fetchBytes(config.baseline, options.signal), file = await zipOf(team);
+  const image = recordedImage || imageFor([team], []);
+  const images = Object.values(config.images).includes(image) ? [image] : [config.images.plain, image];
+  return callEngine(images, { do: "debug", replay, side, image, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, options);
+}
+
 export function check(team, board, options) {
   return callWithOpponent(config.baseline, team, { do: "check", layouts: [[board, config.boards[board]]] }, options);
 }

@@ -3,12 +3,13 @@ import { Board } from "../viewer/board.js";
 import { element } from "../viewer/elements.js";
 import { Film } from "../viewer/playback.js";
 import { Player } from "../viewer/player.js";
+import { byId } from "./page.js";
 
 // Return the height in pixels to keep visible above the board. That space holds the match's outcome and, when
 // the board is next to the editor, the page header.
 const above = () => (window.matchMedia("(min-width: 1000px)").matches ? 200 : 52);
 
-export class LiveViewer {
+class LiveViewer {
   speed = 4;
 
   constructor(container) {
@@ -59,3 +60,5 @@ export class LiveViewer {
     performance.mark("match-shown");
   }
 }
+
+export const viewer = new LiveViewer(byId("screen"));

@@ -2,16 +2,15 @@
 import { element } from "../viewer/elements.js";
 import { Editor } from "./editor.js";
 import { config, zipOf } from "./game.js";
+import { byId, setQuery } from "./page.js";
+import { showStatus } from "./status.js";
 import { Versions } from "./versions.js";
 
 export const STARTER = { files: new Map([["myTeam.py", config.starter]]), main: "myTeam.py", note: "Starter" };
 const VALID_PATH = /^(?:[\p{L}\p{N}_][\p{L}\p{M}\p{N}_ .-]*(?:\/(?!$)|$))+$/u;
-const byId = (id) => document.getElementById(id);
 
-export class Workspace {
-  // `showError(message)` is called to show an error message to the user.
-  constructor(showError) {
-    this.showError = showError;
+class Workspace {
+  constructor() {
     this.versions = new Versions(() => this.renderVersions(), (ok) => { byId("unkept").hidden = ok; });
     this.editor = new Editor(byId("editor"), (text) => this.versions.edit(({ files }) => files.set(this.editor.path, text)));
     byId("file").addEventListener("change", ({ target }) => this.showFile(target.value));
@@ -46,18 +45,18 @@ export class Workspace {
     byId("menu").querySelector("[value=main]").disabled = path === main || !path.endsWith(".py");
   }
 
-  // Highlight a line from a traceback, if the current draft contains that file.
-  mark({ file, line }, message) {
+  // Highlight a line from a traceback, if the current draft contains that file. `fault` is optional.
+  mark({ file, line }, fault) {
     if (!this.versions.current.files.has(file)) return;
     this.showFile(file);
-    this.editor.mark(line, message);
+    this.editor.mark(line, fault);
   }
 
   renderVersions() {
     const { all, current } = this.versions;
     const option = (version) => new Option(version.key ? `${version.number} · ${version.note}` : version.note, version.key, false, version === current);
     byId("version").replaceChildren(...(current.key ? all : [...all, current]).map(option).reverse());
-    if (this.hasUpload && current.key) window.history.replaceState(null, "", byId("play").dataset.address);
+    if (this.hasUpload) setQuery({ draft: current.key ?? null });
   }
 
   setUpMenu(menu) {
@@ -88,7 +87,7 @@ export class Workspace {
   addFile() {
     const typed = window.prompt("Name of the new file", "helpers.py")?.trim().normalize();
     if (!typed) return;
-    if (!VALID_PATH.test(typed)) return this.showError("A file name can contain only letters, digits, spaces, dots, hyphens and underscores. Use / to separate folders.");
+    if (!VALID_PATH.test(typed)) return showStatus("A file name can contain only letters, digits, spaces, dots, hyphens and underscores. Use / to separate folders.", "bad");
     const path = typed.includes(".") ? typed : `${typed}.py`;
     if (!this.versions.current.files.has(path)) this.versions.edit(({ files }) => files.set(path, ""));
     this.showFile(path);
@@ -102,3 +101,5 @@ export class Workspace {
     this.link.click();
   }
 }
+
+export const workspace = new Workspace();

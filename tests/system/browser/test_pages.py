@@ -10,6 +10,7 @@ from playwright.sync_api import Page, expect
 from pacman_engine.layout import load_layout
 from pacman_engine.teams.limits import TimeLimits
 from tests.live_site import Site
+from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import OpenPage, screenshot, sign_in
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.pipeline.planning.worst_case import WorstCase
@@ -115,6 +116,8 @@ def test_a_page_is_responsive_accessible_and_small(open_page: OpenPage, name: st
         assert content_width <= viewport_width, (
             f"{url} is {content_width} wide on a screen of {viewport_width}, {scheme}"
         )
+        if (width, scheme) in ((360, "dark"), (1280, "light")):
+            assert axe_violations(page) == []
 
 
 def test_pages_work_without_scripts(open_page: OpenPage):

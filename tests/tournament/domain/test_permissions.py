@@ -69,6 +69,7 @@ ENDPOINTS = [
     Endpoint("/agents/{agent}/matches/1/", allow(M, T, I)),
     Endpoint("/agents/{agent}/matches/1/film.json", allow(M, T, I)),
     Endpoint("/agents/{agent}/matches/1/notes-red.json", allow(M, T, I)),
+    Endpoint("/agents/{agent}/matches/1/debug/red/", allow(M, T, I)),
     Endpoint("/agents/{agent}/matches/1/proof.json", allow(M, T, I)),
     Endpoint("/agents/{agent}/play/", allow(M, T, I)),
     Endpoint("/agents/{agent}/publish/", allow(I), "post"),

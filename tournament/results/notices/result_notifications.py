@@ -24,6 +24,7 @@ from .services import Notification, notify_teams, notify_users
 
 REPEATED_ERROR_THRESHOLD = 3
 """A team is notified during a tournament once this many of its agents' errors share a cause."""
+_DEBUG_LINK = "Debug this match"
 
 
 class ErrorGroup(NamedTuple):
@@ -36,7 +37,7 @@ class ErrorGroup(NamedTuple):
 
     @property
     def path(self) -> str:
-        return f"matches/{self.fault.match_id}/#move={self.fault.move}"
+        return f"matches/{self.fault.match_id}/debug/{self.fault.side}/"
 
     @property
     def description(self) -> str:
@@ -63,7 +64,7 @@ def notify_repeated_errors(job: Job, faults: list[Fault]) -> None:
                 tournament.name,
                 sentence,
                 error.path,
-                "Watch replay",
+                _DEBUG_LINK,
                 tournament.pk,
                 job.finished_at,
             )
@@ -133,7 +134,7 @@ def _rank_notification(
     if errors:
         details, notification = (
             _describe_errors(errors),
-            replace(notification, path=errors[0].path, link_words="Watch replay"),
+            replace(notification, path=errors[0].path, link_words=_DEBUG_LINK),
         )
     rank = f"Your team finished {ordinal(totals.rank)} of {totals.teams}."
     return replace(notification, sentence=f"{rank} {details}")

@@ -33,7 +33,7 @@ def verification_plan(replay: Replay, agents: Sequence[Agent], user: Person) -> 
     """
     current_images = public_sources.image_digests()
     rules_only = {"replay": replay, "images": [current_images["plain"]], "archives": []}
-    if reason := _rerun_blocker(replay):
+    if reason := rerun_blocker(replay):
         return {**rules_only, "reason": reason}
     archives = [_archive_url(sha256, agents, user) for sha256 in replay["evidence"]["archives"]]
     private = [replay[side] for side, url in zip(("red", "blue"), archives, strict=True) if not url]
@@ -44,7 +44,8 @@ def verification_plan(replay: Replay, agents: Sequence[Agent], user: Person) -> 
     return {"replay": replay, "images": images, "archives": archives, "reason": ""}
 
 
-def _rerun_blocker(replay: Replay) -> str:
+def rerun_blocker(replay: Replay) -> str:
+    """Return the reason why a browser cannot use the match's runtime, or "" if it can."""
     if "evidence" not in replay:
         return "The replay does not record which code and runtime were used."
     runtime = replay["evidence"]["runtime"]

@@ -19,6 +19,7 @@ from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
+from pacman_engine.match_log import LogDoc
 from pacman_engine.playback import (
     DEBUG_LOG_FORMAT,
     PLAYBACK_FORMAT,
@@ -43,14 +44,18 @@ class StoredLog:
     sha256: str
     index: int = 0
 
+    def read(self) -> LogDoc:
+        log: LogDoc = json.loads(store.get(self.sha256))[self.index]
+        return log
+
 
 @dataclass(frozen=True)
 class WatchableMatch:
     """A tournament, trial or practice match whose replay is in the file store.
 
     `load_agents` returns the submissions that played. It is a function because only verification
-    needs them. If `is_private` is true, shared HTTP caches must not store the match's move-by-move
-    JSON.
+    and debugging need them. If `is_private` is true, shared HTTP caches must not store the match's
+    move-by-move JSON.
     """
 
     replay_sha256: str
@@ -68,12 +73,14 @@ class Viewer:
     """The URLs that `components/viewer.html` needs to show one match to one visitor.
 
     `debug_log_urls` maps each side (red or blue) to the URL of its log, if the visitor may read
-    that log. `own_sides` lists the sides on which the visitor's team played.
+    that log. `editor_urls` maps the same sides to the page that debugs the match in the editor.
+    `own_sides` lists the sides on which the visitor's team played.
     """
 
     playback_url: str
     verification_url: str
     debug_log_urls: dict[Side, str]
+    editor_urls: dict[Side, str]
     own_sides: list[Side]
 
 
@@ -83,17 +90,19 @@ def viewer_for(
     """Return the URLs from which the replay viewer loads a match.
 
     Each URL is built with Django's `reverse` and `url_args`. Its URL name is `url_prefix` plus a
-    suffix: "film" for the playback, "proof" for the verification data, or "notes" for a team's
-    debug log.
+    suffix: "film" for the playback, "proof" for the verification data, "notes" for a team's debug
+    log, or "debug" for the editor.
     """
     teams = {side: log.team for side, log in match.logs.items()}
+    readable = [side for side, team in teams.items() if allowed(request.user, Resource.LOGS, team)]
     return Viewer(
         playback_url=reverse(f"{url_prefix}film", args=url_args),
         verification_url=reverse(f"{url_prefix}proof", args=url_args),
         debug_log_urls={
-            side: reverse(f"{url_prefix}notes", args=[*url_args, side])
-            for side, team in teams.items()
-            if allowed(request.user, Resource.LOGS, team)
+            side: reverse(f"{url_prefix}notes", args=[*url_args, side]) for side in readable
+        },
+        editor_urls={
+            side: reverse(f"{url_prefix}debug", args=[*url_args, side]) for side in readable
         },
         own_sides=[side for side, team in teams.items() if is_member(request.user, team)],
     )
@@ -105,7 +114,7 @@ def playback(request: HttpRequest, find: FindMatch, **url_args: Any) -> HttpResp
     """Send the playback document, which describes the board after each move."""
     match = find(request, **url_args)
     name = f"{match.replay_sha256}-{PLAYBACK_FORMAT}"
-    response = _send_document(request, name, lambda: as_json(build_playback(_load_replay(match))))
+    response = _send_document(request, name, lambda: as_json(build_playback(load_replay(match))))
     if match.is_private:
         patch_cache_control(response, private=True)
     return response
@@ -127,8 +136,8 @@ def debug_log(
     require(request.user, Resource.LOGS, stored.team)
 
     def build() -> bytes:
-        log = json.loads(store.get(stored.sha256))[stored.index]
-        document = build_debug_log(_load_replay(match), Side(side), log)
+        log = stored.read()
+        document = build_debug_log(load_replay(match), Side(side), log)
         if document["fault"] and document["fault"]["hint"]:
             # The link is added here, because the engine has no access to the guide's URLs.
             document["fault"]["more"] = guide_link(log["fault"]["hint"]).url
@@ -147,7 +156,7 @@ def verification(request: HttpRequest, find: FindMatch, **url_args: Any) -> Http
     match = find(request, **url_args)
     try:
         response = JsonResponse(
-            verification_plan(_load_replay(match), match.load_agents(), request.user)
+            verification_plan(load_replay(match), match.load_agents(), request.user)
         )
     except ReplayError as error:
         raise Http404(f"This replay cannot be loaded: {error}") from error
@@ -155,7 +164,8 @@ def verification(request: HttpRequest, find: FindMatch, **url_args: Any) -> Http
     return response
 
 
-def _load_replay(match: WatchableMatch) -> Replay:
+def load_replay(match: WatchableMatch) -> Replay:
+    """Read a match's replay from the file store. Raises `ReplayError` if it is invalid."""
     return parse_replay(store.get(match.replay_sha256))
 
 

@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
-from django.http import Http404, HttpRequest, HttpResponse
+from typing import Any
+
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import get_object_or_404, render
+from django.utils.cache import patch_cache_control
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from pacman_engine.agents import BASELINE, good_team_names
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES
+from pacman_engine.faults import Side
 from pacman_engine.layout import DEFAULT_LAYOUT
+from pacman_engine.replay import ReplayError
 from tournament.classroom.practice.selectors import conditions_of, own_versions
 from tournament.core.files import store
 from tournament.core.http.csp import with_editor
@@ -24,7 +29,9 @@ from tournament.web.agents.forms import UploadForm
 from tournament.web.agents.views.trial_matches import TEAM_ONLY_REASON
 from tournament.web.common.access import requires, sign_in_reason
 from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.match_viewer import FindMatch
 from tournament.web.guide.hint_links import hint_urls
+from tournament.web.play.recorded_match import recorded_match
 
 
 @with_editor
@@ -47,6 +54,31 @@ def open_submission(request: HttpRequest, pk: int) -> HttpResponse:
     return _page(request, agent)
 
 
+@with_editor
+@require_safe
+@sign_in_reason(TEAM_ONLY_REASON)
+def debug_match(request: HttpRequest, find: FindMatch, side: str, **url_args: Any) -> HttpResponse:
+    """Render the *Play* page with a recorded match and the submission that played on `side`.
+
+    `find` looks up one kind of match, as for the views in `match_viewer`. With `?data`, send the
+    match itself, which the page's script requests.
+    """
+    match = find(request, **url_args)
+    if side not in match.logs:
+        raise Http404("This side of the match cannot be debugged.")
+    team = match.logs[Side(side)].team
+    require(request.user, Resource.SOURCE, team)
+    if "data" not in request.GET:
+        agent = next(one for one in match.load_agents() if one.team_id == team.pk)
+        return _page(request, agent, debug_side=side)
+    try:
+        response = JsonResponse(recorded_match(match, Side(side)))
+    except ReplayError as error:
+        raise Http404(f"This replay cannot be loaded: {error}") from error
+    patch_cache_control(response, private=True, no_cache=True)
+    return response
+
+
 @gzip_page
 @require_safe
 @requires(Resource.PLAY)
@@ -59,10 +91,11 @@ def team_archive(request: HttpRequest, sha256: str) -> HttpResponse:
     return HttpResponse(content, content_type="application/zip")
 
 
-def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
+def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> HttpResponse:
     baselines = public_sources.baselines()
     context = {
         "agent": agent,
+        "debug_side": debug_side,
         "baselines": {name: baselines[name] for name in good_team_names()},
         "published": public_sources.published(course_of(request)),
         "uploaded": own_versions(current_access(request).team),
@@ -73,6 +106,7 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
         "given": {
             "images": public_sources.image_digests(),
             "withoutNumpy": missing_numpy(),
+            "board": DEFAULT_LAYOUT,
             "starter": starter(STYLES[0]),
             "baseline": public_sources.download_url(baselines[BASELINE].sha256),
             "boards": {

@@ -3,6 +3,7 @@ from __future__ import annotations
 from django.urls import path
 
 from tournament.web.common import match_viewer
+from tournament.web.play.views import debug_match
 
 from . import match_views, views
 
@@ -23,4 +24,5 @@ urlpatterns = [
     path(f"{_MATCH}film.json", match_viewer.playback, _FIND, name="film"),
     path(f"{_MATCH}notes-<str:side>.json", match_viewer.debug_log, _FIND, name="notes"),
     path(f"{_MATCH}proof.json", match_viewer.verification, _FIND, name="proof"),
+    path(f"{_MATCH}debug/<str:side>/", debug_match, _FIND, name="debug"),
 ]

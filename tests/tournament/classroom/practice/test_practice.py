@@ -255,6 +255,7 @@ WALK = [
         for end in ("", "live/", "1/", "1/film.json", "1/proof.json")
     ),
     Endpoint(f"{PRACTICE_URL}1/notes-red.json", allow(M, T, I)),
+    Endpoint(f"{PRACTICE_URL}1/debug/red/", allow(M, T, I)),
     Endpoint(f"{PRACTICE_URL}stop/", allow(M, I), "post"),
     Endpoint(f"{PRACTICE_URL}publish/", allow(M), "post"),
 ]

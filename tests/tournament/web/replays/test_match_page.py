@@ -51,6 +51,10 @@ WALK = [
     Endpoint("/matches/{match}/replay.json", allow(A, S, M, I)),
     Endpoint("/matches/{match}/notes-blue.json", allow(M, T, I)),
     Endpoint("/matches/{match}/notes-red.json", allow(T, I)),
+    Endpoint("/matches/{match}/debug/blue/", allow(M, T, I)),
+    Endpoint("/matches/{match}/debug/blue/?data", allow(M, T, I)),
+    Endpoint("/matches/{match}/debug/red/", allow(T, I)),
+    Endpoint("/matches/{match}/debug/red/?data", allow(T, I)),
     Endpoint("/matches/{match}/picture/", allow(I), "post"),
 ]
 

@@ -102,6 +102,7 @@ def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
     shown = [job, f"{job}live/", f"{job}film/", match, f"{match}replay.json"]
     shown += [f"{CUP}standings.xlsx", f"/gifs/{gif.sha256}.gif", f"/gifs/{gif.sha256}.png"]
     more = [match + end for end in ("film.json", "proof.json", "notes-red.json", "notes-blue.json")]
+    more += [f"{match}debug/{side}/{query}" for side in ("red", "blue") for query in ("", "?data")]
     for client in (anonymous, client_of(bob)):
         for address in shown + more:
             response = client.get(address)

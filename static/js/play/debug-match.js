@@ -1,0 +1,36 @@
+// Debugs a recorded match: shows it with its error, and plays the open draft against the opponent's recorded
+// moves (see pacman_engine/recorded_opponent.py).
+import { fetchBytes } from "./engine-rpc.js";
+import * as game from "./game.js";
+import { viewer } from "./live-viewer.js";
+import { byId } from "./page.js";
+import { showProblems } from "./problems.js";
+import { watchMatch } from "./run-match.js";
+import { showStatus } from "./status.js";
+import { runTask } from "./tasks.js";
+import { workspace } from "./workspace.js";
+
+const side = byId("debug").dataset.side;
+
+const fetchMatch = async (signal) => JSON.parse(new TextDecoder().decode(await fetchBytes(`${window.location.pathname}?data`, signal)));
+
+// Show the recorded match. Its error is marked in the editor unless the code has been edited since.
+export const showRecordedMatch = () => runTask("Loading the match…", async ({ signal }) => {
+  const recorded = await fetchMatch(signal), { current } = workspace.versions;
+  const limitation = recorded.limitation && `${recorded.limitation} Your code may therefore choose other moves here.`;
+  viewer.clear(side);
+  viewer.show(recorded, true);
+  showProblems(current.key ? null : current, { fault: recorded.fault, warnings: [limitation].filter(Boolean) });
+  showStatus(`This is the recorded match. Press Run to ${recorded.fault ? "reproduce the error" : "play it again"} with the code in the editor.`);
+});
+
+export const repeatMatch = () => runTask("Playing…", async (options) => {
+  const recorded = await fetchMatch(options.signal);
+  const { divergence, repetition, fault } = await watchMatch(side, "in the recorded match", options, (team, live) => game.repeat(team, recorded, side, live));
+  const outcome = byId("status").textContent.replace(" in the recorded match", "");
+  showStatus(`${repetition} ${outcome}`, fault ? "bad" : divergence ? "warn" : "good");
+  if (!divergence) return;
+  const [move, agent, text] = divergence;
+  viewer.player.timeline.add([move, "parting", agent, text]);
+  if (!fault) viewer.player.jump(move);
+});

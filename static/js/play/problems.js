@@ -1,0 +1,23 @@
+// The errors and warnings of the latest match or check.
+import { byId } from "./page.js";
+import { faultCard, ownFrames, toast } from "./report.js";
+import { workspace } from "./workspace.js";
+
+const findings = byId("findings");
+
+export function clearProblems() {
+  findings.replaceChildren();
+  workspace.editor.unmark();
+}
+
+// Add an element below the problems, such as a button that offers a way to continue.
+export const addToProblems = (node) => findings.append(node);
+
+// Show an agent's error and any warnings. The failing line is highlighted automatically only if the draft
+// that failed is still open.
+export function showProblems(team, { fault, warnings = [] }) {
+  const goToLine = (frame) => { workspace.mark(frame, fault); workspace.editor.focus(); };
+  findings.replaceChildren(...(fault ? [faultCard(fault, goToLine)] : []), ...warnings.map((message) => toast(message)));
+  const [location] = fault ? ownFrames(fault) : [];
+  if (location && team === versions.current) workspace.mark(location, fault);
+}

@@ -1,0 +1,68 @@
+"""Browser tests for debugging a recorded match in the editor."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from pacman_engine.teams.upload.archive import TeamArchive
+from tests.live_site import Site
+from tests.system.browser.conftest import TIMEOUT_MS, screenshot, sign_in
+from tests.system.browser.test_play import expect_status, press, write
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser]
+AGENT = """\
+import random
+from captureAgents import CaptureAgent
+def createTeam(first, second, isRed):
+    return [Mine(first), Mine(second)]
+class Mine(CaptureAgent):
+    turns = 0
+    def chooseAction(self, state):
+        self.turns += 1
+        if self.turns == 150:
+            {}
+        return random.choice(state.getLegalActions(self.index))
+"""
+CRASH = AGENT.format("raise KeyError(sum(state.getAgentDistances()), random.random())")
+PRIVATE = AGENT.format("pass  # a private idea")
+
+
+def test_two_clicks_from_a_notification_reproduce_the_crash(browser: Browser, tmp_path):
+    with Site(tmp_path / "site") as site, browser.new_context(base_url=site.url) as context:
+        for name, source in (("mine", CRASH), ("theirs", PRIVATE)):
+            TeamArchive({"myTeam.py": source.encode()}, "myTeam.py").extract(tmp_path / name)
+        site.run("-m", "tests.seed_site", "people")
+        teams = ("bob", "Owls", str(tmp_path / "mine"), "eve", "Birds", str(tmp_path / "theirs"))
+        site.run("-m", "tests.seed_site", "teams", *teams)
+        ready = "SELECT COUNT(*) FROM agents_agent WHERE state = 'ready'"
+        site.wait_for(lambda: site.value(ready) == 2, "the agents are checked")
+        site.run("-m", "tests.seed_site", "start", "Cup", "800")
+        told = "SELECT COUNT(*) FROM notices_notice WHERE key LIKE 'place-%'"
+        site.wait_for(lambda: site.value(told) == 2, "the teams are notified")
+        context.set_default_timeout(TIMEOUT_MS)
+        page, loaded = context.new_page(), []
+        sign_in(page, "bob")
+        page.on("response", lambda response: loaded.append(response.url))
+        page.goto("/my-team/notices/")
+
+        page.get_by_role("link", name="Debug this match").first.click()
+        error = page.locator(".play-error")
+        expect(error).to_contain_text("KeyError")
+        expect(page.locator(".play-faulty")).to_contain_text("raise KeyError")
+        recorded = error.text_content()
+        screenshot(page, "play-debug")
+        press(page, "Run")
+        expect_status(page, "repeated every move and failed again")
+        expect(error).to_have_text(recorded)
+        (opponent,) = site.rows("SELECT id, sha256 FROM agents_agent WHERE filename LIKE 'theirs%'")
+        assert not [url for url in loaded if opponent[1] in url or f"/agents/{opponent[0]}/" in url]
+
+        write(page, AGENT.format("pass"))
+        press(page, "Run")
+        expect_status(page, r"differs from the recorded one at move 59\d.*baseline took over")
+        expect(page.locator(".viewer-mark-parting")).to_have_count(1)
+        screenshot(page, "play-debug-fixed")
+        page.reload()
+        expect_status(page, "recorded match")
+        expect(page.locator(".cm-content")).not_to_contain_text("KeyError")

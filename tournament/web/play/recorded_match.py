@@ -1,0 +1,29 @@
+"""The data with which the *Play* page repeats a recorded match against the opponent's moves."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pacman_engine.faults import Side
+from pacman_engine.playback import build_debug_log, build_playback
+from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from tournament.web.common.match_verification import rerun_blocker
+from tournament.web.common.match_viewer import WatchableMatch, load_replay
+
+
+def recorded_match(match: WatchableMatch, side: Side) -> dict[str, Any]:
+    """Return the document that `static/js/play/debug-match.js` loads.
+
+    It contains the replay and only this side's log. `image` is the match's runtime image. If the
+    browser cannot use that image, `image` is empty and `limitation` gives the reason.
+    """
+    replay, log = load_replay(match), match.logs[side].read()
+    limitation = rerun_blocker(replay)
+    return {
+        "replay": replay,
+        "film": build_playback(replay),
+        "notes": {side: build_debug_log(replay, side, log)},
+        "fault": readable_fault(log["fault"]),
+        "image": "" if limitation else replay["evidence"]["runtime"]["image"],
+        "limitation": limitation,
+    }
