@@ -19,5 +19,5 @@ export function showProblems(team, { fault, warnings = [] }) {
   const goToLine = (frame) => { workspace.mark(frame, fault); workspace.editor.focus(); };
   findings.replaceChildren(...(fault ? [faultCard(fault, goToLine)] : []), ...warnings.map((message) => toast(message)));
   const [location] = fault ? ownFrames(fault) : [];
-  if (location && team === versions.current) workspace.mark(location, fault);
+  if (location && team === workspace.versions.current) workspace.mark(location, fault);
 }
