@@ -21,6 +21,7 @@ from tournament.domain.courses.models import FIRST, Course
 from .states import AgentState, InvitationState
 
 MAX_TEAM_NAME = 40
+MAX_NOTE = 100
 INVITATION_LIFE = timedelta(days=14)
 LINK_SALT = "tournament.agents.invitation"
 
@@ -174,6 +175,8 @@ class Agent(models.Model):
     version = models.PositiveIntegerField()
     sha256 = models.CharField(max_length=64)
     filename = models.CharField(max_length=100)
+    # The uploader's description of this version. Only the team and the staff see it.
+    note = models.CharField(max_length=MAX_NOTE, blank=True, default="", db_default="")
     size = models.PositiveIntegerField(help_text="Bytes of the archive in the store.")
     state = models.CharField(max_length=10, choices=AgentState, default=AgentState.CHECKING)
     uploaded_by = models.ForeignKey(
