@@ -45,6 +45,10 @@ class TournamentRating(models.Model):
     pairs = models.JSONField()  # See `pair_counts.Pairs`.
     faults = models.JSONField()  # The number of faults by submission ID.
     places = models.JSONField()  # The best and worst plausible rank by entry ID.
+    # The cache of `rank_history`: the ratings after this tournament by team ID, and a digest of the
+    # outcomes that they were fitted to.
+    ratings = models.JSONField(null=True)
+    ratings_key = models.CharField(max_length=64, default="", db_default="")
 
     def __str__(self) -> str:
         return f"rating of tournament {self.pk}"
@@ -104,7 +108,9 @@ class VersionRating(Rating):
 class TeamRating(Rating):
     """A team's current rating, which is the rating of its active submission.
 
-    If `matches` is 0, the rating is provisional and is derived from the team's previous submission.
+    If `matches` is 0, the active submission is unrated. The team is then ranked by the rating of
+    the submission that played last, whose number is `rated_version`.
+
     `best` and `worst` bound the team's plausible rank, and `band` is its tier. All three are 0 for
     a baseline team (a reference opponent).
     """
@@ -116,6 +122,8 @@ class TeamRating(Rating):
     best = models.PositiveIntegerField()
     worst = models.PositiveIntegerField()
     band = models.PositiveIntegerField()
+    rated_version = models.PositiveIntegerField(null=True)
+    earlier_ranks = models.JSONField(null=True)  # See `rank_history.earlier_ranks`.
 
     def __str__(self) -> str:
         return f"rating of team {self.pk}"

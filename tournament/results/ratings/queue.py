@@ -9,7 +9,7 @@ from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.visibility import SETTLED
 
-from .models import Refresh, TournamentRating
+from .models import Refresh, TeamRating, TournamentRating
 
 KIND = "ratings"
 
@@ -28,11 +28,17 @@ def enqueue_for_version(agent: Agent) -> None:
 def enqueue_missing() -> None:
     """Queue a rating update for each course with a finished, public tournament that lacks a rating.
 
-    No worker is woken. The next worker to start finds the queued rows.
+    Courses whose ratings were stored without earlier ranks are updated too. No worker is woken. The
+    next worker to start finds the queued rows.
     """
     known = TournamentRating.objects.values("tournament")
     missing = Tournament.objects.filter(SETTLED).exclude(pk__in=known).order_by()
-    for course in set(missing.values_list("course", flat=True)):
+    outdated = TeamRating.objects.filter(earlier_ranks__isnull=True)
+    courses = {
+        *missing.values_list("course", flat=True),
+        *outdated.values_list("course", flat=True),
+    }
+    for course in courses:
         Refresh.objects.create(course_id=course)
 
 

@@ -25,6 +25,7 @@ from tournament.results.standings.aggregates import fault_counts
 from . import pair_counts, rank_ranges, scale
 from .bradley_terry import Strength
 from .models import Refresh, TeamRating, TournamentRating, VersionRating
+from .rank_history import RatedTournaments, earlier_ranks, latest_by_team
 
 BATCH_SIZE = 200
 
@@ -51,18 +52,18 @@ def refresh(row: Refresh) -> None:
             changed.add(tournament.pk)
             _rate(tournament).save()
             work.renew_lease(row)
+    ranks = dict(TeamRating.objects.filter(course=course).values_list("team", "earlier_ranks"))
     # An earlier attempt may have stopped after saving the tournaments but before saving the
     # strengths.
-    refitted = bool(changed) or sum(one.attempt for one in undone) > 1
+    was_interrupted = sum(one.attempt for one in undone) > 1
+    refitted = bool(changed) or was_interrupted or None in ranks.values()
     ready = Agent.objects.filter(state=AgentState.READY)
     lineup: list[Agent] = list(active_versions(Team.objects.filter(course=course), ready))
     stored = VersionRating.objects.filter(course=course)
     versions = list(stored.select_related("agent"))
     if refitted:
-        versions = _version_ratings(
-            course, [one for one in tournaments if one.counts], lineup, versions
-        )
-    teams = _team_ratings(lineup, versions)
+        versions, ranks = _refit(row, [one for one in tournaments if one.counts], lineup, versions)
+    teams = _team_ratings(lineup, versions, ranks)
     with transaction.atomic():
         work.finish(row)
         # Running requests either postpone themselves, or have been abandoned and will be run again.
@@ -95,10 +96,24 @@ def _rate(tournament: Tournament) -> TournamentRating:
     )
 
 
+def _refit(
+    row: Refresh, tournaments: list[Tournament], lineup: list[Agent], before: list[VersionRating]
+) -> tuple[list[VersionRating], dict[int, list[int]]]:
+    """Return the submissions' new ratings, and each team's earlier ranks by team ID."""
+
+    def fit(rated: RatedTournaments) -> list[VersionRating]:
+        work.renew_lease(row)
+        return _version_ratings(row.course_id, rated, lineup, before)
+
+    rated = RatedTournaments(tournaments, _ratings_of(tournaments).defer("places").in_bulk())
+    versions = fit(rated)
+    return versions, earlier_ranks(rated, versions, fit)
+
+
 def _version_ratings(
-    course: int, tournaments: list[Tournament], lineup: list[Agent], before: list[VersionRating]
+    course: int, rated: RatedTournaments, lineup: list[Agent], before: list[VersionRating]
 ) -> list[VersionRating]:
-    rows = _ratings_of(tournaments).defer("places").in_bulk()
+    tournaments, rows = rated.tournaments, rated.outcomes
     played: defaultdict[int, list[int]] = defaultdict(list)
     faults: Counter[str] = Counter()
     for number, tournament in enumerate(tournaments):
@@ -152,14 +167,18 @@ def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]
     return {one.pk: found[one.sha256] for one in baselines if one.sha256 in found}
 
 
-def _team_ratings(lineup: list[Agent], versions: list[VersionRating]) -> list[TeamRating]:
+def _team_ratings(
+    lineup: list[Agent], versions: list[VersionRating], ranks: Mapping[int, list[int]]
+) -> list[TeamRating]:
     by_key = {one.pk: one for one in versions}
-    latest = {one.agent.team_id: one for one in sorted(versions, key=lambda one: one.last)}
+    latest = latest_by_team(versions)
     rows = {
         agent.team_id: _team_rating(agent, by_key.get(agent.pk) or latest[agent.team_id])
         for agent in lineup
         if agent.team_id in latest
     }
+    for key, row in rows.items():
+        row.earlier_ranks = ranks.get(key, [])
     _assign_rank_ranges({key: row for key, row in rows.items() if not row.team.is_baseline})
     return list(rows.values())
 
@@ -171,6 +190,7 @@ def _team_rating(agent: Agent, known: VersionRating) -> TeamRating:
         team=agent.team,
         course_id=known.course_id,
         version=agent.version,
+        rated_version=known.agent.version,
         **strength._asdict(),
         link=known.link,
         drawing=known.drawing,

@@ -15,10 +15,12 @@ from django.utils import timezone
 from tournament.core.sanitize import plain_text
 from tournament.domain.tournaments import deadlines
 from tournament.results.agent_status import CHECK_FAILED, FAILING, display_status
+from tournament.web.common.emblems import emblem
 from tournament.web.guide.hint_links import guide_link
 
 register = template.Library()
 register.filter("condition", display_status)
+register.filter("emblem", emblem)
 
 
 @dataclass(frozen=True)
