@@ -15,7 +15,16 @@ from typing import Any, NamedTuple
 
 from pacman_engine.faults import Side
 from pacman_engine.replay import Replay, fingerprint
-from pacman_engine.sprt import MIN_DIFFERENCE, SCORES, Verdict, estimate, verdict_of
+from pacman_engine.sprt import (
+    MIN_DIFFERENCE,
+    MIN_PAIRS,
+    SCORES,
+    Verdict,
+    confidence_interval,
+    estimate,
+    verdict_of,
+)
+from pacman_engine.trial_text import format_count
 
 MAX_PAIRS = 400
 TYPICAL_MATCHES = 120
@@ -110,7 +119,8 @@ class Comparison:
         self.old, self.new = names
         self.pairs: list[Pair] = []
         self.counts = [0] * len(SCORES)
-        self._history = [estimate(self.counts)]
+        # The interval's lower end, the mean score and the upper end, by the number of pairs played.
+        self._history: dict[int, tuple[float, float, float]] = {}
         self._seen: set[tuple[object, ...]] = set()
         self._repeats_in_a_row = 0
         for pair in pairs:
@@ -128,7 +138,8 @@ class Comparison:
         if same not in self._seen:
             self._seen.add(same)
             self.counts[2 + new.half_points - old.half_points] += 1
-        self._history.append(estimate(self.counts))
+        if interval := confidence_interval(self.counts):
+            self._history[len(self.pairs)] = (interval[0], estimate(self.counts)[0], interval[1])
 
     @property
     def verdict(self) -> Verdict | None:
@@ -149,8 +160,12 @@ class Comparison:
         return 1.0 if self.is_over else played / max(TYPICAL_MATCHES, played + TYPICAL_MATCHES / 4)
 
     def document(self) -> dict[str, Any]:
-        """Return the state of the comparison as JSON, with display texts and plot data."""
-        mean, margin = self._history[-1]
+        """Return the state of the comparison as JSON, with display texts and plot data.
+
+        Until enough matches have been played for an estimate, `interval` and `plot` are None and
+        `estimate` is empty.
+        """
+        mean, margin = estimate(self.counts)
         return {
             "verdict": self.verdict,
             "is_over": self.is_over,
@@ -158,9 +173,11 @@ class Comparison:
             "matches": 2 * len(self.pairs),
             "score": mean,
             "margin": margin,
+            "interval": confidence_interval(self.counts),
             "new": self.new,
             "headline": self._headline(),
-            "estimate": f"{100 * mean:.0f}% ± {100 * margin:.0f}%",
+            "estimate": self._estimate(),
+            "summary": self._summary(),
             "lines": [*self._records(), *self._caveats()] if self.pairs else [],
             "plot": self._plot(),
         }
@@ -185,12 +202,28 @@ class Comparison:
             )
         return f"Is {self.new} better than {self.old}? Not decided yet."
 
+    def _estimate(self) -> str:
+        if not self._history:
+            return ""
+        low, mean, high = (round(100 * share) for share in self._history[len(self.pairs)])
+        return f"{mean}% (likely {low}% to {high}%)"
+
+    def _summary(self) -> str:
+        played = f"{2 * len(self.pairs)} matches"
+        if not self._history:
+            return f"No score after {played}. A score needs {2 * MIN_PAIRS} different matches."
+        return (
+            f"{self.new} has a relative score of {self._estimate()} after {played}. "
+            f"50% means that it is as strong as {self.old}."
+        )
+
     def _records(self) -> Iterator[str]:
         for name, index in ((self.new, 1), (self.old, 0)):
             ends = Counter(pair[index].half_points for pair in self.pairs)
             errors = sum(pair[index].forfeited for pair in self.pairs)
             lost = f"{ends[0]} lost" + (f" ({errors} by forfeit)" if errors else "")
-            yield f"{name}: {ends[2]} won, {ends[1]} drawn, {lost}."
+            played = format_count(len(self.pairs), "match", "matches")
+            yield f"{name} played {played}: {ends[2]} won, {ends[1]} drawn, {lost}."
 
     def _caveats(self) -> Iterator[str]:
         if repeats := len(self.pairs) - sum(self.counts):
@@ -208,17 +241,17 @@ class Comparison:
                 "equally strong."
             )
 
-    def _plot(self) -> dict[str, Any]:
+    def _plot(self) -> dict[str, Any] | None:
         """Return SVG points that plot the mean score and its confidence band as more matches are
-        played.
+        played, or None if there is no estimate yet.
 
         The points are in a 100 x 100 box, with a score of 100% at the top.
         """
+        if not self._history:
+            return None
         axis = max(len(self.pairs), 1 if self.is_over else _MIN_AXIS_PAIRS)
-
-        def points(way: int) -> list[str]:
-            shares = (min(1, max(0, mean + way * margin)) for mean, margin in self._history)
-            return [f"{100 * n / axis:.1f},{100 - 100 * at:.1f}" for n, at in enumerate(shares)]
-
-        band = [*points(1), *reversed(points(-1))]
-        return {"band": " ".join(band), "line": " ".join(points(0)), "matches": 2 * axis}
+        low, mean, high = (
+            [f"{100 * n / axis:.1f},{100 - 100 * at[i]:.1f}" for n, at in self._history.items()]
+            for i in range(3)
+        )
+        return {"band": " ".join([*high, *low[::-1]]), "line": " ".join(mean), "matches": 2 * axis}

@@ -30,6 +30,8 @@ _ACCEPT, _REJECT = (
     log((1 - FALSE_NEGATIVE_RATE) / FALSE_POSITIVE_RATE),
     log(FALSE_NEGATIVE_RATE / (1 - FALSE_POSITIVE_RATE)),
 )
+MIN_PAIRS = 10
+"""The number of pairs below which a confidence interval is too unreliable to report."""
 _PSEUDO_COUNT = 0.001  # replaces a count of 0
 _BISECTION_STEPS = 40
 
@@ -99,3 +101,14 @@ def estimate(counts: Sequence[int]) -> tuple[float, float]:
     squares = sum(count * (score - mean) ** 2 for count, score in zip(counts, SCORES, strict=True))
     variance = (squares + mean**2 + (1 - mean) ** 2) / (pairs + 1)
     return mean, min(EQUAL, 1.96 * sqrt(variance / pairs))
+
+
+def confidence_interval(counts: Sequence[int]) -> tuple[float, float] | None:
+    """Return the 95% confidence interval of a team's mean score, limited to the range 0 to 1.
+
+    Return None if `counts` has fewer than `MIN_PAIRS` pairs.
+    """
+    if sum(counts) < MIN_PAIRS:
+        return None
+    mean, margin = estimate(counts)
+    return max(0.0, mean - margin), min(1.0, mean + margin)

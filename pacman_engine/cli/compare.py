@@ -47,13 +47,13 @@ def run(options: argparse.Namespace) -> int:
         print(
             f"{comparison.new} and {comparison.old} will play the same matches against "
             f"{', '.join(against)} (seed {plan.seed}).\nIt takes about {TYPICAL_MATCHES} matches "
-            "to detect a score of 60%. Larger differences take fewer.",
+            "to detect a relative score of 60%. Larger differences take fewer.",
             flush=True,
         )
     stopped = _play(comparison, teams, layouts, options)
     found = comparison.document()
     if options.json:
-        keys = ("verdict", "matches", "score", "margin")
+        keys = ("verdict", "matches", "score", "margin", "interval")
         figures = {name: found[name] for name in keys}
         write_json(options.json, {**figures, "counts": comparison.counts, "seed": plan.seed})
     if options.json != "-":
@@ -121,7 +121,8 @@ def _play(
             while not comparison.is_over:
                 comparison.add((next(results), next(results)))
                 now = comparison.document()
-                progress(now["share"], f"{now['matches']} matches: {now['estimate']}")
+                score = now["estimate"] and f": {now['estimate']}"
+                progress(now["share"], f"{now['matches']} matches{score}")
     except KeyboardInterrupt:
         return True
     finally:
@@ -132,8 +133,7 @@ def _play(
 def _print(comparison: Comparison, found: dict[str, Any]) -> None:
     print(f"\n{found['headline']}")
     if found["matches"]:
-        score = f"{comparison.new} scored {found['estimate']} in {found['matches']} matches"
-        print(f"{score}. Equally strong teams would score 50%.", *found["lines"], sep="\n")
+        print(found["summary"], *found["lines"], sep="\n")
 
 
 def _worst_match_lines(

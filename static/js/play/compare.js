@@ -56,11 +56,13 @@ export class Comparison {
   show(result) {
     const part = (name) => this.card.querySelector(`[data-part=${name}]`);
     this.result = result;
-    for (const name of ["headline", "new", "estimate", "matches"]) part(name).textContent = result[name];
-    part("axis").textContent = result.plot.matches;
+    for (const name of ["headline", "summary"]) part(name).textContent = result[name];
     part("lines").replaceChildren(...result.lines.map((line) => element("li", {}, line)));
+    this.card.hidden = false;
+    this.card.querySelector("figure").hidden = !result.plot;
+    if (!result.plot) return;
+    part("axis").textContent = result.plot.matches;
     this.card.querySelector("polygon").setAttribute("points", result.plot.band);
     this.card.querySelector("polyline").setAttribute("points", result.plot.line);
-    this.card.hidden = false;
   }
 }

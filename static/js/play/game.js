@@ -65,7 +65,7 @@ export async function open(file, main, options) {
   return { ...result, files: new Map(result.files.map(([path, data]) => [path, decodeFile(path, unlatin(atob(data)))])) };
 }
 
-function decodeFile(path, bytes) {
+export function decodeFile(path, bytes) {
   if (bytes.length > MAX_EDITABLE_BYTES || bytes.includes(0)) return new Blob([bytes]);
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
