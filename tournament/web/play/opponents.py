@@ -1,0 +1,92 @@
+"""The opponents, the default match and the summary of the rules on the *Play* page."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES
+from pacman_engine.observation import NOISE_VALUES
+from pacman_engine.practice import LENGTH
+from pacman_engine.rules import MIN_FOOD, SCARED_TIME, SIGHT_RANGE
+from pacman_engine.state import AGENTS
+from pacman_engine.teams.limits import TimeLimits
+from tournament.domain.agents import public_sources
+from tournament.domain.courses.models import AnyCourse
+
+LADDER = {
+    "wanderer": "Walks at random.",
+    "baseline": "The Berkeley team: one attacker, one defender.",
+    "greedy": "Two attackers that ignore ghosts.",
+    "sentinels": "Two defenders. You have to get past them.",
+    "pathfinder": "Two attackers that plan paths around ghosts.",
+    "homebound": "Takes a little food and runs straight home.",
+    "capsule_hunter": "Eats a capsule and raids while you are scared.",
+    "tactician": "Plans raids and escapes, and guards its food.",
+}
+"""Descriptions of the built-in opponents, from the easiest to beat to the hardest."""
+FIRST_OPPONENT = "wanderer"
+FIRST_LAYOUT = "nightgarden"
+
+
+@dataclass(frozen=True)
+class Opponent:
+    """A team to play against. `name` identifies it in the page's URL and in the browser's storage.
+
+    `url` is the URL of its code, or empty if the user's team plays against itself.
+    """
+
+    name: str
+    label: str
+    description: str
+    url: str
+
+
+def page_context(course: AnyCourse) -> dict[str, Any]:
+    """Return the context for the match settings, the Rules panel and the comparison dialog.
+
+    Runs one query.
+    """
+    return {
+        "ladder": _ladder(),
+        "published": _published(course),
+        "mirror": Opponent("self", "Self", "A mirror match: your code plays both sides.", ""),
+        "first_opponent": FIRST_OPPONENT,
+        "first_layout": FIRST_LAYOUT,
+        "usual_opponents": OPPONENTS,
+        "usual_matches": TYPICAL_MATCHES,
+        "rules": {
+            "length": LENGTH,
+            "agent_moves": LENGTH // AGENTS,
+            "min_food": MIN_FOOD,
+            "scared_time": SCARED_TIME,
+            "sight_range": SIGHT_RANGE,
+            "noise": max(NOISE_VALUES),
+            "limits": TimeLimits(),
+        },
+    }
+
+
+def _ladder() -> list[Opponent]:
+    teams = public_sources.baselines()
+    return [
+        Opponent(
+            name,
+            name.replace("_", " ").capitalize(),
+            description,
+            public_sources.download_url(teams[name].sha256),
+        )
+        for name, description in LADDER.items()
+    ]
+
+
+def _published(course: AnyCourse) -> list[Opponent]:
+    return [
+        Opponent(
+            f"{agent.team.slug}-v{agent.version}",
+            str(agent),
+            "A published submission.",
+            public_sources.download_url(agent.sha256),
+        )
+        for agent in public_sources.published(course)
+    ]
