@@ -5,7 +5,7 @@ import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";
 import { STARTER } from "./workspace.js";
 
-const nameOf = (version) => (version.key ? `Draft ${version.number}` : version.note);
+export const nameOf = (version) => (version.key ? `Draft ${version.number}` : version.note);
 
 export class Comparison {
   constructor(dialog, card) {

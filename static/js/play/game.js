@@ -30,10 +30,10 @@ async function callWithOpponent(url, team, request, options) {
   return callEngine([image], { ...request, image, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, options);
 }
 
-// Play one match. `match` is { board, side, seed, opponent }. `url` is the URL of the opponent's code, or
-// empty if the team plays against itself.
-export function play(team, url, match, options) {
-  return callWithOpponent(url, team, { do: "play", match: { ...match, layout: config.boards[match.board] } }, options);
+// Play one match. `opponent.url` is the URL of the opponent's code, or empty if the team plays against itself.
+export function play(team, { opponent, board, side, seed }, options) {
+  const match = { opponent: opponent.label, board, layout: config.boards[board], side, seed };
+  return callWithOpponent(opponent.url, team, { do: "play", match }, options);
 }
 
 // Play a team on `side` against the opponent's moves in a recorded match. `recorded` is { replay, image }. The

@@ -1,7 +1,9 @@
 // Plays a match with the open draft and the selected settings.
 import * as game from "./game.js";
+import { recordWin, setUpLadder } from "./ladder.js";
 import { viewer } from "./live-viewer.js";
-import { byId } from "./page.js";
+import { matchSettings, setUpSettings } from "./match-settings.js";
+import { against, outcomeOf } from "./outcome.js";
 import { showProblems } from "./problems.js";
 import { showStatus } from "./status.js";
 import { runTask } from "./tasks.js";
@@ -10,37 +12,44 @@ import { workspace } from "./workspace.js";
 // The draft that forfeited the latest match, if any.
 export let forfeited;
 
-function outcomeOf({ film: { end }, replay }, side) {
-  const margin = replay.faults.length ? "forfeit" : Math.abs(end.score);
-  if (!end.winner) return [replay.faults.length ? "could not start" : "drew", "warn"];
-  return end.winner === side ? [`won by ${margin}`, "good"] : [`lost by ${margin}`, "bad"];
-}
-
-// Show a match while `start(team, options)` plays it with the open draft, and then its outcome. `against`
-// describes the opponent. Returns the finished match.
-export async function watchMatch(side, against, options, start) {
+// Show a match while `start(team, options)` plays it with the open draft, and then its outcome. `opponent`
+// describes the opponent. After a win, `onWin()` may return a button to show. Returns the finished match.
+export async function watchMatch(side, opponent, options, start, onWin) {
   const team = workspace.versions.seal();
-  const onUpdate = (update) => { viewer.show(update, false); options.progress(update.film.moves / update.film.length); };
-  viewer.clear(side);
-  const played = await start(team, { ...options, onUpdate }).catch((error) => { viewer.markStopped(); throw error; });
-  const [outcome, tone] = outcomeOf(played, side);
+  // The viewer keeps the previous match until this one has started, because it may never start.
+  let hasStarted = false;
+  const show = (update, isOver) => {
+    if (!hasStarted) viewer.clear(side);
+    hasStarted = true;
+    viewer.show(update, isOver);
+  };
+  const onUpdate = (update) => { show(update, false); options.progress(update.film.moves / update.film.length); };
+  const played = await start(team, { ...options, onUpdate }).catch((error) => {
+    if (hasStarted) viewer.markStopped();
+    throw error;
+  });
+  const { score, text, tone } = outcomeOf(played, side);
   forfeited = played.fault && team;
+  show(played, true);
   showProblems(team, played);
-  viewer.show(played, true);
-  showStatus(`${outcome[0].toUpperCase()}${outcome.slice(1)} ${against}.`, tone);
-  workspace.versions.note(team, `${outcome} ${against}`);
+  showStatus(`${text[0].toUpperCase()}${text.slice(1)} ${opponent}.`, tone, score > 0 ? onWin?.() : undefined);
+  workspace.versions.note(team, `${text} ${opponent}`);
   return played;
 }
 
 export const runMatch = () => runTask("Playing…", (options) => {
-  const [{ value: url, text: opponent }] = byId("opponent").selectedOptions;
-  const match = { opponent, board: byId("board").value, side: byId("side").value, seed: byId("seed").value.trim() || "1" };
-  return watchMatch(match.side, `against ${url ? opponent : "itself"}`, options, (team, live) => game.play(team, url, match, live));
+  const settings = matchSettings(), { side, opponent } = settings;
+  return watchMatch(side, against(opponent), options, (team, live) => game.play(team, settings, live), () => recordWin(opponent, runMatch));
 });
+
+async function runAllLayouts() {
+  const module = await import("./all-layouts.js").catch(() => showStatus("Cannot reach the site. Check your connection and reload the page.", "bad"));
+  module?.runAllLayouts();
+}
 
 // Connect the match settings, and show the selected layout. Not called while a recorded match is debugged.
 export function setUpMatchSettings() {
-  const preview = () => viewer.preview(byId("board").value, game.config.boards[byId("board").value]);
-  byId("board").addEventListener("change", preview);
-  preview();
+  setUpSettings();
+  setUpLadder();
+  for (const button of document.querySelectorAll("[data-all-layouts]")) button.addEventListener("click", runAllLayouts);
 }

@@ -10,9 +10,8 @@ from django.utils.cache import patch_cache_control
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
-from pacman_engine.agents import BASELINE, good_team_names
+from pacman_engine.agents import BASELINE
 from pacman_engine.cli.new import STYLES, starter
-from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES
 from pacman_engine.faults import Side
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.replay import ReplayError
@@ -31,6 +30,7 @@ from tournament.web.common.access import requires, sign_in_reason
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.match_viewer import FindMatch
 from tournament.web.guide.hint_links import hint_urls
+from tournament.web.play import opponents
 from tournament.web.play.recorded_match import recorded_match
 
 
@@ -96,12 +96,8 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
     context = {
         "agent": agent,
         "debug_side": debug_side,
-        "baselines": {name: baselines[name] for name in good_team_names()},
-        "published": public_sources.published(course_of(request)),
+        **opponents.page_context(course_of(request)),
         "uploaded": own_versions(current_access(request).team),
-        "usual": OPPONENTS,
-        "usual_matches": TYPICAL_MATCHES,
-        "board": DEFAULT_LAYOUT,
         "upload": UploadForm(),
         "given": {
             "images": public_sources.image_digests(),
