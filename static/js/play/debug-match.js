@@ -1,5 +1,6 @@
 // Debugs a recorded match: shows it with its error, and plays the open draft against the opponent's recorded
 // moves (see pacman_engine/recorded_opponent.py).
+import { element } from "../viewer/elements.js";
 import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";
 import { viewer } from "./live-viewer.js";
@@ -14,12 +15,18 @@ const side = byId("debug").dataset.side;
 
 const fetchMatch = async (signal) => JSON.parse(new TextDecoder().decode(await fetchBytes(`${window.location.pathname}?data`, signal)));
 
+function nameMatch({ red, blue, layout_name: layout }) {
+  const team = (colour, name) => element("span", { className: `side side-${colour}` }, element("span", { className: "clip" }, name));
+  byId("debug-teams").replaceChildren(team("red", red), " vs ", team("blue", blue));
+  byId("debug-layout").textContent = `${layout} · `;
+}
+
 // Show the recorded match. Its error is marked in the editor unless the code has been edited since.
 export const showRecordedMatch = () => runTask("Loading the match…", async ({ signal }) => {
   const recorded = await fetchMatch(signal), { current } = workspace.versions;
   const limitation = recorded.limitation && `${recorded.limitation} Your code may therefore choose other moves here.`;
-  viewer.clear(side);
-  viewer.show(recorded, true);
+  nameMatch(recorded.film);
+  viewer.showRecording(recorded, side);
   showProblems(current.key ? null : current, { fault: recorded.fault, warnings: [limitation].filter(Boolean) });
   showStatus(`This is the recorded match. Press Run to ${recorded.fault ? "reproduce the error" : "play it again"} with the code in the editor.`);
 });
@@ -28,9 +35,6 @@ export const repeatMatch = () => runTask("Playing…", async (options) => {
   const recorded = await fetchMatch(options.signal);
   const { divergence, repetition, fault } = await watchMatch(side, "in the recorded match", options, (team, live) => game.repeat(team, recorded, side, live));
   const outcome = byId("status").textContent.replace(" in the recorded match", "");
-  showStatus(`${repetition} ${outcome}`, fault ? "bad" : divergence ? "warn" : "good");
-  if (!divergence) return;
-  const [move, agent, text] = divergence;
-  viewer.player.timeline.add([move, "parting", agent, text]);
-  if (!fault) viewer.player.jump(move);
+  const comparison = divergence ? `The match differs from the recorded one at move ${divergence[0]}.` : repetition;
+  showStatus(`${comparison} ${outcome}`, fault ? "bad" : divergence ? "warn" : "good");
 });

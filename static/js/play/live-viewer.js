@@ -1,42 +1,67 @@
-// Shows a match in the viewer while the match is being played. Each update contains the whole match so far.
+// Shows a match in the viewer and its output in the console while the match is being played. Each update
+// contains the whole match so far.
 import { Board } from "../viewer/board.js";
 import { element } from "../viewer/elements.js";
 import { Film } from "../viewer/playback.js";
 import { Player } from "../viewer/player.js";
-import { byId } from "./page.js";
+import { OutputConsole } from "./console.js";
+import { byId, isSideBySide } from "./page.js";
 
-// Return the height in pixels to keep visible above the board. That space holds the match's outcome and, when
-// the board is next to the editor, the page header.
-const above = () => (window.matchMedia("(min-width: 1000px)").matches ? 200 : 52);
+const STATUS_HEIGHT = 52; // Pixels kept free above the board on narrow screens, for the match's outcome.
+const SUMMARY_HEIGHT = 64; // Pixels kept free below the controls on wide screens.
+const PREVIEW_PADDING = 16;
 
 class LiveViewer {
   speed = 4;
 
   constructor(container) {
     this.container = container;
+    this.console = new OutputConsole((move) => this.jumpFromConsole(move));
+    new ResizeObserver(() => requestAnimationFrame(() => this.fit())).observe(container);
   }
 
   // Show the layout without agents. Does nothing once a match has been shown.
   preview(name, layout) {
     if (this.player) return;
-    const board = new Board(Film.empty(layout));
-    board.fit(this.container.clientWidth, this.container.clientWidth);
-    board.draw(0, 0, null);
-    board.canvas.setAttribute("aria-label", `Preview of the layout ${name}`);
-    this.container.replaceChildren(board.canvas);
+    const board = this.previewBoard = new Board(Film.empty(layout));
+    board.canvas.setAttribute("aria-label", `Preview of the layout ${name}. Press Shift and an arrow key for coordinates.`);
+    board.canvas.tabIndex = 0;
+    board.canvas.addEventListener("keydown", (event) => board.cursor.handleKey(event, { x: 1, y: 1 }));
+    this.container.replaceChildren(board.element);
+    this.fit();
+  }
+
+  fit() {
+    if (this.player) return this.player.fit();
+    const { clientWidth, clientHeight } = this.container;
+    const height = isSideBySide() ? Math.min(clientWidth, clientHeight) : clientWidth;
+    if (this.previewBoard?.fit(clientWidth - PREVIEW_PADDING, height - PREVIEW_PADDING)) this.previewBoard.draw(0, 0, null);
   }
 
   // Prepare for a new match, which starts with the next update.
   clear(side) {
     Object.assign(this, { side, isNew: true });
     this.player?.clock.pause();
+    this.console.clear();
   }
 
   show(update, isOver) {
-    this.update = update;
-    if (this.isNew) this.createPlayer();
-    this.player.extend(update.film, isOver);
-    if (isOver && this.player.playback.fault) this.player.jump(this.player.playback.fault[0]);
+    const { isNew } = this;
+    this.load(update, isOver);
+    const { player } = this;
+    if (isNew && player.clock.reducedMotion) player.revealBoard();
+    else if (isNew) player.clock.play();
+    if (update.divergence && !player.divergence) {
+      player.markDivergence(update.divergence);
+      player.jump(update.divergence[0]);
+    }
+    if (isOver && player.playback.fault) player.jump(player.playback.fault[0]);
+  }
+
+  // Show a finished match, paused at its error or shortly before its deciding moment.
+  showRecording(match, side) {
+    this.clear(side);
+    this.load(match, true);
   }
 
   // Mark the current match as stopped early, because no more updates will arrive.
@@ -46,18 +71,31 @@ class LiveViewer {
     this.player.extend({ ...film, end: { ...film.end, headline: ["", "Match stopped early"] } }, true);
   }
 
+  load(update, isOver) {
+    this.update = update;
+    if (this.isNew) this.createPlayer();
+    this.player.extend(update.film, isOver);
+    this.console.show(Object.values(update.notes), Boolean(update.fault));
+  }
+
   createPlayer() {
+    const { container } = this;
     this.isNew = false;
     this.speed = this.player?.clock.speed ?? this.speed;
     this.player?.close();
     const logLoaders = Object.fromEntries(Object.keys(this.update.notes).map((side) => [side, () => this.update.notes[side]]));
-    this.container.replaceChildren(element("div"));
-    this.player = new Player(this.container.firstChild, this.update.film, { own: [this.side], logLoaders, above });
+    const above = () => (isSideBySide() ? container.getBoundingClientRect().top + window.scrollY + SUMMARY_HEIGHT : STATUS_HEIGHT);
+    const onFrame = (frame) => this.console.showFrame(frame, !this.player?.clock.playing && frame < this.update.film.moves);
+    container.replaceChildren(element("div"));
+    this.player = new Player(container.firstChild, this.update.film, { own: [this.side], logLoaders, above, onFrame });
     this.player.panel.open(this.side);
-    const { clock } = this.player;
-    clock.setSpeed(this.speed);
-    if (!clock.reducedMotion) clock.play();
+    this.player.clock.setSpeed(this.speed);
     performance.mark("match-shown");
+  }
+
+  jumpFromConsole(move) {
+    this.player.jump(move);
+    if (isSideBySide()) this.player.revealBoard();
   }
 }
 

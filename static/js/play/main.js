@@ -9,6 +9,7 @@ import { setUpOpening } from "./open-team.js";
 import { byId } from "./page.js";
 import { openComparisonDialog } from "./run-comparison.js";
 import { runMatch, setUpMatchSettings } from "./run-match.js";
+import { setUpSplitter } from "./splitter.js";
 import { showStatus } from "./status.js";
 import { isRunning, setBusy, stopTask } from "./tasks.js";
 import { workspace } from "./workspace.js";
@@ -16,6 +17,9 @@ import { workspace } from "./workspace.js";
 loadImage(config.images.plain).then(preloadWorker, (error) => isRunning() || showStatus(error.message, "bad"));
 // Prefetch only. A failed download is retried when the file is needed.
 fetchBytes(config.baseline).catch(() => {});
+
+setUpSplitter(byId("split-columns"));
+setUpSplitter(byId("split-rows"));
 
 const debugging = byId("debug") && await import("./debug-match.js");
 const run = debugging?.repeatMatch ?? runMatch;

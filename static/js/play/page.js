@@ -1,6 +1,9 @@
 // Helpers for the Play page's elements and its URL.
 export const byId = (id) => document.getElementById(id);
 
+// Return true if the editor is beside the board. On narrow screens, the parts of the page are stacked.
+export const isSideBySide = () => byId("split-columns").offsetWidth > 0;
+
 export const queryParameter = (name) => new URLSearchParams(window.location.search).get(name);
 
 // Change parameters in the page's URL without adding a history entry. A null value removes its parameter.

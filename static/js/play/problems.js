@@ -1,5 +1,6 @@
 // The errors and warnings of the latest match or check.
 import { byId } from "./page.js";
+import { isPanelOpen, selectPanel, setCount, showPanel } from "./panels.js";
 import { faultCard, ownFrames, toast } from "./report.js";
 import { workspace } from "./workspace.js";
 
@@ -7,17 +8,24 @@ const findings = byId("findings");
 
 export function clearProblems() {
   findings.replaceChildren();
+  setCount("problems", 0);
   workspace.editor.unmark();
 }
 
 // Add an element below the problems, such as a button that offers a way to continue.
-export const addToProblems = (node) => findings.append(node);
+export function addToProblems(node) {
+  findings.append(node);
+  showPanel("problems");
+}
 
 // Show an agent's error and any warnings. The failing line is highlighted automatically only if the draft
-// that failed is still open.
+// that failed is still open. An error opens the Problems tab, and so do warnings unless the console is open.
 export function showProblems(team, { fault, warnings = [] }) {
   const goToLine = (frame) => { workspace.mark(frame, fault); workspace.editor.focus(); };
   findings.replaceChildren(...(fault ? [faultCard(fault, goToLine)] : []), ...warnings.map((message) => toast(message)));
+  setCount("problems", findings.children.length, fault ? "bad" : "warn");
+  if (fault) showPanel("problems");
+  else if (warnings.length && !isPanelOpen("console")) selectPanel("problems");
   const [location] = fault ? ownFrames(fault) : [];
   if (location && team === workspace.versions.current) workspace.mark(location, fault);
 }

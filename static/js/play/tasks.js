@@ -31,7 +31,6 @@ export async function runTask(message, action) {
   };
   setBusy(controller);
   clearProblems();
-  byId("comparison").hidden = true;
   showProgress(message, 0);
   byId("status").parentElement.scrollIntoView({ block: "nearest" });
   try {

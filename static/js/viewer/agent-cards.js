@@ -31,7 +31,7 @@ export class AgentCards {
       if (card.key === key) continue;
       card.key = key;
       this.showTime(card, turn);
-      card.output.replaceChildren(...this.fault(card.number, frame), ...this.output(card.number, frame, move));
+      card.output.replaceChildren(...this.output(card.number, frame, move));
     }
   }
 
@@ -43,15 +43,6 @@ export class AgentCards {
     const bar = element("meter", { min: 0, max: limits.move, high: limits.warning, optimum: 0, value: seconds });
     bar.setAttribute("aria-label", "Time used for this move");
     time.replaceChildren(bar, element("span", {}, `This move: ${formatDuration(seconds)} of ${limits.move} s`), element("span", {}, `Total: ${formatDuration(total)} of ${limits.total} s`));
-  }
-
-  fault(number, frame) {
-    const { fault } = this.log;
-    if (fault?.agent !== number || frame < fault.move) return [];
-    const where = fault.where.length ? [element("pre", {}, fault.where.join("\n"))] : [];
-    const more = fault.more ? [" ", element("a", { href: fault.more }, "Learn more")] : [];
-    const hint = fault.hint ? [element("p", {}, "Hint: ", fault.hint, ...more)] : [];
-    return [element("div", { className: "viewer-fault" }, element("strong", {}, fault.message), ...where, ...hint)];
   }
 
   output(number, frame, move) {

@@ -1,5 +1,5 @@
 // Draws the agents on the board, and animates their movement from cell to cell.
-import { appearanceOf, sprite } from "./sprites.js";
+import { appearanceOf, numberBadge, sprite } from "./sprites.js";
 
 // Duration of the animation of one step, measured in moves of the match. An agent keeps gliding to its next
 // cell while the other agents take their turns.
@@ -12,23 +12,33 @@ const CELL_OFFSETS = [
   [[-0.18, -0.16, 0.62], [0.18, -0.16, 0.62], [0, 0.17, 0.62]],
   [[-0.19, -0.19, 0.58], [0.19, -0.19, 0.58], [-0.19, 0.19, 0.58], [0.19, 0.19, 0.58]],
 ];
+// The corner of the cell in which each agent in that cell shows its number.
+const BADGE_CORNERS = [[-1, -1], [1, 1], [-1, 1], [1, -1]];
+const BADGE_OFFSET = 0.5; // Cells.
+const MIN_BADGE_SIZE = 11; // CSS pixels.
 
 export class AgentRenderer {
   drawn = [];
 
-  // Draw the agents on a canvas whose cells are `size` pixels wide. Agents listed in `hidden` are skipped.
-  draw(context, playback, size, frame, elapsed, hidden) {
+  // Draw the agents and their numbers on a board whose cells are `size` device pixels wide. Agents listed in
+  // `hidden` are skipped.
+  draw(context, { playback, size, ratio }, frame, elapsed, hidden) {
     const agents = playback.agents.map((_, number) => playback.agent(number, frame)).filter(({ number }) => !hidden.includes(number));
-    this.drawn = agents.map((agent) => {
-      const inSameCell = agents.filter(({ x, y }) => x === agent.x && y === agent.y);
-      const [left, top, scale] = CELL_OFFSETS[inSameCell.length][inSameCell.indexOf(agent)];
-      const [x, y] = glidePosition(playback, agent, frame, elapsed);
-      const image = sprite(Math.round(size * scale), appearanceOf(agent));
-      const toPixels = (cells) => (cells + 0.5) * size - image.width / 2;
-      const position = [toPixels(x + left), toPixels(playback.height - 1 - y + top)];
-      if (elapsed >= GLIDE_MOVES) position.forEach((pixel, axis) => { position[axis] = Math.round(pixel); });
+    const badgeSize = Math.round(Math.min(size, Math.max(MIN_BADGE_SIZE * ratio, size / 2)));
+    const [bodies, badges] = [[], []];
+    for (const agent of agents) {
+      const inSameCell = agents.filter(({ x, y }) => x === agent.x && y === agent.y), index = inSameCell.indexOf(agent);
+      const [left, top, scale] = CELL_OFFSETS[inSameCell.length][index];
+      const [x, y] = glidePosition(playback, agent, frame, elapsed), row = playback.height - 1 - y;
+      const [badgeLeft, badgeTop] = BADGE_CORNERS[index].map((sign) => sign * BADGE_OFFSET);
+      bodies.push([sprite(Math.round(size * scale), appearanceOf(agent)), x + left, row + top]);
+      badges.push([numberBadge(badgeSize, agent.number), x + badgeLeft, row + badgeTop]);
+    }
+    this.drawn = [...bodies, ...badges].map(([image, ...centre]) => {
+      const exact = centre.map((cells) => (cells + 0.5) * size - image.width / 2);
+      const position = elapsed >= GLIDE_MOVES ? exact.map(Math.round) : exact;
       context.drawImage(image, ...position);
-      return [Math.floor(position[0]), Math.floor(position[1]), image.width + 1];
+      return [...position.map(Math.floor), image.width + 1];
     });
   }
 

@@ -4,6 +4,7 @@
 // GPU. Cells are a whole number of device pixels wide, so that their edges are sharp.
 import { element } from "./elements.js";
 import { AgentRenderer, GLIDE_MOVES } from "./agents.js";
+import { CellCursor } from "./cell-cursor.js";
 import { DOT, colourOf } from "./palette.js";
 import { rotatePlayback } from "./rotate.js";
 import { drawWalls } from "./walls.js";
@@ -20,7 +21,8 @@ export class Board {
     this.agentRenderer = new AgentRenderer();
     [this.walls, this.background, this.canvas] = [0, 1, 2].map(() => element("canvas"));
     this.canvas.setAttribute("role", "img");
-    this.element = element("div", { className: "viewer-board" }, this.canvas);
+    this.cursor = new CellCursor(this);
+    this.element = element("div", { className: "viewer-board" }, element("div", { className: "viewer-canvas" }, this.canvas, this.cursor.element));
     this.size = 0;
   }
 
@@ -33,6 +35,7 @@ export class Board {
     const [playback, size] = [this.orientations[Number(isUpright)], isUpright ? upright : landscape];
     if (size === this.size && ratio === this.ratio && playback === this.playback) return false;
     Object.assign(this, { playback, size, ratio, floor: null });
+    this.cursor.hide();
     for (const canvas of [this.walls, this.background, this.canvas]) {
       canvas.width = playback.width * size;
       canvas.height = playback.height * size;
@@ -47,7 +50,7 @@ export class Board {
     const context = this.canvas.getContext("2d", OPAQUE);
     if (this.updateBackground(frame, elapsed, layer)) context.drawImage(this.background, 0, 0);
     else this.agentRenderer.erase(context, this.background);
-    this.agentRenderer.draw(context, this.playback, this.size, frame, elapsed, layer?.hidden ?? []);
+    this.agentRenderer.draw(context, this, frame, elapsed, layer?.hidden ?? []);
   }
 
   // Redraw the background if it has changed, and return true if it was redrawn. Eaten food stays visible for

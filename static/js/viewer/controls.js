@@ -14,6 +14,7 @@ const HINTS = [
   [["←", "→"], "step"],
   [["↑", "↓"], "jump to event"],
   [[",", "."], "my team's moves"],
+  [["shift", "arrows"], "coordinates"],
   [["f"], "full screen"],
 ];
 
@@ -102,9 +103,11 @@ function keepFocusOnViewer(element) {
 export function bindKeys(player) {
   keepFocusOnViewer(player.element);
   player.element.addEventListener("keydown", (event) => {
-    const action = KEYS[event.key];
-    if (!action || event.ctrlKey || event.metaKey || event.altKey) return;
+    const action = KEYS[event.key], { board, clock, playback } = player;
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.target.closest(NATIVE_KEY_TARGETS[event.key] ?? NATIVE_KEY_TARGETS.default)) return;
+    const frame = Math.min(clock.frame, playback.moves);
+    if (board.cursor.handleKey(event, board.playback.agent(playback.turnAt(frame), frame)) || !action) return;
     event.preventDefault();
     action(player);
   });

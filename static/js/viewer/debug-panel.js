@@ -3,12 +3,13 @@
 import { element } from "./elements.js";
 import { AgentCards } from "./agent-cards.js";
 import { DebugLog } from "./debug-log.js";
+import { errorCard } from "./error-card.js";
 
 const SIDES = { red: [0, 2], blue: [1, 3] };
 
 export class DebugPanel {
-  constructor(player, sources) {
-    Object.assign(this, { player, sources, logs: {}, side: "", eyes: false, drawings: true });
+  constructor(player, sources, editorUrls) {
+    Object.assign(this, { player, sources, editorUrls, logs: {}, side: "", eyes: false, drawings: true });
     this.body = element("div", { className: "viewer-notes" });
     this.element = element("aside", { className: "viewer-panel" });
     this.element.hidden = Object.keys(sources).length === 0;
@@ -50,7 +51,8 @@ export class DebugPanel {
   fill() {
     const log = this.logs[this.side];
     this.cards = log ? new AgentCards(log, (move) => this.player.jump(move)) : null;
-    if (log) this.body.replaceChildren(this.options(log), this.cards.element);
+    const error = log?.fault ? [errorCard(log.fault, this.editorUrls[this.side])] : [];
+    if (log) this.body.replaceChildren(...error, this.options(log), this.cards.element);
     else this.body.replaceChildren(...(this.side ? [element("p", { className: "viewer-soft" }, this.failed)] : []));
     this.player.refresh();
   }

@@ -3,6 +3,7 @@
 //
 // Optional attributes:
 // - data-notes-red, data-notes-blue: the URL of a team's debug log. Set only if the visitor may read the log.
+// - data-editor-red, data-editor-blue: the URL of the page that debugs this side of the match in the editor.
 // - data-own: the visitor's side, such as "red".
 // - data-open: the side whose debug log is opened first. If an agent's error decided the match and that
 //   team's log is available, that log is opened instead.
@@ -28,10 +29,11 @@ function errorElement(error) {
 
 export async function start(container) {
   const { viewer, own = "", open = "" } = container.dataset;
-  const sources = ["red", "blue"].map((side) => [side, container.getAttribute(`data-notes-${side}`)]).filter(([, url]) => url);
-  const logLoaders = Object.fromEntries(sources.map(([side, url]) => [side, () => loadDocument(url)]));
+  const urlsBySide = (name) => ["red", "blue"].map((side) => [side, container.getAttribute(`data-${name}-${side}`)]).filter(([, url]) => url);
+  const logLoaders = Object.fromEntries(urlsBySide("notes").map(([side, url]) => [side, () => loadDocument(url)]));
+  const editorUrls = Object.fromEntries(urlsBySide("editor"));
   try {
-    const player = new Player(container, await loadDocument(viewer), { own: own.split(" ").filter(Boolean), logLoaders, useUrlHash: true });
+    const player = new Player(container, await loadDocument(viewer), { own: own.split(" ").filter(Boolean), logLoaders, editorUrls, useUrlHash: true });
     container.player = player;
     // Runs after the first paint.
     requestAnimationFrame(() => setTimeout(() => performance.mark("match-shown")));

@@ -5,13 +5,15 @@
 // `playback` is a playback document. The options are:
 // - own: the visitor's sides. If one of them lost, the viewer opens shortly before the deciding moment.
 // - logLoaders: for each side whose debug log the visitor may read, a function that loads it on demand.
+// - editorUrls: for each such side, the URL of the page that debugs the match in the editor, if there is one.
 // - useUrlHash: if true, #move=236 in the page's URL selects the move to show.
 // - above: a function that returns the number of pixels to keep free above the viewer.
+// - onFrame: a function that is called with the frame whenever the debug panel moves to another frame.
 import { moveFromHash, urlWithMove } from "./url-hash.js";
 import { Board } from "./board.js";
 import { Clock } from "./clock.js";
 import { Controls, bindKeys } from "./controls.js";
-import { element } from "./elements.js";
+import { element, icon } from "./elements.js";
 import { Film } from "./playback.js";
 import { DebugPanel } from "./debug-panel.js";
 import { Summary } from "./summary.js";
@@ -24,11 +26,12 @@ const SMALL_SCREEN = 600; // Pixels. On smaller screens, the board and its contr
 const MIN_BOARD_HEIGHT = 200; // Pixels.
 
 export class Player {
-  constructor(container, playback, { own = [], logLoaders = {}, useUrlHash = false, above = () => null } = {}) {
+  constructor(container, playback, { own = [], logLoaders = {}, editorUrls = {}, useUrlHash = false, above = () => null, onFrame = () => {} } = {}) {
     this.element = container;
     this.playback = new Film(playback);
     this.own = own;
     this.above = above;
+    this.onFrame = onFrame;
     this.useUrlHash = useUrlHash;
     this.board = new Board(this.playback);
     this.announcer = new Announcer(this.playback, this.board.canvas);
@@ -36,7 +39,7 @@ export class Player {
     this.timeline = new Timeline(this.playback, (move) => this.jump(move));
     this.controls = new Controls(this);
     this.summary = new Summary(this.playback, (move) => this.jump(move));
-    this.panel = new DebugPanel(this, logLoaders);
+    this.panel = new DebugPanel(this, logLoaders, editorUrls);
     this.status = element("p", { className: "viewer-words", role: "status" });
     this.stage = element("div", { className: "viewer-stage" }, this.summary.line, ...[this.summary.fault ?? []].flat(), this.board.element);
     this.deck = element("div", { className: "viewer-deck" }, this.timeline.element, this.controls.element, this.controls.keys);
@@ -78,6 +81,16 @@ export class Player {
     this.timeline.fill([]);
     this.panel.logs = {};
     this.panel.open(this.panel.side);
+  }
+
+  // Mark the move at which this match first differs from a recorded one, on the timeline and under the board.
+  markDivergence([move, agent, text]) {
+    const link = element("button", { type: "button", className: "viewer-decided" }, `Move ${move}`);
+    link.addEventListener("click", () => this.jump(move));
+    this.divergence = { move, caption: element("p", { className: "viewer-divergence" }, icon("parting"), element("span", {}, link, `: ${text}.`)) };
+    this.stage.append(this.divergence.caption);
+    this.timeline.add([move, "parting", agent, text]);
+    this.refresh();
   }
 
   // Return the move given in the page's URL, or null if there is none or this player ignores the URL.
@@ -135,6 +148,7 @@ export class Player {
     this.timeline.show(frame);
     this.controls.show(frame);
     this.summary.show(frame);
+    this.divergence?.caption.classList.toggle("viewer-reached", frame >= this.divergence.move);
   }
 
   // Update the debug panel and the screen reader text. Updates are throttled during playback, because text
@@ -144,6 +158,7 @@ export class Player {
     if (frame === this.textFrame || (this.clock.playing && now - this.textUpdatedAt < TEXT_INTERVAL_MS)) return;
     Object.assign(this, { textFrame: frame, textUpdatedAt: now });
     this.panel.show(frame);
+    this.onFrame(frame);
     this.announcer.show(frame, this.clock.playing);
   }
 

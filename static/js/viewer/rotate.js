@@ -9,6 +9,7 @@ export function rotatePlayback(playback) {
     height,
     isUpright: true,
     position: (cell) => rotate(playback.position(cell)),
+    unrotate: ({ x, y }) => ({ x: y, y: width - 1 - x }),
     isWall: (x, y) => playback.isWall(y, width - 1 - x),
     isRedSide: (x, y) => playback.isRedSide(y),
     agent(number, frame) {

@@ -12,6 +12,7 @@ let boards = 0;
 export class Announcer {
   constructor(playback, canvas) {
     this.playback = playback;
+    this.announcedAt = -Infinity;
     boards += 1;
     this.description = element("p", { className: "unseen", id: `viewer-told-${boards}` });
     this.liveRegion = element("p", { className: "unseen", role: "status" });

@@ -101,16 +101,30 @@ export function appearanceOf({ number, x, y, faces, pacman: isPacman, scared: sc
   return { agent: number, form: scaredTimer <= FLICKER_MOVES ? "calming" : "scared", faces: "", load: 0, stride: scaredTimer % 2 };
 }
 
-// Return a canvas of `size` by `size` pixels that shows an agent with the given appearance.
-export function sprite(size, appearance) {
-  const key = `${size} ${Object.values(appearance).join(" ")}`;
+function cachedCanvas(key, size, draw) {
   if (!cache.has(key)) {
     const canvas = document.createElement("canvas");
     canvas.width = canvas.height = size;
-    const context = canvas.getContext("2d");
-    context.setTransform(size, 0, 0, size, size / 2, size / 2);
-    FORMS[appearance.form](context, appearance);
+    draw(canvas.getContext("2d"));
     cache.set(key, canvas);
   }
   return cache.get(key);
+}
+
+// Return a canvas of `size` by `size` pixels that shows an agent's number.
+export function numberBadge(size, agent) {
+  return cachedCanvas(`${size} number ${agent}`, size, (context) => {
+    const middle = size / 2;
+    ellipse(context, [middle, middle], middle, middle, PUPIL);
+    Object.assign(context, { fillStyle: TEXT, font: `bold ${Math.round(size * 0.9)}px sans-serif`, textAlign: "center" });
+    context.fillText(agent, middle, Math.round(middle + context.measureText(agent).actualBoundingBoxAscent / 2));
+  });
+}
+
+// Return a canvas of `size` by `size` pixels that shows an agent with the given appearance.
+export function sprite(size, appearance) {
+  return cachedCanvas(`${size} ${Object.values(appearance).join(" ")}`, size, (context) => {
+    context.setTransform(size, 0, 0, size, size / 2, size / 2);
+    FORMS[appearance.form](context, appearance);
+  });
 }

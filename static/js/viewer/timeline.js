@@ -4,6 +4,10 @@ import { element, icon } from "./elements.js";
 import { isRed } from "./palette.js";
 
 const MAX_TAP_DISTANCE = 24; // Maximum distance in pixels between a tap and the marker that it selects.
+const LEGEND = {
+  home: "Food returned", lead: "Lead taken", death: "Agent eaten", capsule: "Capsule eaten",
+  slow: "Slow move", warning: "Time warning", fault: "Error", parting: "First difference",
+};
 
 export class Timeline {
   constructor(playback, jump) {
@@ -14,7 +18,8 @@ export class Timeline {
     this.axis = element("div", { className: "viewer-axis", tabIndex: 0, role: "slider" }, this.lanes, this.head);
     this.axis.setAttribute("aria-label", "Move");
     this.axis.setAttribute("aria-valuemin", "0");
-    this.element = element("div", { className: "viewer-timeline" }, this.marks, this.axis);
+    this.legend = element("ul", { className: "viewer-legend", "aria-label": "Timeline legend" });
+    this.element = element("div", { className: "viewer-timeline" }, this.marks, this.axis, this.legend);
     this.marks.addEventListener("click", (event) => this.pick(event));
     for (const kind of ["pointerdown", "pointermove"]) this.axis.addEventListener(kind, (event) => this.drag(event));
     this.fill([]);
@@ -27,6 +32,8 @@ export class Timeline {
     const all = [...this.playback.moments, ...this.extraMoments, ...logs.flatMap((a) => a.moments)];
     this.moments = all.sort(([a], [b]) => a - b);
     this.marks.replaceChildren(...this.moments.map((moment) => this.mark(moment)));
+    const kinds = Object.keys(LEGEND).filter((kind) => all.some((moment) => moment[1] === kind));
+    this.legend.replaceChildren(...kinds.map((kind) => element("li", { className: `viewer-legend-${kind}` }, icon(kind), LEGEND[kind])));
     const lanes = [scoreLane(this.playback), carriedLane(this.playback), logs.length ? timeLane(this.playback, logs) : null];
     this.lanes.replaceChildren(...lanes.filter(Boolean));
   }

@@ -1,0 +1,46 @@
+// A splitter that resizes two panes by pointer or keyboard, and remembers its position in this browser.
+//
+// The splitter's ARIA attributes give its orientation, limits and default position, as percentages of its
+// parent's size. The position is set on the parent as the custom property named after the splitter's ID.
+const KEY_STEP = 2; // Percentage points.
+
+// The browser may block storage, in which case the position lasts until the page is reloaded.
+function tryStorage(action) {
+  try {
+    return action(window.localStorage);
+  } catch {
+    return null;
+  }
+}
+
+export function setUpSplitter(splitter) {
+  const parent = splitter.parentElement, key = `play-${splitter.id}`;
+  const read = (name) => Number(splitter.getAttribute(`aria-value${name}`));
+  const [minimum, maximum, initial] = ["min", "max", "now"].map(read);
+  const isVertical = splitter.getAttribute("aria-orientation") === "vertical";
+  const place = (percent) => {
+    const position = Math.min(maximum, Math.max(minimum, percent)).toFixed(1);
+    splitter.setAttribute("aria-valuenow", Number(position));
+    parent.style.setProperty(`--${splitter.id}`, `${position}%`);
+  };
+  const move = (percent) => {
+    place(percent);
+    tryStorage((storage) => storage.setItem(key, read("now")));
+  };
+  place(Number(tryStorage((storage) => storage.getItem(key))) || initial);
+
+  splitter.addEventListener("pointerdown", ({ button, pointerId }) => { if (button === 0) splitter.setPointerCapture(pointerId); });
+  splitter.addEventListener("pointermove", ({ pointerId, clientX, clientY }) => {
+    if (!splitter.hasPointerCapture(pointerId)) return;
+    const { left, top, width, height } = parent.getBoundingClientRect();
+    move(100 * (isVertical ? (clientX - left) / width : (clientY - top) / height));
+  });
+  splitter.addEventListener("dblclick", () => move(initial));
+  splitter.addEventListener("keydown", (event) => {
+    const [less, more] = isVertical ? ["ArrowLeft", "ArrowRight"] : ["ArrowUp", "ArrowDown"];
+    const percent = { [less]: read("now") - KEY_STEP, [more]: read("now") + KEY_STEP, Home: minimum, End: maximum, Enter: initial }[event.key];
+    if (percent === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    event.preventDefault();
+    move(percent);
+  });
+}
