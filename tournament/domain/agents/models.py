@@ -45,6 +45,8 @@ class Team(models.Model):
     # Only baselines and teams that play without members can be retired.
     retired = models.BooleanField(default=False)
     allows_practice = models.BooleanField(default=False, db_default=False)
+    # The secret in the team's join link. It is empty while the link is turned off.
+    join_token = ExactField(max_length=32, blank=True, default="", db_default="", editable=False)
     created_at = models.DateTimeField(auto_now_add=True)
     members = models.ManyToManyField(
         settings.AUTH_USER_MODEL, through="Membership", related_name="teams"
