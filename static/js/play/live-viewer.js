@@ -6,6 +6,7 @@ import { Film } from "../viewer/playback.js";
 import { Player } from "../viewer/player.js";
 import { OutputConsole } from "./console.js";
 import { byId, isSideBySide } from "./page.js";
+import { isPanelOpen } from "./panels.js";
 
 const STATUS_HEIGHT = 52; // Pixels kept free above the board on narrow screens, for the match's outcome.
 const SUMMARY_HEIGHT = 64; // Pixels kept free below the controls on wide screens.
@@ -49,8 +50,8 @@ class LiveViewer {
     const { isNew } = this;
     this.load(update, isOver);
     const { player } = this;
-    if (isNew && player.clock.reducedMotion) player.revealBoard();
-    else if (isNew) player.clock.play();
+    if (isNew) player.revealBoard();
+    if (isNew && !player.clock.reducedMotion) player.clock.play();
     if (update.divergence && !player.divergence) {
       player.markDivergence(update.divergence);
       player.jump(update.divergence[0]);
@@ -73,9 +74,11 @@ class LiveViewer {
 
   load(update, isOver) {
     this.update = update;
+    // The Results tab stays open while the user watches finished matches from it.
+    const keepTab = Boolean(update.fault) || (this.isNew && isOver && isPanelOpen("results"));
     if (this.isNew) this.createPlayer();
     this.player.extend(update.film, isOver);
-    this.console.show(Object.values(update.notes), Boolean(update.fault));
+    this.console.show(Object.values(update.notes), keepTab);
   }
 
   createPlayer() {

@@ -19,13 +19,14 @@ export function addToProblems(node) {
 }
 
 // Show an agent's error and any warnings. The failing line is highlighted automatically only if the draft
-// that failed is still open. An error opens the Problems tab, and so do warnings unless the console is open.
+// that failed is still open. An error opens the Problems tab, and so do warnings unless the user is
+// reading the console or the results.
 export function showProblems(team, { fault, warnings = [] }) {
   const goToLine = (frame) => { workspace.mark(frame, fault); workspace.editor.focus(); };
   findings.replaceChildren(...(fault ? [faultCard(fault, goToLine)] : []), ...warnings.map((message) => toast(message)));
   setCount("problems", findings.children.length, fault ? "bad" : "warn");
   if (fault) showPanel("problems");
-  else if (warnings.length && !isPanelOpen("console")) selectPanel("problems");
+  else if (warnings.length && isPanelOpen("rules")) selectPanel("problems");
   const [location] = fault ? ownFrames(fault) : [];
   if (location && team === workspace.versions.current) workspace.mark(location, fault);
 }

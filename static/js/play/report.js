@@ -29,15 +29,18 @@ export function ownFrames({ traceback }) {
 
 export const lacksNumpy = (fault) => !config.images.numpy && /No module named 'numpy/.test(fault?.message);
 
-// Render an agent's error with its hint. `goToLine(frame)` is called when the user clicks a source line.
-export function faultCard(fault, goToLine) {
-  const card = element("div", { className: "card fault" }, element("p", { className: "fault-message" }, fault.message));
+// Render the hint for an agent's error. Return null if there is no hint.
+export function hintParagraph(fault) {
   const { text, href } = readHint(fault.hint);
   const hint = lacksNumpy(fault) ? `numpy works on this page only after the server has set it up. ${config.withoutNumpy}` : text;
-  if (hint) {
-    const more = element("a", { href, target: "_blank", className: "nowrap" }, "Learn more");
-    card.append(element("p", { className: "hint" }, element("strong", {}, "Hint:"), ` ${hint} `, more));
-  }
+  if (!hint) return null;
+  const more = element("a", { href, target: "_blank", className: "nowrap" }, "Learn more");
+  return element("p", { className: "hint" }, element("strong", {}, "Hint:"), ` ${hint} `, more);
+}
+
+// Render an agent's error with its hint. `goToLine(frame)` is called when the user clicks a source line.
+export function faultCard(fault, goToLine) {
+  const card = element("div", { className: "card fault" }, element("p", { className: "fault-message" }, fault.message), hintParagraph(fault) ?? "");
   const buttons = ownFrames(fault).map((frame) => button(`${frame.file}, line ${frame.line}`, () => goToLine(frame)));
   if (buttons.length) card.append(element("div", { className: "row" }, ...buttons));
   return card;

@@ -5,7 +5,7 @@ import { isRed } from "./palette.js";
 
 const MAX_TAP_DISTANCE = 24; // Maximum distance in pixels between a tap and the marker that it selects.
 const LEGEND = {
-  home: "Food returned", lead: "Lead taken", death: "Agent eaten", capsule: "Capsule eaten",
+  home: "Food brought home", lead: "Lead change", death: "Agent eaten", capsule: "Capsule eaten",
   slow: "Slow move", warning: "Time warning", fault: "Error", parting: "First difference",
 };
 

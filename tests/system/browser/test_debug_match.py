@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.sync_api import Browser, expect
 
 from pacman_engine.teams.upload.archive import TeamArchive
 from tests.live_site import Site
+from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import TIMEOUT_MS, screenshot, sign_in
 from tests.system.browser.test_play import expect_status, press, write
 
@@ -51,6 +54,8 @@ def test_two_clicks_from_a_notification_reproduce_the_crash(browser: Browser, tm
         expect(error).to_contain_text("KeyError")
         expect(page.locator(".play-faulty")).to_contain_text("raise KeyError")
         recorded = error.text_content()
+        expect(page.locator("#debug")).to_contain_text(re.compile("Owls.*Birds|Birds.*Owls"))
+        assert axe_violations(page) == []
         screenshot(page, "play-debug")
         press(page, "Run")
         expect_status(page, "repeated every move and failed again")
@@ -60,9 +65,11 @@ def test_two_clicks_from_a_notification_reproduce_the_crash(browser: Browser, tm
 
         write(page, AGENT.format("pass"))
         press(page, "Run")
-        expect_status(page, r"differs from the recorded one at move 59\d.*baseline took over")
+        expect_status(page, r"differs from the recorded one at move 59\d")
+        expect(page.locator(".viewer-divergence.viewer-reached")).to_contain_text("baseline took")
         expect(page.locator(".viewer-mark-parting")).to_have_count(1)
         screenshot(page, "play-debug-fixed")
         page.reload()
-        expect_status(page, "recorded match")
+        expect_status(page, "This is the recorded match")
+        expect(page.locator(".cm-content")).to_contain_text("self.turns == 150")
         expect(page.locator(".cm-content")).not_to_contain_text("KeyError")

@@ -7,6 +7,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import OpenPage, screenshot
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
@@ -20,14 +21,19 @@ def test_two_clicks_lead_from_a_lost_pairing_to_the_deciding_move(open_page: Ope
     # Each site picks its own random seeds, so the match may also be a draw.
     expect(page.get_by_text(re.compile("Deciding moment:|Draw\\."))).to_be_visible()
     expect(page.locator(".viewer-notebook")).to_be_visible()
+    assert axe_violations(page) == []
     screenshot(page, "match")
+    page.get_by_role("link", name="Debug this match").first.click()
+    expect(page.locator("#debug")).to_contain_text("Late Risers")
 
 
 def test_a_visitor_sees_the_board_but_no_debug_panel(open_page: OpenPage):
     page = open_page(width=360)
     page.goto("/matches/1/#move=40")
     expect(page.locator(".viewer-notebook")).to_have_count(0)
+    expect(page.get_by_role("link", name="Debug this match")).to_have_count(0)
     for scheme in ("light", "dark"):
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
         expect(page.locator("canvas").first).to_be_visible()
+        assert axe_violations(page) == []
         screenshot(page, f"match-phone-{scheme}")

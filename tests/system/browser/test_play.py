@@ -39,6 +39,10 @@ def press(page: Page, name: str) -> None:
     page.get_by_role("button", name=name, exact=True).first.click()
 
 
+def open_tab(page: Page, name: str) -> None:
+    page.get_by_role("tab", name=name).click()
+
+
 def expect_status(page: Page, pattern: str) -> None:
     expect(page.locator("#status")).to_contain_text(re.compile(pattern))
 
@@ -58,7 +62,7 @@ def visit(page: Page) -> Page:
 def test_a_newcomer_on_a_phone_runs_fixes_and_submits_an_agent(open_page: OpenPage, site: Site):
     page = visit(open_page(width=360))
     press(page, "Run")
-    expect_status(page, r"(Won|Lost) by \d+ against baseline")
+    expect_status(page, r"(Won|Lost) by \d+ points? against \w+")
     expect(page.locator(".viewer canvas")).to_be_in_viewport()
     screenshot(page, "play-phone")
 
@@ -93,7 +97,8 @@ def test_output_is_shown_as_text_and_drafts_survive_a_reload(open_page: OpenPage
     page.keyboard.press("Control+Enter")
     expect_status(page, "Lost by forfeit")
     expect(page.locator(".play-faulty + .play-error")).to_have_text("AssertionError: <i>late</i>")
-    expect(page.locator(".viewer-notes")).to_contain_text("<b>grüß</b>")
+    open_tab(page, "Console")
+    expect(page.locator("#console")).to_contain_text("<b>grüß</b>")
     screenshot(page, "play-fault")
     write(page, "the_next_one")
     page.keyboard.press("Control+Enter")
@@ -104,7 +109,7 @@ def test_output_is_shown_as_text_and_drafts_survive_a_reload(open_page: OpenPage
     page.once("dialog", lambda leaving: leaving.accept())
     page.reload()
     expect(page.locator(".cm-content")).to_have_text("the_next_one")
-    page.get_by_label("Draft", exact=True).select_option(index=1)
+    page.locator("#version").select_option(index=1)
     expect(page.locator(".cm-content")).to_contain_text("grüß")
 
 
@@ -113,11 +118,11 @@ def test_two_drafts_are_compared_until_one_is_clearly_better(open_page: OpenPage
     write(page, CRASHES.replace("1190", "int(__import__('random').random() * 1200)"))
     press(page, "Compare")
     page.locator("select[name=old]").select_option(label="Starter")
-    for opponent in ("baseline", "tactician"):
-        page.get_by_label(opponent, exact=True).uncheck()
+    for opponent in ("Baseline", "Tactician"):
+        page.get_by_role("dialog").get_by_label(opponent, exact=True).uncheck()
     press(page, "Start comparison")
     expect(page.get_by_role("dialog")).to_contain_text("at least one opponent")
-    page.get_by_label("wanderer").check()
+    page.get_by_role("dialog").get_by_label("Wanderer").check()
     press(page, "Start comparison")
     expect_status(page, r"Draft \d+ is worse than Starter")
     expect(page.locator("#comparison")).to_contain_text("by forfeit")
@@ -146,7 +151,7 @@ def test_a_slow_match_is_shown_live_and_can_be_stopped(open_page: OpenPage):
     page = visit(open_page())
     write(page, AGENT.format("print('sum', sum(range(3 * 10**6)))"))
     press(page, "Run")
-    expect(page.locator(".viewer-notes")).to_contain_text("sum 4499998500000")
+    expect(page.locator("#console")).to_contain_text("sum 4499998500000")
     expect(page.locator(".viewer-summary")).to_have_text("Still playing.")
     press(page, "Stop")
     expect(page.locator(".viewer-summary")).to_have_text("Match stopped early.")

@@ -15,6 +15,7 @@ from pacman_engine.match_log import TeamLog
 from pacman_engine.playback import build_debug_log, build_playback
 from pacman_engine.playback.html_export import side_by_side_page
 from pacman_engine.playback.html_export import viewer_page as page_of
+from pacman_engine.replay import play_through
 from pacman_engine.teams.interface import CallOutput, Output, TeamFault
 from tests.pacman_engine.playback.scripted_replays import match
 from tests.system.browser.conftest import screenshot, watch_page
@@ -105,8 +106,9 @@ def test_a_match_lost_by_a_crash_opens_at_the_crash_and_shows_the_error(
     page.keyboard.press("Home")
     page.get_by_role("button", name="Ada's crashed at move 36.").click()
     expect_move(page, 36)
-    card = page.locator(".viewer-card").first
-    expect(card).to_contain_text("IndexError: list index out of range")
+    expect(page.locator(".viewer-fault")).to_contain_text("IndexError: list index out of range")
+    expect(page.get_by_role("link", name="Debug")).to_have_count(0)
+    card = page.locator(".viewer-notebook .viewer-card").first
     expect(card).to_contain_text("<img src=x onerror=alert(1)>\\x1b[2J")
     expect(card).to_contain_text("characters omitted")
     assert page.locator(".viewer img").count() == 0
@@ -126,6 +128,64 @@ def test_the_board_is_described_to_screen_readers(open_viewer: Open) -> None:
     expect(board).to_have_accessible_description(re.compile("^Move 33 of 36. Ada's leads by 2."))
     announcement = page.get_by_role("status").filter(has_text="brings 2 food home")
     expect(announcement).to_have_text(re.compile("^Move 33. Agent 0"))
+
+
+def test_events_are_announced_during_the_first_playback(open_viewer: Open) -> None:
+    page = open_viewer(lost_match(), "#move=32")
+    announced = page.evaluate("""() => {
+        const { announcer } = document.querySelector("[data-viewer]").player;
+        announcer.show(34, true);
+        return announcer.liveRegion.textContent;
+    }""")
+    assert "brings 2 food home" in announced
+
+
+def test_an_error_is_shown_as_message_hint_editor_link_and_traceback(open_viewer: Open) -> None:
+    html = lost_match().replace("<div data-viewer", '<div data-editor-red="/debug/" data-viewer')
+    page = open_viewer(re.sub(r'"hint":"[^"]*"', '"hint":"Check the list"', html))
+    order = "IndexError.*Check the list.*Debug this match.*owls.py, line 38"
+    expect(page.locator(".viewer-fault")).to_have_text(re.compile(order, re.DOTALL))
+    expect(page.get_by_role("link", name="Debug this match")).to_have_attribute("href", "/debug/")
+
+
+def test_the_legend_explains_each_kind_of_marker(open_viewer: Open) -> None:
+    page = open_viewer(lost_match())
+    expect_move(page, 36)
+    marked, explained = (
+        page.locator(f"{part} path").evaluate_all("all => all.map(one => one.getAttribute('d'))")
+        for part in (".viewer-marks", ".viewer-legend")
+    )
+    assert len(explained) > 1
+    assert sorted(explained) == sorted(set(marked))
+
+
+@pytest.mark.parametrize("width", [1280, 360])
+def test_pointer_and_keyboard_show_the_coordinates_of_the_agent_api(
+    open_viewer: Open, width: int
+) -> None:
+    start = next(play_through(match({0: RAID})))
+    layout = start.layout
+    page = open_viewer(lost_match(), "#move=0", width=width)
+    expect_move(page, 0)
+    label, board = page.locator(".viewer-cell"), page.locator("canvas")
+    box = board.bounding_box()
+    assert box
+    is_rotated = box["height"] > box["width"]
+    assert is_rotated == (width == 360)
+    board.hover(position={"x": 2, "y": 2})
+    expect(label).to_have_text(f"({layout.width - 1 if is_rotated else 0}, {layout.height - 1})")
+    page.keyboard.press("Escape")
+    expect(label).to_be_empty()
+    x, y = start.agents[0].position
+    page.keyboard.press("Shift+ArrowUp")
+    expect(label).to_have_text(f"({x}, {y})")
+    page.keyboard.press("Shift+ArrowUp")
+    expect(label).to_have_text(f"({x + 1}, {y})" if is_rotated else f"({x}, {y + 1})")
+    expect_move(page, 0)
+    board.dispatch_event(
+        "pointerup", {"pointerType": "touch", "clientX": box["x"] + 2, "clientY": box["y"] + 2}
+    )
+    expect(label).to_contain_text(f", {layout.height - 1})")
 
 
 def test_the_keys_step_jump_and_play(open_viewer: Open) -> None:
