@@ -4,6 +4,7 @@ import { element } from "../viewer/elements.js";
 import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";
 import { viewer } from "./live-viewer.js";
+import { outcomeOf } from "./outcome.js";
 import { byId } from "./page.js";
 import { showProblems } from "./problems.js";
 import { watchMatch } from "./run-match.js";
@@ -33,8 +34,8 @@ export const showRecordedMatch = () => runTask("Loading the match…", async ({ 
 
 export const repeatMatch = () => runTask("Playing…", async (options) => {
   const recorded = await fetchMatch(options.signal);
-  const { divergence, repetition, fault } = await watchMatch(side, "in the recorded match", options, (team, live) => game.repeat(team, recorded, side, live));
-  const outcome = byId("status").textContent.replace(" in the recorded match", "");
+  const played = await watchMatch(side, "in the recorded match", options, (team, live) => game.repeat(team, recorded, side, live));
+  const { divergence, repetition, fault } = played, { text } = outcomeOf(played, side);
   const comparison = divergence ? `The match differs from the recorded one at move ${divergence[0]}.` : repetition;
-  showStatus(`${comparison} ${outcome}`, fault ? "bad" : divergence ? "warn" : "good");
+  showStatus(`${comparison} Result: ${text}.`, fault ? "bad" : divergence ? "warn" : "good");
 });

@@ -176,7 +176,7 @@ def test_pointer_and_keyboard_show_the_coordinates_of_the_agent_api(
     expect(label).to_have_text(f"({layout.width - 1 if is_rotated else 0}, {layout.height - 1})")
     page.keyboard.press("Escape")
     expect(label).to_be_empty()
-    x, y = start.agents[0].position
+    x, y = start.agents[0].x, start.agents[0].y
     page.keyboard.press("Shift+ArrowUp")
     expect(label).to_have_text(f"({x}, {y})")
     page.keyboard.press("Shift+ArrowUp")
