@@ -27,13 +27,26 @@ async function isSignedOut(form) {
   }
 }
 
+function askToReplace(form, { error, newer }) {
+  const box = form.querySelector("[data-upload-conflict]");
+  box.querySelector("#upload-conflict").textContent = error;
+  box.querySelector("[data-upload-version]").textContent = newer.version;
+  box.hidden = false;
+  Object.assign(form.elements.replace, { value: newer.version, checked: false, disabled: false }).focus();
+  return { message: "", newer };
+}
+
 // Convert the server's response into the result of the upload.
 //
-// The result is either { location }, a URL to navigate to, or { message, link }, an error to show. `link`
-// selects the link that follows the message, and is "", "reload" or "sign-in".
+// The result is one of these:
+// - { location, submission }: the URL to navigate to, and the stored submission.
+// - { message, link }: an error to show. `link` selects the link that follows the message, and is "", "reload"
+//   or "sign-in".
+// - { message: "", newer }: a teammate's newer submission. The form now asks whether to replace it.
 async function interpretResponse(request, form) {
   const { response, status } = request;
-  if (response?.location) return { location: response.location };
+  if (response?.location) return response;
+  if (response?.newer) return askToReplace(form, response);
   if (response?.error) return { message: response.error, link: response.reload ? "reload" : "", choices: response.choices };
   const path = new URL(request.responseURL || form.action, form.action).pathname;
   if (path === new URL(form.dataset.signIn, form.action).pathname) return SIGN_IN;

@@ -75,7 +75,7 @@ def _delete(pk: int) -> str:
     teams = list(user.memberships.values_list("team", flat=True))
     renamed = _anonymise_teams(user)
     theirs = [agent.pk for agent in (*authored_by(user), *_baseline_copies(user))]
-    Agent.objects.filter(pk__in=theirs).update(filename="upload", published=False)
+    Agent.objects.filter(pk__in=theirs).update(filename="upload", note="", published=False)
     _forget_imports(user, list(renamed))
     addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
     _anonymise_account(user)

@@ -47,7 +47,10 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
             Invitation.objects.filter(Q(invitee=user) | Q(invited_by=user)),
             "team__name state created_at",
         ),
-        "uploads": (uploads, "team__name version filename sha256 state uploaded_at consent_at"),
+        "uploads": (
+            uploads,
+            "team__name version filename note sha256 state uploaded_at consent_at",
+        ),
         "choices": (Choice.objects.filter(chosen_by=user), "team__name agent__version chosen_at"),
         "tournaments": (
             user.participations.annotate(rank=rank),

@@ -11,6 +11,7 @@ from django.db import transaction
 from django.db.models import Max
 from django.template.defaultfilters import pluralize
 from django.utils import timezone
+from django.utils.timesince import timesince
 
 from pacman_engine.teams.upload.archive import Limits, TeamArchive, read_upload
 from tournament.core.background.work import WorkState
@@ -19,7 +20,7 @@ from tournament.core.files import store
 from tournament.core.http.arrival_time import arrival_time
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team
-from tournament.domain.agents.selectors import lock_team
+from tournament.domain.agents.selectors import lock_team, playing_agent
 from tournament.domain.agents.states import AgentState
 from tournament.pipeline.submissions.uploads_during_start import submitting
 
@@ -31,20 +32,55 @@ WAIT_FOR_CHECK = (
 )
 
 
-def upload(*, team: Team, user: User, filename: str, data: bytes, main: str = "") -> Agent:
+class NewerSubmission(Refusal):
+    """An upload would replace `agent`, a teammate's submission that is newer than its origin."""
+
+    def __init__(self, agent: Agent) -> None:
+        note = f" with the note “{agent.note}”" if agent.note else ""
+        is_recent = timezone.now() - agent.uploaded_at < timedelta(minutes=1)
+        when = "just now" if is_recent else f"{timesince(agent.uploaded_at, depth=1)} ago"
+        super().__init__(
+            f"{agent.uploaded_by or 'The staff'} submitted v{agent.version} {when}{note}."
+            " Your code may not include those changes, so it has not been submitted yet."
+        )
+        self.agent = agent
+
+
+def upload(
+    *,
+    team: Team,
+    user: User,
+    filename: str,
+    data: bytes,
+    main: str = "",
+    note: str = "",
+    based_on: int | None = None,
+) -> Agent:
     """Store an upload as the team's next submission and queue its check.
 
     `user` must have given the consent that the upload form asks for. `main` optionally names the
     file that defines the team. Raise Refusal if the team has reached its quota or has an unfinished
     check, and ArchiveError if the content is invalid. Both messages explain what to change.
+
+    `based_on` is the newest version that the user knows of, or 0 for none. If it is given, raise
+    NewerSubmission instead of replacing a later version from a teammate.
     """
     check_quota(team)
     archive = read_upload(data, filename, Limits(upload_bytes=settings.UPLOAD_MAX_BYTES), main)
-    return add_version(team=team, user=user, filename=filename, archive=archive)
+    return add_version(
+        team=team, user=user, filename=filename, archive=archive, note=note, based_on=based_on
+    )
 
 
 def add_version(
-    *, team: Team, user: User | None, filename: str, archive: TeamArchive, quota: bool = True
+    *,
+    team: Team,
+    user: User | None,
+    filename: str,
+    archive: TeamArchive,
+    quota: bool = True,
+    note: str = "",
+    based_on: int | None = None,
 ) -> Agent:
     """Store an already parsed archive as the team's next submission and queue its check.
 
@@ -57,11 +93,14 @@ def add_version(
         lock_team(team.pk)
         if quota:
             check_quota(team)
+        if based_on is not None:
+            _check_nothing_newer(team, user, based_on, sha256)
         agent = Agent.objects.create(
             team=team,
             version=_next_version(team),
             sha256=sha256,
             filename=display_filename(filename),
+            note=note,
             size=len(content),
             uploaded_by=user,
             uploaded_at=arrival,
@@ -85,6 +124,20 @@ def check_quota(team: Team) -> None:
         f"Your team has reached the limit of {settings.UPLOADS_PER_HOUR} submissions per hour."
         f" You can submit again in {minutes} min."
     )
+
+
+def _check_nothing_newer(team: Team, user: User | None, based_on: int, sha256: str) -> None:
+    """Raise NewerSubmission if the upload would replace different, later code from a teammate.
+
+    An upload replaces the newest version that was not rejected, and also the active version if the
+    team chose another one.
+    """
+    newest = team.agents.exclude(state=AgentState.REJECTED).order_by("-version").first()
+    for agent in (newest, playing_agent(team)):
+        if agent is None or agent.version <= based_on:
+            continue
+        if agent.sha256 != sha256 and agent.uploaded_by != user:
+            raise NewerSubmission(agent)
 
 
 def has_unfinished_check(team: Team) -> bool:

@@ -8,16 +8,19 @@ from typing import Any
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
+from django.db.models import Count, Max, Q
 
 from pacman_engine.agents import good_team_names
 from pacman_engine.teams.upload.archive import ArchiveError, Limits, builtin_team, read_upload
 from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.upload.unzip import megabytes
 from tournament.classroom.teams.membership import MAX_MEMBERS
+from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
-from tournament.domain.agents.models import MAX_TEAM_NAME, Team
+from tournament.domain.agents.models import MAX_NOTE, MAX_TEAM_NAME, Agent, Team
 from tournament.domain.agents.selectors import teams_matching
+from tournament.pipeline.submissions.uploads import NewerSubmission
 from tournament.web.common.number_fields import IntegerField
 
 CONSENT = (
@@ -106,7 +109,8 @@ class UploadForm(forms.Form):
     """The form for submitting a team's code, with a checkbox for consent to run the code.
 
     The upload service, not this form, validates the file's contents. The `main` field is shown only
-    if that service finds several possible main files.
+    if that service finds several possible main files. The `replace` checkbox is shown only if the
+    service finds a teammate's version that is newer than `based_on`. Its value is that version.
     """
 
     file = forms.FileField(
@@ -116,12 +120,21 @@ class UploadForm(forms.Form):
         error_messages={"required": "Choose a file to submit."},
     )
     main = forms.CharField(label="Main file", required=False, max_length=1000, widget=forms.Select)
+    note = forms.CharField(
+        required=False,
+        max_length=MAX_NOTE,
+        help_text="What changed? Only your team and the staff can see this note.",
+        widget=forms.TextInput(attrs={"autocomplete": "off"}),
+    )
+    based_on = IntegerField(required=False, min_value=0, widget=forms.HiddenInput)
+    replace = IntegerField(required=False, min_value=0)
     consent = forms.BooleanField(
         label=CONSENT,
         error_messages={"required": "Tick this box to allow the site to run your code."},
     )
 
     choices: list[str] = []
+    conflict: NewerSubmission | None = None
 
     def __init__(self, *args: Any, was_too_large: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -162,6 +175,15 @@ class UploadForm(forms.Form):
             raise ValidationError("You can upload only one file. Put your files in a .zip file.")
         return self.cleaned_data["file"]
 
+    def clean_note(self) -> str:
+        return " ".join(self.cleaned_data["note"].split())
+
+    @property
+    def known_version(self) -> int | None:
+        """The newest version that the user built on or agreed to replace, if the form says so."""
+        versions = (self.cleaned_data[name] for name in ("based_on", "replace"))
+        return max((version for version in versions if version is not None), default=None)
+
     def reject(self, message: str, choices: Sequence[str] = ()) -> None:
         """Add `message` as an error on the file field.
 
@@ -176,4 +198,16 @@ class UploadForm(forms.Form):
 
     def first_error(self) -> str:
         """Return the form's first error message, for responses that can show only one message."""
-        return next(iter(self.errors.values()))[0]
+        return str(self.conflict or next(iter(self.errors.values()))[0])
+
+
+def blank_upload_form(user: User, team: Team) -> UploadForm:
+    """Return an unbound form that records the team's newest version. One query.
+
+    The consent box is ticked if the user has submitted before.
+    """
+    own, teams = Q(uploaded_by=user), Q(team=team)
+    found = Agent.objects.filter(own | teams).aggregate(
+        uploads=Count("pk", filter=own), newest=Max("version", filter=teams, default=0)
+    )
+    return UploadForm(initial={"consent": bool(found["uploads"]), "based_on": found["newest"]})

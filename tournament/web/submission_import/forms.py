@@ -91,7 +91,8 @@ class TeamUploadForm(UploadForm):
 
     def __init__(self, *args: Any, course: Course, was_too_large: bool = False) -> None:
         super().__init__(*args, was_too_large=was_too_large)
-        del self.fields["consent"]
+        for name in ("consent", "note", "based_on", "replace"):
+            del self.fields[name]
         if closed := closed_tournaments(course):
             self.fields["deadline"] = forms.ChoiceField(
                 label="A deadline has passed. Should this submission count?",

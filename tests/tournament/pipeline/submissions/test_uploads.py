@@ -87,7 +87,8 @@ def test_a_json_upload_request_gets_a_json_response(client: Any) -> None:
     assert (bad.status_code, "is empty" in bad.json()["error"]) == (422, True)
     good = client.post("/my-team/upload/", upload_form(), headers={"Accept": "application/json"})
     assert good.status_code == 201
-    assert good.json() == {"location": f"/agents/{Agent.objects.get().pk}/"}
+    pk = Agent.objects.get().pk
+    assert (good.json()["location"], good.json()["submission"]["id"]) == (f"/agents/{pk}/", pk)
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,7 @@ from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.controls import reject_during_extension
 from tournament.pipeline.submissions.checks import retry_check
-from tournament.pipeline.submissions.uploads import upload
+from tournament.pipeline.submissions.uploads import NewerSubmission, upload
 from tournament.results.agent_status import failing_ids
 from tournament.web.agents.check_progress import queue_position, steps_of
 from tournament.web.agents.forms import InviteForm, UploadForm
@@ -31,6 +31,7 @@ from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.time_plot import TimeUse, time_plot
 from tournament.web.common.upload_handler import MAX_IN_MEMORY_BYTES
+from tournament.web.play.submissions import describe_submission
 
 from .team import sender_id, team_page
 from .trial_matches import TEAM_ONLY_REASON
@@ -66,22 +67,33 @@ def submit(request: SignedInRequest) -> HttpResponse:
     agent = _store_upload(request, team, form)
     if agent is None and wants_json:
         answer = {"error": form.first_error(), "reload": sender_changed, "choices": form.choices}
-        return JsonResponse(answer, status=422)
+        newer = {"newer": describe_submission(form.conflict.agent)} if form.conflict else {}
+        return JsonResponse({**answer, **newer}, status=422)
     if agent is None:
         return team_page(request, team, form, InviteForm(), status=422)
     if wants_json:
-        return JsonResponse({"location": agent.get_absolute_url()}, status=201)
+        stored = {"location": agent.get_absolute_url(), "submission": describe_submission(agent)}
+        return JsonResponse(stored, status=201)
     return redirect(agent)
 
 
 def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Agent | None:
     if not form.is_valid():
         return None
-    file, main = form.cleaned_data["file"], form.cleaned_data["main"]
+    file = form.cleaned_data["file"]
     try:
         with _LARGE_FILE_LOCK if file.size > MAX_IN_MEMORY_BYTES else nullcontext():
-            data = file.read()
-            return upload(team=team, user=request.user, filename=file.name, data=data, main=main)
+            return upload(
+                team=team,
+                user=request.user,
+                filename=file.name,
+                data=file.read(),
+                main=form.cleaned_data["main"],
+                note=form.cleaned_data["note"],
+                based_on=form.known_version,
+            )
+    except NewerSubmission as conflict:
+        form.conflict = conflict
     except Refusal as error:
         form.reject(str(error))
     except ArchiveError as error:
