@@ -17,7 +17,10 @@ const submitDialog = new SubmitDialog(byId("hand-in-dialog"));
 // so the user can submit even if the check fails or cannot run in this browser.
 export const checkAndSubmit = () => runTask("Checking…", async (options) => {
   const team = versions.seal(), { steps } = game.config;
-  const onSubmitted = (url) => { versions.unsaved.delete(team); window.location.assign(url); };
+  const onSubmitted = async (url, submission) => {
+    await versions.markSubmitted(team, submission);
+    window.location.assign(url);
+  };
   const offerSubmitAnyway = (verdict) => addToProblems(element("p", {}, button("Submit anyway", () => submitDialog.open(team, verdict, onSubmitted))));
   const onUpdate = (update) => {
     const index = update.steps.findIndex(({ state }) => state === "running");

@@ -1,10 +1,14 @@
 // Dialog that submits a draft of the team's code without leaving the Play page.
 //
 // The dialog fetches the "My team" page. If the user has no account or no team yet, the server responds with
-// the form to create one. The dialog shows the elements marked with data-step from each response, so that
-// these forms do not have to be duplicated.
+// the forms to create or join one. The dialog shows the elements marked with data-step from each response, so
+// that these forms do not have to be duplicated.
 import { postFile } from "../post-file.js";
 import { zipOf } from "./game.js";
+import { button } from "./report.js";
+import { submissions } from "./submissions.js";
+import { originOf } from "./versions.js";
+import { workspace } from "./workspace.js";
 
 const UNREACHABLE = "Cannot reach the site. Your code is still in this browser. Please try again.";
 const REJECTED = "The site did not accept the request. Close this dialog and press Submit again.";
@@ -18,7 +22,7 @@ export class SubmitDialog {
   }
 
   // Open the dialog. `verdict` is a message with the result of the check. After the upload,
-  // `onSubmitted(url)` receives the URL of the server's report.
+  // `onSubmitted(url, submission)` receives the URL of the server's report and the new submission.
   async open(team, verdict, onSubmitted) {
     Object.assign(this, { team, verdict, onSubmitted });
     const { team: teamUrl, signUp } = this.dialog.dataset;
@@ -51,22 +55,32 @@ export class SubmitDialog {
     this.visit(link.href);
   }
 
-  async submit(form, button) {
-    const body = new FormData(form, button);
-    button.disabled = true;
+  async submit(form, submitter) {
+    const body = new FormData(form, submitter);
+    submitter.disabled = true;
     if (form.matches("[data-upload]")) await this.upload(form);
     else await this.visit(form.getAttribute("action") ?? this.url, { method: "POST", body });
-    button.disabled = false;
+    submitter.disabled = false;
   }
 
   async upload(form) {
     const bar = form.querySelector("[data-upload-bar]");
     form.elements.main.replaceChildren(new Option(this.team.main, this.team.main));
+    const origin = originOf(this.team);
+    form.elements.based_on.value = origin?.team === Number(form.dataset.team) ? origin.version : 0;
     bar.hidden = false;
-    const { location, message, link } = await postFile(form, await zipOf(this.team), (fraction) => { bar.value = fraction; });
+    const { location, submission, newer, message, link } = await postFile(form, await zipOf(this.team), (fraction) => { bar.value = fraction; });
     bar.hidden = true;
-    if (location) return this.onSubmitted(location);
+    if (location) return this.onSubmitted(location, submission);
+    if (newer) this.offerDiff(form, submissions.add(newer));
     if (link) await this.visit(this.dialog.dataset.team);
     this.errorBox.textContent = link ? "Your code was not submitted because your sign-in session or your team has changed since you opened this page. Please try again." : message;
+  }
+
+  offerDiff(form, newer) {
+    this.diffButton?.remove();
+    this.diffButton = button("Show changes", () => workspace.showDiff(newer, this.team));
+    form.querySelector("[data-upload-conflict] .row").append(this.diffButton);
+    submissions.refresh();
   }
 }

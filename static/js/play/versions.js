@@ -4,10 +4,25 @@
 // creates a new one, so two tabs never overwrite each other's changes.
 import { Store } from "../indexed-db.js";
 
-const FORMAT = "pacman-draft/1";
+const FORMAT = "pacman-draft/2", OLD_FORMAT = "pacman-draft/1";
+
+const upgrade = (stored) => (stored.format === OLD_FORMAT ? { ...stored, format: FORMAT, edited: stored.at } : stored);
+const minuteOf = (time) => Math.floor(time / 60000);
+
+// Return the properties of a submission that a draft stores to refer to it.
+const referenceTo = ({ id, version, team, title }) => ({ id, version, team, title });
+
+// Return a reference to the submission that a draft or a submission is identical to or derived from, if any.
+export const originOf = (code) => (code.id ? referenceTo(code) : code.submitted ?? code.origin);
+
+// Return the item with the highest value of a property, or null if there are no items.
+const latestBy = (property, items) => items.reduce((last, item) => (last?.[property] > item[property] ? last : item), null);
 
 export class Versions {
-  all = []; // { format, key, number, at, note, files, main }
+  // Each draft is { format, key, number, at, edited, note, files, main, origin, submitted, isDismissed }. `at`
+  // is the time of its last use, and `edited` of its last change. `origin` and `submitted` refer to submissions.
+  // `isDismissed` means that the user wants no more reminders of the draft. The last three are optional.
+  all = [];
   current = null;
   draft = null; // The draft that edits are applied to, or null if the next edit creates a new one.
   unsaved = new Set();
@@ -23,44 +38,71 @@ export class Versions {
   // Load the stored drafts. Return the most recently used draft, or null if there are none.
   async load() {
     const stored = await this.store.all().catch(() => { this.onSaved(false); return []; });
-    this.all = stored.filter(({ format }) => format === FORMAT).sort((version, next) => version.number - next.number);
+    this.all = stored.map(upgrade).filter(({ format }) => format === FORMAT).sort((version, next) => version.number - next.number);
     this.loaded = new Set(this.all);
-    return this.all.reduce((last, version) => (last?.at > version.at ? last : version), null);
+    return latestBy("at", this.all);
   }
 
-  // Switch to a draft, or to a team from elsewhere, such as an upload. Such a team is stored in the browser
-  // only once it is edited.
+  get lastEdited() {
+    return latestBy("edited", this.all);
+  }
+
+  // Switch to a draft, or to a team from elsewhere, such as a submission. Such a team is stored in the
+  // browser only once it is edited.
   show(version) {
     Object.assign(this, { current: version, draft: null });
     this.save(version);
     this.onChange();
   }
 
-  add({ files, main }, note) {
+  add({ files, main }, note, origin) {
     const number = (this.all.at(-1)?.number ?? 0) + 1;
-    this.all.push({ format: FORMAT, key: `${Date.now()} ${Math.random()}`, number, note, files: new Map(files), main });
+    const key = Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
+    this.all.push({ format: FORMAT, key, number, edited: Date.now(), note, files: new Map(files), main, origin });
     this.show(this.all.at(-1));
   }
 
   // Call `change(version)` with an editable draft, creating a new draft if necessary, and save the result.
   edit(change) {
-    if (!this.draft) this.add(this.current, "not run yet");
+    if (!this.draft) this.add(this.current, "not run yet", originOf(this.current));
     this.draft = this.current;
     change(this.draft);
+    const before = this.draft.edited;
+    this.draft.edited = Date.now();
     this.save(this.draft);
+    if (minuteOf(before) !== minuteOf(this.draft.edited)) this.onChange();
   }
 
   // Make the current draft immutable and return it.
   seal() {
+    if (this.current.key) this.requestPersistence();
     this.draft = null;
     return this.current;
   }
 
-  note(version, note) {
+  // Ask the browser, once per page, not to delete the drafts when it is short of space. Firefox shows a prompt,
+  // so this waits until the user runs, submits or saves their own code.
+  requestPersistence() {
+    this.persistence ??= navigator.storage?.persist?.().catch(() => false);
+  }
+
+  // Change properties of a draft other than its code.
+  update(version, properties) {
     if (!version.key) return;
-    version.note = note;
+    Object.assign(version, properties);
     this.save(version, version.at);
     this.onChange();
+  }
+
+  note(version, note) {
+    this.update(version, { note });
+  }
+
+  // Record that a draft was submitted. The server now has the code, so a failure to store it is ignored.
+  async markSubmitted(version, submission) {
+    this.update(version, { submitted: referenceTo(submission) });
+    await this.flush();
+    this.unsaved.delete(version);
   }
 
   async prune() {
@@ -76,18 +118,21 @@ export class Versions {
   }
 
   // Store a draft. A draft that was loaded from storage keeps its stored files, because the tab that created
-  // it may have edited it since.
+  // it may have edited or submitted it since.
   async write(version) {
-    const { files, main } = (this.loaded.has(version) && await this.store.get(version.key)) || version;
-    await this.store.put({ ...version, files, main });
+    const { files, main, edited, submitted } = upgrade((this.loaded.has(version) && await this.store.get(version.key)) || version);
+    await this.store.put({ ...version, files, main, edited, submitted: version.submitted ?? submitted });
   }
 
   // Save a draft and any other unsaved drafts. A failed write is retried on the next change.
-  async save(version, at = Date.now()) {
+  save(version, at = Date.now()) {
     if (!this.all.includes(version)) return;
     version.at = at;
     this.unsaved.add(version);
-    if (this.saving) return;
+    if (!this.saving) this.written = this.writeUnsaved();
+  }
+
+  async writeUnsaved() {
     for (this.saving of this.unsaved) {
       this.unsaved.delete(this.saving);
       try {
@@ -99,5 +144,13 @@ export class Versions {
     }
     this.saving = null;
     this.onSaved(this.isSaved);
+  }
+
+  // Store any unsaved drafts now. Resolves to true if all drafts are stored.
+  async flush() {
+    if (this.current?.key) this.requestPersistence();
+    if (!this.saving && this.unsaved.size) this.written = this.writeUnsaved();
+    await this.written;
+    return this.isSaved;
   }
 }

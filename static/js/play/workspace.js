@@ -1,9 +1,14 @@
-// The code pane of the Play page: the editor, the file and draft selectors, and the menu.
+// The code pane of the Play page: the editor, the selectors for the file and for the draft or submission, and
+// the menu.
 import { element } from "../viewer/elements.js";
+import { DraftNotices } from "./draft-notices.js";
 import { Editor } from "./editor.js";
 import { config, zipOf } from "./game.js";
-import { byId, setQuery } from "./page.js";
+import { initialCode } from "./initial-code.js";
+import { nameOf, optionGroups } from "./labels.js";
+import { byId, queryParameter, setQuery } from "./page.js";
 import { showStatus } from "./status.js";
+import { submissions, withFiles } from "./submissions.js";
 import { Versions } from "./versions.js";
 
 export const STARTER = { files: new Map([["myTeam.py", config.starter]]), main: "myTeam.py", note: "Starter" };
@@ -13,25 +18,54 @@ class Workspace {
   constructor() {
     this.versions = new Versions(() => this.renderVersions(), (ok) => { byId("unkept").hidden = ok; });
     this.editor = new Editor(byId("editor"), (text) => this.versions.edit(({ files }) => files.set(this.editor.path, text)));
+    this.notices = new DraftNotices(byId("draft-notices"), this);
+    submissions.onChange = () => this.renderVersions();
     byId("file").addEventListener("change", ({ target }) => this.showFile(target.value));
-    byId("version").addEventListener("change", ({ target }) => this.show(this.versions.all.find(({ key }) => key === target.value)));
+    byId("version").addEventListener("change", ({ target }) => this.open(this.listed[target.selectedIndex]));
     // Keep the focus in the editor, so that the on-screen keyboard stays open.
     byId("thumb").addEventListener("mousedown", (event) => event.preventDefault());
     byId("thumb").addEventListener("click", ({ target }) => this.editor.command(target.value));
+    byId("find").addEventListener("click", () => this.editor.command("find"));
+    byId("show-diff").addEventListener("click", () => this.showDiff());
+    document.addEventListener("visibilitychange", () => document.hidden || submissions.refresh());
     this.setUpMenu(byId("menu"));
     window.addEventListener("beforeunload", (event) => { if (!this.versions.isSaved) event.preventDefault(); });
   }
 
+  // Show the code that the page starts with. From then on, the URL names the open code, so that it stays open
+  // after a reload.
   async load() {
-    this.show((await this.versions.load()) ?? STARTER);
+    byId("editor").inert = true;
+    const lastUsed = await this.versions.load(), { all, lastEdited } = this.versions;
+    const named = all.find(({ key }) => key === queryParameter("draft")) ?? submissions.find(config.submission ?? queryParameter("submission"));
+    this.notices.remindOf(lastEdited);
+    await this.open(named ?? initialCode(lastUsed, submissions) ?? STARTER);
+    if (!this.versions.current) this.show(lastUsed ?? STARTER);
+    byId("editor").inert = false;
+    this.isLoaded = true;
+  }
+
+  // Show a draft or a submission. A submission is downloaded first, and is not shown if the user has opened
+  // other code in the meantime.
+  async open(code) {
+    this.opening = code;
+    try {
+      if (!code.files) await withFiles(code);
+      if (this.opening === code) this.show(code);
+    } catch (error) {
+      showStatus(`${nameOf(code)} could not be opened. ${error.message}`, "bad");
+      this.renderVersions();
+    }
   }
 
   show(version) {
+    this.opening = null;
     this.versions.show(version);
     this.showFile(version.main);
   }
 
   add(team, note) {
+    this.opening = null;
     this.versions.add(team, note);
     this.showFile(team.main);
   }
@@ -54,9 +88,19 @@ class Workspace {
 
   renderVersions() {
     const { all, current } = this.versions;
-    const option = (version) => new Option(version.key ? `${version.number} · ${version.note}` : version.note, version.key, false, version === current);
-    byId("version").replaceChildren(...(current.key ? all : [...all, current]).map(option).reverse());
-    if (this.hasUpload) setQuery({ draft: current.key ?? null });
+    if (!current) return;
+    const { listed, groups } = optionGroups(submissions.all, current === STARTER ? [...all, STARTER] : all);
+    this.listed = listed;
+    byId("version").replaceChildren(...groups);
+    byId("version").selectedIndex = listed.indexOf(current);
+    this.notices.render();
+    if (this.isLoaded) setQuery({ draft: current.key ?? null, submission: config.submission ? null : current.id ?? null });
+  }
+
+  // Show the changes between two drafts or submissions. By default, compare the open code with its predecessor.
+  async showDiff(from, to = this.versions.current) {
+    const module = await import("./diff-dialog.js").catch(() => showStatus("Cannot reach the site. Reload the page to see the changes.", "bad"));
+    module?.showDiff([STARTER, ...this.versions.all], from, to);
   }
 
   setUpMenu(menu) {

@@ -6,6 +6,7 @@ from typing import Any
 
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import get_object_or_404, render
+from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
@@ -32,12 +33,16 @@ from tournament.web.common.match_viewer import FindMatch
 from tournament.web.guide.hint_links import hint_urls
 from tournament.web.play import opponents
 from tournament.web.play.recorded_match import recorded_match
+from tournament.web.play.submissions import submission_files, team_submissions
 
 
 @with_editor
 @require_safe
 @requires(Resource.PLAY)
 def page(request: HttpRequest) -> HttpResponse:
+    """Render the *Play* page. With `?data`, send the current list of the team's submissions."""
+    if "data" in request.GET:
+        return _private_json(team_submissions(current_access(request).team))
     return _page(request, None)
 
 
@@ -47,10 +52,13 @@ def page(request: HttpRequest) -> HttpResponse:
 def open_submission(request: HttpRequest, pk: int) -> HttpResponse:
     """Render the *Play* page with a submission's code in the editor.
 
-    With `?file=NAME&line=NUMBER`, the page's script opens that file at that line.
+    With `?file=NAME&line=NUMBER`, the page's script opens that file at that line. With `?diff=ID`,
+    it shows the changes since another submission. With `?data`, send the submission's files.
     """
     agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
     require(request.user, Resource.SOURCE, agent.team)
+    if "data" in request.GET:
+        return _private_json(submission_files(agent))
     return _page(request, agent)
 
 
@@ -72,11 +80,9 @@ def debug_match(request: HttpRequest, find: FindMatch, side: str, **url_args: An
         agent = next(one for one in match.load_agents() if one.team_id == team.pk)
         return _page(request, agent, debug_side=side)
     try:
-        response = JsonResponse(recorded_match(match, Side(side)))
+        return _private_json(recorded_match(match, Side(side)))
     except ReplayError as error:
         raise Http404(f"This replay cannot be loaded: {error}") from error
-    patch_cache_control(response, private=True, no_cache=True)
-    return response
 
 
 @gzip_page
@@ -91,8 +97,15 @@ def team_archive(request: HttpRequest, sha256: str) -> HttpResponse:
     return HttpResponse(content, content_type="application/zip")
 
 
+def _private_json(document: dict[str, Any]) -> HttpResponse:
+    response = JsonResponse(document)
+    patch_cache_control(response, private=True, no_cache=True)
+    return response
+
+
 def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> HttpResponse:
     baselines = public_sources.baselines()
+    team = agent.team_id if agent else current_access(request).team
     context = {
         "agent": agent,
         "debug_side": debug_side,
@@ -109,6 +122,9 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
                 layout.name: layout.text for layout in offered_layouts(course=course_of(request))
             },
             "conditions": conditions_of(course_of(request).pk),
+            "team": team_submissions(team),
+            "teamUrl": f"{reverse('play:page')}?data",
+            "submission": agent.pk if agent else None,
             "steps": STEP_TITLES,
             "hintPlaces": hint_urls(),
         },
