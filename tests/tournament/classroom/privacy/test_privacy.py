@@ -36,6 +36,7 @@ def cup(ada, bob, eve, bobs_team, eves_team, client_of):
     admit(user=bob, actor=ada)
     trust(host=make_host(bob, "bob-laptop", ip="192.0.2.7"), actor=ada)
     ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
+    bobs_team.agents.update(note="Tuned by Robert Quill")
     cup = make_tournament(state="finished")
     finish_job(*enter_teams(cup, [bobs_team, eves_team]))
     record(tournament=cup, action="field", sentence="Night Owls plays with v1.")
@@ -68,6 +69,7 @@ def test_the_export_contains_only_the_users_own_data(cup, client_of, bob):
     data = json.loads(text)
     assert (data["courses"][0]["number"], data["hosts"][0]["ip"]) == ("X-260077", "192.0.2.7")
     assert data["tournaments"][0]["tournament"] == "Spring cup"
+    assert data["uploads"][0]["note"] == "Tuned by Robert Quill"
     assert not re.search("eve@|Early|password|nonce", text)
 
 
