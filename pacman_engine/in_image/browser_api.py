@@ -2,7 +2,8 @@
 
 A request is a JSON object whose `do` key is one of the names in `_HANDLERS`. Team archives are
 passed as files. Responses and progress updates are also JSON. If a file is not a valid team, the
-response has a `refused` message.
+response has a `refused` message. If a team that should play has a syntax error, the response also
+has that `fault`.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from pacman_engine.practice import play_without_updates, practise, practise_agai
 from pacman_engine.replay import unsupported_rules_error, verify
 from pacman_engine.rerun import first_difference, rerun_match, unsupported_version_error
 from pacman_engine.runtime import find_image
+from pacman_engine.state import AGENTS
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_upload
 from pacman_engine.teams.upload.canonical_zip import parse_archive
 
@@ -37,6 +39,14 @@ class RequestIO:
     progress: Callable[[float], None]
 
 
+class _InvalidSource(Exception):
+    """A syntax error in one of a team's files, with the `fault` for the page to show."""
+
+    def __init__(self, message: str, fault: Document) -> None:
+        super().__init__(message)
+        self.fault = fault
+
+
 def handle_request(request: Document, slot: RequestIO) -> Document:
     """Handle a request from the web page to the in-browser engine, and return the response.
 
@@ -46,6 +56,24 @@ def handle_request(request: Document, slot: RequestIO) -> Document:
         return _HANDLERS[request["do"]](request, slot)
     except ArchiveError as error:
         return {"refused": error.sentence, "choices": error.choices}
+    except _InvalidSource as error:
+        return {"refused": str(error), "fault": error.fault}
+
+
+def _reject_syntax_error(fault: Document | None, version: str = "", is_open: bool = True) -> None:
+    """Raise `_InvalidSource` if `fault` is Python's failure to compile one of the team's files.
+
+    Python compiles a file when the team imports it, so unused files are ignored, as on the server.
+    `version` names the team in the message. If that version is not open in the editor, the fault
+    gets no traceback, because the page would mark the line in different code.
+    """
+    if not fault or not fault["traceback"]:
+        return
+    frame = fault["traceback"][-1]
+    if frame["own"] and not frame["function"]:  # only a syntax error's frame has no function
+        location = ", ".join(filter(None, (version, frame["file"], f"line {frame['line']}")))
+        shown = fault if is_open else {**fault, "traceback": []}
+        raise _InvalidSource(f"Syntax error in {location}.", shown)
 
 
 def _team(request: Document, slot: RequestIO, file: str = "upload") -> TeamArchive:
@@ -66,15 +94,17 @@ def _open(request: Document, slot: RequestIO) -> Document:
 def _play(request: Document, slot: RequestIO) -> Document:
     stored = slot.read("opponent")
     team, opponent = _team(request, slot), parse_archive(stored) if stored else None
-    return practise(
+    played = practise(
         request["match"], team, opponent, find_image(request["image"]), slot.send_update
     )
+    _reject_syntax_error(played["fault"])
+    return played
 
 
 def _debug(request: Document, slot: RequestIO) -> Document:
     if foreign := unsupported_rules_error(request["replay"]):
         return {"refused": foreign}
-    return practise_against_recording(
+    played = practise_against_recording(
         request["replay"],
         Side(request["side"]),
         _team(request, slot),
@@ -82,6 +112,8 @@ def _debug(request: Document, slot: RequestIO) -> Document:
         find_image(request["image"]),
         slot.send_update,
     )
+    _reject_syntax_error(played["fault"])
+    return played
 
 
 def _check(request: Document, slot: RequestIO) -> Document:
@@ -111,16 +143,25 @@ def _compare(request: Document, slot: RequestIO) -> Document:
     files = zip(request["versions"], ("old", "new"), strict=True)
     teams = [_team(version, slot, file) for version, file in files]
     image, until = find_image(request["image"]), len(comparison.pairs) + _PAIRS_PER_REQUEST
-    found = {**comparison.document(), "pairs": comparison.pairs}
-    while not comparison.is_over and len(comparison.pairs) < until:
-        slot.send_update(found)
+
+    def play_pair(**overrides: int) -> tuple[Result, Result]:
         setup = plan[len(comparison.pairs)]
         board, layout = request["layouts"][setup.board]
         match = {"board": board, "layout": layout, "side": setup.side, "seed": setup.seed}
-        match |= request["conditions"]
+        match |= request["conditions"] | overrides
         opponent = parse_archive(slot.read(f"opponent-{setup.opponent}"))
-        old, new = (play_without_updates(match, team, opponent, image).replay for team in teams)
-        comparison.add((Result.of(old, setup.side), Result.of(new, setup.side)))
+        old, new = (play_without_updates(match, team, opponent, image) for team in teams)
+        old_name, new_name = request["names"]
+        _reject_syntax_error(new.logs[setup.side]["fault"], new_name)
+        _reject_syntax_error(old.logs[setup.side]["fault"], old_name, is_open=False)
+        return Result.of(old.replay, setup.side), Result.of(new.replay, setup.side)
+
+    if not comparison.pairs:
+        play_pair(length=AGENTS)  # one move per agent finds a syntax error without a full match
+    found = {**comparison.document(), "pairs": comparison.pairs}
+    while not comparison.is_over and len(comparison.pairs) < until:
+        slot.send_update(found)
+        comparison.add(play_pair())
         found = {**comparison.document(), "pairs": comparison.pairs}
     return found
 

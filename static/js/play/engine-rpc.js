@@ -4,10 +4,11 @@ import { run } from "../host/run.js";
 import { SandboxError } from "../host/errors.js";
 
 // An error that the user can fix. If the team's main file is ambiguous, `choices` lists the candidates.
+// If the team's code has a syntax error, `fault` describes it.
 export class Refusal extends Error {
-  constructor(message, choices = []) {
+  constructor(message, choices = [], fault = null) {
     super(message);
-    this.choices = choices;
+    Object.assign(this, { choices, fault });
   }
 }
 
@@ -20,7 +21,7 @@ export async function callEngine(images, request, files, { onUpdate, ...options 
   const { word, rest } = await run(slot, { ...options, saved: (text) => onUpdate?.(JSON.parse(text)) });
   if (word !== "done") throw new SandboxError("broken", rest);
   const response = JSON.parse(rest);
-  if (response.refused) throw new Refusal(response.refused, response.choices);
+  if (response.refused) throw new Refusal(response.refused, response.choices, response.fault);
   return response;
 }
 
