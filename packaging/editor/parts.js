@@ -1,8 +1,7 @@
-// The parts of CodeMirror that static/js/play/editor.js uses.
+// The parts of CodeMirror that the Play page needs when it opens. build.js adds the parts that extras.js needs.
 export { defaultKeymap, history, historyKeymap, indentLess, indentMore, indentWithTab, undo } from "@codemirror/commands";
 export { pythonLanguage } from "@codemirror/lang-python";
 export { bracketMatching, indentOnInput, indentUnit, syntaxHighlighting } from "@codemirror/language";
-export { search, searchKeymap } from "@codemirror/search";
-export { EditorState, StateEffect, StateField } from "@codemirror/state";
-export { Decoration, EditorView, WidgetType, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
+export { Compartment, EditorState, Prec, StateEffect, StateField } from "@codemirror/state";
+export { Decoration, EditorView, WidgetType, activateHover, closeHoverTooltips, hasHoverTooltips, highlightActiveLineGutter, highlightSpecialChars, hoverTooltip, keymap, lineNumbers, runScopeHandlers, tooltips } from "@codemirror/view";
 export { classHighlighter } from "@lezer/highlight";
