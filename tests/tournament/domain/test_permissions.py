@@ -27,6 +27,7 @@ from tests.tournament.permission_matrix import (
     uncovered_patterns,
 )
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
+from tournament.classroom.teams import join_links
 from tournament.classroom.teams.invitations import invite
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Invitation, Membership
@@ -55,6 +56,15 @@ ENDPOINTS = [
     Endpoint("/my-team/", allow(S, M, I)),
     Endpoint("/my-team/status/", allow(S, M, I)),
     Endpoint("/my-team/versions/", allow(S, M, I)),
+    Endpoint("/my-team/summary/", allow(S, M, I)),
+    Endpoint("/my-team/submissions/", allow(S, M, I)),
+    Endpoint("/my-team/results/", allow(S, M, I)),
+    Endpoint("/my-team/members/", allow(S, M, I)),
+    Endpoint("/my-team/join/", allow(S, M, I), "post"),
+    Endpoint("/teams/{slug}/join/{secret}/", allow(A, S, M, I)),
+    Endpoint("/teams/{slug}/join/{secret}/", allow(S, M, I), "post"),
+    Endpoint("/teams/{slug}/join-link/reset/", allow(M), "post"),
+    Endpoint("/teams/{slug}/join-link/off/", allow(M), "post"),
     Endpoint("/my-team/found/", allow(S, M, I), "post"),
     Endpoint("/my-team/enrol/", allow(S, M, I), "post"),
     Endpoint("/my-team/leave/", allow(S, M, I), "post"),
@@ -123,7 +133,10 @@ ENDPOINTS = [
 def names(bob: User, bobs_team: Any, eves_team: Any, vic: User) -> dict[str, Any]:
     agent = ready_agent(bobs_team, bob)
     invitation = invite(team=bobs_team, by=bob, who="somebody@uni.example")
+    join_links.reset(team=bobs_team)
+    bobs_team.refresh_from_db()
     return {
+        "secret": bobs_team.join_token,
         "slug": bobs_team.slug,
         "agent": agent.pk,
         "person": bob.enrolments.get().pk,

@@ -48,7 +48,9 @@ def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> None:
     lock_rows(course.tournaments.all())
     lock_rows(Team.objects.filter(pk__in=touched))
     lock_rows(User.objects.filter(pk__in=[user.pk for user in moves]))
-    current.filter(user__in=[user for user in moves if user in joins or not moves[user]]).delete()
+    moving = [user for user in moves if user in joins or not moves[user]]
+    current.filter(user__in=moving).delete()
+    membership.renew_join_links({before[user.pk] for user in moving if user.pk in before})
     Membership.objects.bulk_create(
         Membership(course=course, user=user, team=team) for user, team in joins.items()
     )

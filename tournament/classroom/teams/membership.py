@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Collection, Iterable, Sequence
 from datetime import timedelta
 
 from django.db import IntegrityError, transaction
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from tournament.core.errors import Refusal
@@ -13,6 +15,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title, same_name_key, unique_slug
 from tournament.domain.agents.models import MAX_TEAM_NAME, Invitation, Membership, Team
 from tournament.domain.agents.selectors import lock_team
+from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, AnyCourse, Course
 from tournament.domain.permissions import Resource, allowed
@@ -27,11 +30,12 @@ ALREADY_IN_TEAM = (
 )
 NAME_TAKEN = "A team with this name already exists. Choose another name."
 ASSIGNED_BY_STAFF = "In this course, the staff assign the teams. Ask your instructor."
+TEAM_FULL = f"{{}} is full. A team can have up to {MAX_MEMBERS} members."
 
 
 @transaction.atomic
 def create_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
-    """Create a team with `user` as its lead.
+    """Create a team with a join link and with `user` as its lead.
 
     Raises ValidationError if the name is invalid. Raises Refusal if the name is taken, the user is
     already in a team, or staff assign the teams in this course.
@@ -40,6 +44,8 @@ def create_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
     course = lock_for_students(course)
     _check_and_enrol(user, course)
     (team,) = create_empty_teams(course, [name])
+    team.join_token = new_join_token()
+    team.save(update_fields=["join_token"])
     Membership.objects.create(team=team, user=user, is_lead=True)
     return team
 
@@ -96,10 +102,24 @@ def join(*, team: Team, user: User) -> Membership:
     team = lock_team(team.pk)
     _check_and_enrol(user, course)
     if team.memberships.count() >= MAX_MEMBERS:
-        raise Refusal(f"{team} is full. A team can have up to {MAX_MEMBERS} members.")
+        raise Refusal(TEAM_FULL.format(team))
     require_members([team])
     first = not team.memberships.exists()
     return Membership.objects.create(team=team, user=user, is_lead=first)
+
+
+def join_obstacle(team: Team, user: User | None) -> str:
+    """Return the reason why `join` would fail now, or "". Pass None for an anonymous visitor."""
+    course = team.course
+    if course.archived_at:
+        return enrolment.ARCHIVED.format(course)
+    if not course.students_choose_teams:
+        return ASSIGNED_BY_STAFF
+    if team.memberships.count() >= MAX_MEMBERS:
+        return TEAM_FULL.format(team)
+    if user and Membership.objects.filter(user=user, course=course).exists():
+        return ALREADY_IN_TEAM
+    return enrolment.exclusion_reason(course, user) if user else ""
 
 
 @transaction.atomic
@@ -125,7 +145,10 @@ def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
 
 @transaction.atomic
 def remove(*, member: Membership, by: User) -> None:
-    """Remove a member from a team. Raises Refusal unless `by` is the team lead or staff."""
+    """Remove a member from a team. Raises Refusal unless `by` is the team lead or staff.
+
+    The team's open invitations by email are revoked, because every member can copy their links.
+    """
     is_staff = allowed(by, Resource.TEAMS, member.team)
     (enrolment.lock if is_staff else lock_for_students)(member.course_id)
     lock_team(member.team_id)
@@ -133,6 +156,9 @@ def remove(*, member: Membership, by: User) -> None:
     if not (leads or is_staff):
         raise Refusal("Only the team lead can remove members.")
     _delete_membership(member)
+    _open_invitations(member.team).filter(Q(invitee=None) | Q(invitee=member.user_id)).update(
+        state=InvitationState.REVOKED, answered_at=timezone.now()
+    )
 
 
 def lock_for_students(course: AnyCourse) -> Course:
@@ -156,6 +182,33 @@ def assign_missing_leads(teams: Collection[int]) -> None:
     Membership.objects.filter(pk__in=first.values(), is_lead=False).update(is_lead=True)
 
 
+def new_join_token() -> str:
+    return secrets.token_hex(16)
+
+
+def renew_join_links(teams: Collection[int]) -> None:
+    """Replace the join links of teams that have lost a member, who must not use them to return.
+
+    The link of an empty team is turned off, so that nobody can take over the team's code.
+    """
+    linked = list(Team.objects.filter(pk__in=teams).exclude(join_token=""))
+    populated = set(Membership.objects.filter(team__in=linked).values_list("team", flat=True))
+    for team in linked:
+        team.join_token = new_join_token() if team.pk in populated else ""
+    Team.objects.bulk_update(linked, ["join_token"], batch_size=100)
+
+
+def close_invitations(team: Team, user: User) -> None:
+    """Mark the team's open invitations to `user`, who has joined in another way, as accepted."""
+    _open_invitations(team).filter(invitee=user).update(
+        state=InvitationState.ACCEPTED, answered_at=timezone.now()
+    )
+
+
+def _open_invitations(team: Team) -> QuerySet[Invitation]:
+    return Invitation.objects.filter(team=team, state=InvitationState.OPEN)
+
+
 def _check_and_enrol(user: User, course: Course) -> None:
     User.objects.select_for_update().get(pk=user.pk)
     if Membership.objects.filter(user=user, course=course).exists():
@@ -166,3 +219,4 @@ def _check_and_enrol(user: User, course: Course) -> None:
 def _delete_membership(member: Membership) -> None:
     member.delete()
     assign_missing_leads([member.team_id])
+    renew_join_links([member.team_id])

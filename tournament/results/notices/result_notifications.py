@@ -24,6 +24,7 @@ from .services import Notification, notify_teams, notify_users
 
 REPEATED_ERROR_THRESHOLD = 3
 """A team is notified during a tournament once this many of its agents' errors share a cause."""
+ERROR_PREFIX, RANK_PREFIX = "error-", "place-"  # of the notifications' keys
 _DEBUG_LINK = "Debug this match"
 
 
@@ -60,7 +61,7 @@ def notify_repeated_errors(job: Job, faults: list[Fault]) -> None:
                 f"Submission v{agent.version} keeps forfeiting matches. {_describe_errors([error])}"
             )
             notification = Notification(
-                f"error-{agent.pk}-{cause_hash}",
+                f"{ERROR_PREFIX}{agent.pk}-{cause_hash}",
                 tournament.name,
                 sentence,
                 error.path,
@@ -90,7 +91,7 @@ def notify_ranks(tournament: Tournament) -> None:
         for user, entry, team in people.values_list("user", "entry", "entry__team")
     }
     notify_users(tournament.course_id, notifications, update_existing=True)
-    Notice.objects.filter(tournament=tournament, key__startswith="error-").update(is_read=True)
+    Notice.objects.filter(tournament=tournament, key__startswith=ERROR_PREFIX).update(is_read=True)
 
 
 def notify_job_change(job: Job, sentence: str, match: Match | None = None) -> None:
@@ -120,7 +121,7 @@ def _rank_notification(
 ) -> Notification:
     tally = totals.tally
     notification = Notification(
-        f"place-{totals.pk}",
+        f"{RANK_PREFIX}{totals.pk}",
         tournament.name,
         "Your team was removed from the tournament.",
         f"tournaments/{tournament.slug}/",

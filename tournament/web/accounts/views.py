@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from functools import cached_property
 from typing import Any
 
 from django.conf import settings
@@ -17,8 +19,10 @@ from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom import accounts
+from tournament.core.errors import Refusal
 from tournament.domain.accounts import throttle
 from tournament.domain.permissions import Resource
+from tournament.web.agents.offers import Offer, offer_at, welcome
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason_for
 
 from .forms import EmailForm, NameForm, SignInForm, SignUpForm, ThrottledPasswordResetForm
@@ -37,20 +41,37 @@ def _next_url(request: HttpRequest) -> str:
     return target if is_safe else resolve_url(settings.LOGIN_REDIRECT_URL)
 
 
+def _next_page_context(target: str, offer: Offer | None) -> dict[str, Any]:
+    purpose = offer.text if offer else sign_in_reason_for(target)
+    return {"next": target, "offer": offer, "purpose": purpose}
+
+
+def _continue(request: HttpRequest, target: str, offer: Offer | None) -> HttpResponse:
+    """Redirect a user who has just signed up or in, after accepting the offer if they agreed to.
+
+    If the user cannot join, the offer's page at `target` explains why.
+    """
+    if offer and "join" in request.POST:
+        with suppress(Refusal):
+            return welcome(request, offer.join(user=request.user))
+    return redirect(target)
+
+
 @require_http_methods(["GET", "HEAD", "POST"])
 def sign_up(request: HttpRequest) -> HttpResponse:
+    target = _next_url(request)
     if request.user.is_authenticated:
-        return redirect(_next_url(request))
-    form = SignUpForm(request.POST or None)
+        return redirect(target)
+    offer = offer_at(target)
+    form = SignUpForm(request.POST or None, initial={"email": offer.email} if offer else {})
     throttle_key = (throttle.SIGN_UP_PER_IP, throttle.client_address(request))
     if request.method == "POST" and throttle.retry_after(throttle_key) is not None:
         form.add_error(None, "Too many sign-ups have come from your network. Try again in an hour.")
     elif request.method == "POST" and form.is_valid():
         throttle.record_attempt(throttle_key)
         login(request, form.save())
-        return redirect(_next_url(request))
-    target = _next_url(request)
-    context = {"form": form, "next": target, "purpose": sign_in_reason_for(target)}
+        return _continue(request, target, offer)
+    context = {"form": form, **_next_page_context(target, offer)}
     return render(request, "accounts/sign_up.html", context, status=_status(form))
 
 
@@ -111,9 +132,20 @@ class SignIn(auth.LoginView):
     authentication_form = SignInForm
     redirect_authenticated_user = True
 
+    @cached_property
+    def offer(self) -> Offer | None:
+        return offer_at(self.get_redirect_url())
+
+    def get_initial(self) -> dict[str, Any]:
+        return {"username": self.offer.sign_in_name} if self.offer else {}
+
     def get_context_data(self, **more: Any) -> dict[str, Any]:
         context = super().get_context_data(**more)
-        return {**context, "purpose": sign_in_reason_for(context["next"])}
+        return {**context, **_next_page_context(context["next"], self.offer)}
+
+    def form_valid(self, form: Any) -> HttpResponse:
+        super().form_valid(form)
+        return _continue(self.request, self.get_success_url(), self.offer)
 
     def form_invalid(self, form: Form) -> HttpResponse:
         return self.render_to_response(self.get_context_data(form=form), status=422)

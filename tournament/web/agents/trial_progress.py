@@ -8,6 +8,7 @@ from typing import Any
 
 from django.urls import reverse
 
+from pacman_engine.faults import Side
 from pacman_engine.trial_text import describe_outcome, match_title, ordinal, rerun_arguments
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent, Trial
@@ -65,7 +66,7 @@ def trial_progress(agent: Agent) -> TrialProgress | None:
     is_queued = trial.state == WorkState.QUEUED
     return TrialProgress(
         steps=_steps(trial, matches),
-        faults=_faults(matches),
+        faults=_faults(trial, matches),
         state=trial.state,
         over=trial.is_over,
         played=played,
@@ -85,6 +86,7 @@ def _steps(trial: Trial, matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
                 "skipped" if trial.is_over else "running" if n == running_index else "waiting",
             ),
             "url": _url(trial, n + 1) if "replay" in match else "",
+            "debug_url": _debug_url(trial, n + 1, match),
         }
         for n, match in enumerate(matches)
     ]
@@ -92,6 +94,15 @@ def _steps(trial: Trial, matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 def _url(trial: Trial, number: int) -> str:
     return reverse("agents:match", args=[trial.agent_id, number])
+
+
+def _debug_url(trial: Trial, number: int, match: dict[str, Any]) -> str:
+    """Return the URL that opens a trial match in the editor, or "" if it has no replay."""
+    if "replay" not in match:
+        return ""
+    is_self_play_fault = match["fault"] and match["opponent"] == "self"
+    side = Side.of(match["fault"]["agent"]) if is_self_play_fault else match["side"]
+    return reverse("agents:match_debug", args=[trial.agent_id, number, side])
 
 
 def _step(match: dict[str, Any], unplayed: str) -> dict[str, Any]:
@@ -105,15 +116,20 @@ def _step(match: dict[str, Any], unplayed: str) -> dict[str, Any]:
     }
 
 
-def _faults(matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
+def _faults(trial: Trial, matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
     """Return the first occurrence of each distinct agent error, with a command that
     reproduces it.
     """
     found: dict[str, dict[str, Any]] = {}
-    for match in matches:
+    for number, match in enumerate(matches, 1):
         if match["fault"] and match["warnings"][0] not in found:
             fault = match["fault"]
             command = shlex.join(["pacman-engine", *rerun_arguments(match, LOCAL_TEAM_FOLDER)])
             move = ordinal(fault["own_move"]) if fault["own_move"] else ""
-            found[match["warnings"][0]] = {**fault, "own_move": move, "again": command}
+            found[match["warnings"][0]] = {
+                **fault,
+                "own_move": move,
+                "again": command,
+                "debug_url": _debug_url(trial, number, match),
+            }
     return list(found.values())

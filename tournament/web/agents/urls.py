@@ -6,7 +6,17 @@ from tournament.web.common import match_viewer
 from tournament.web.courses.views import people
 from tournament.web.play.views import debug_match
 
-from .views import baselines, instructor, invitations, team, team_management, trial_matches, uploads
+from .views import (
+    baselines,
+    instructor,
+    invitations,
+    joining,
+    team,
+    team_management,
+    team_tabs,
+    trial_matches,
+    uploads,
+)
 
 _MATCH = "agents/<int:pk>/matches/<int:number>/"
 _FIND = {"find": trial_matches.find}
@@ -15,7 +25,12 @@ app_name = "agents"
 urlpatterns = [
     path("my-team/", team.my_team, name="my_team"),
     path("my-team/status/", team.status, name="status"),
-    path("my-team/versions/", team.versions, name="versions"),
+    path("my-team/summary/", team_tabs.summary, name="summary"),
+    path("my-team/submissions/", team_tabs.submissions, name="submissions"),
+    path("my-team/versions/", team_tabs.versions, name="versions"),
+    path("my-team/results/", team_tabs.results, name="results"),
+    path("my-team/members/", team_tabs.members, name="members"),
+    path("my-team/join/", joining.paste_link, name="paste_link"),
     path("my-team/found/", team.create, name="found"),
     path("my-team/leave/", team.leave, name="leave"),
     path("my-team/upload/", uploads.submit, name="upload"),
@@ -25,6 +40,9 @@ urlpatterns = [
     path("invitations/<int:pk>/revoke/", invitations.revoke, name="revoke"),
     path("invitations/<str:token>/", invitations.open_link, name="invitation"),
     path("teams/<slug:slug>/", team.team, name="team"),
+    path("teams/<slug:slug>/join/<str:secret>/", joining.open_link, name="join"),
+    path("teams/<slug:slug>/join-link/reset/", joining.reset_link, name="reset_link"),
+    path("teams/<slug:slug>/join-link/off/", joining.turn_off_link, name="turn_off_link"),
     path("teams/<slug:slug>/give/", invitations.invite_to_empty_team, name="give"),
     path("teams/<slug:slug>/add/", team_management.add_member, name="add"),
     path("teams/<slug:slug>/rename/", team_management.rename, name="rename"),

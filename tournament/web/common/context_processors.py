@@ -15,6 +15,7 @@ from django.utils.functional import SimpleLazyObject
 from tournament import __version__
 from tournament.domain.permissions import Resource, course_access
 from tournament.domain.tournaments.progress import live_strip
+from tournament.results.notices.selectors import unread
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
 
@@ -95,12 +96,15 @@ def frame(request: HttpRequest) -> dict[str, Any]:
 
     `frame` has the data that `base.html` shows around the content. `here` is the user's
     `CourseAccess` for the current course, and `may` maps each `Resource` to whether the user may
-    access it.
+    access it. `has_unread` is true if the user has unread notifications in the course.
     """
     return {
         "frame": SimpleLazyObject(lambda: _frame(request)),
         "here": SimpleLazyObject(lambda: current_access(request)),
         "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
+        "has_unread": SimpleLazyObject(
+            lambda: unread(request.user.pk or 0, course_of(request)).exists()
+        ),
     }
 
 

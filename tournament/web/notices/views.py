@@ -44,4 +44,6 @@ def index(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 def mark_all_read(request: SignedInRequest) -> HttpResponse:
     notices_of(request.user.pk, course_of(request)).filter(is_read=False).update(is_read=True)
+    if "list" in request.POST:
+        return redirect("notices:list")
     return redirect("home" if "home" in request.POST else "agents:my_team")

@@ -71,8 +71,9 @@ def test_the_inviter_is_shown_throughout_sign_up(anonymous: Any, bob: User, bobs
     path = path_of(invitations.invite(team=bobs_team, by=bob, who="new@uni.example"))
     page = anonymous.get(path).text
     assert INVITED in page
+    assert 'action="/accounts/sign-up/"' in page
+    assert f'href="/accounts/sign-in/?next={quote(path)}"' in page
     for form_page in ("sign-up", "sign-in"):
-        assert f'href="/accounts/{form_page}/?next={quote(path)}"' in page
         assert INVITED in anonymous.get(f"/accounts/{form_page}/?next={path}").text
     new = {"username": "new", "email": "other@uni.example", "password": "correct horse battery"}
     back = anonymous.post("/accounts/sign-up/", {**new, "next": path}, follow=True)
@@ -203,4 +204,4 @@ def test_an_invitation_survives_a_mail_server_outage(
     monkeypatch.setattr("django.core.mail.backends.locmem.EmailBackend.open", refuse)
     with django_capture_on_commit_callbacks(execute=True):
         client_of(bob).post("/my-team/invite/", {"who": "x@uni.example"})
-    assert Invitation.objects.get().link in client_of(bob).get("/my-team/").content.decode()
+    assert Invitation.objects.get().link in client_of(bob).get("/my-team/members/").content.decode()

@@ -77,9 +77,9 @@ def test_the_last_member_is_warned_and_can_come_back(
     client = client_of(bob)
     warning = "The team will be empty"
     friend = Membership.objects.create(team=bobs_team, user=make_user("friend"))
-    assert warning not in client.get("/my-team/").text
+    assert warning not in client.get("/my-team/members/").text
     friend.delete()
-    assert warning in client.get("/my-team/").text
+    assert warning in client.get("/my-team/members/").text
     page = client.post("/my-team/leave/", follow=True).text
     assert "You have left Night Owls. You can rejoin" in page
     invitation = Invitation.objects.get()

@@ -93,7 +93,7 @@ def test_a_team_sees_the_smtp_reply_only_for_an_address_that_it_typed(
 ):
     server.replies["RCPT", "*"] = reply = "550 vic@uni.example does not exist"
     request_email("team", who)
-    page = text_of(client_of(bob).get("/my-team/"))
+    page = text_of(client_of(bob).get("/my-team/members/"))
     assert ("not sent" in page, reply in page) == (True, sees_reply)
 
 

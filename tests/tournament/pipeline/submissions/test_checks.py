@@ -98,13 +98,15 @@ def test_the_team_page_updates_live_until_the_check_ends(
     agent: Agent, client_of: Any, bob: User
 ) -> None:
     client = client_of(bob)
-    parts = ("/my-team/status/", "/my-team/versions/")
-    page = client.get("/my-team/").text
-    assert all(f'data-live="{path}"' in page for path in parts)
+    parts = {
+        "/my-team/status/": "/my-team/",
+        "/my-team/summary/": "/my-team/",
+        "/my-team/versions/": "/my-team/submissions/",
+    }
+    assert all(f'data-live="{path}"' in client.get(page).text for path, page in parts.items())
     assert all("data-live" in client.get(path).text for path in parts)
     complete_check(agent, READY)
-    assert "data-live" not in client.get("/my-team/").text
-    assert all("data-live" not in client.get(path).text for path in parts)
+    assert all("data-live" not in client.get(path).text for path in (*parts, *parts.values()))
 
 
 def test_a_check_whose_worker_was_killed_is_run_again_and_decided_once(

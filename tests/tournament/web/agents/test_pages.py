@@ -42,9 +42,10 @@ FAULTY = {
 }
 PAGES = {
     None: """/ /accounts/sign-in/ /accounts/sign-up/ /accounts/reset/ /accounts/reset/sent/
-        /accounts/reset/x/y/ /teams/night-owls/ /nothing/""",
+        /accounts/reset/x/y/ /teams/night-owls/ /nothing/ {invitation} /teams/night-owls/join/x/""",
     "bob": """/ /my-team/ /agents/{ready}/ /agents/{faulty}/ /agents/{waiting}/ /agents/{foreign}/
-        /accounts/ /accounts/email/ /accounts/password/ /teams/night-owls/""",
+        /accounts/ /accounts/email/ /accounts/password/ /teams/night-owls/
+        /my-team/submissions/ /my-team/results/ /my-team/members/""",
     "vic": "/ /my-team/ {invitation}",
     "ada": """/ /my-team/ /instructor/ /instructor/teams/ /instructor/people/
         /instructor/people/?q=nobody /teams/night-owls/ /agents/{faulty}/""",
@@ -100,7 +101,17 @@ def test_the_home_page_and_its_assets_stay_under_150_kb(anonymous: Any) -> None:
     assert sum(sizes) + len(page) < 150_000
 
 
-@pytest.mark.parametrize("path", ["/", "/my-team/", "/teams/night-owls/"])
+@pytest.mark.parametrize(
+    "path",
+    [
+        "/",
+        "/my-team/",
+        "/my-team/submissions/",
+        "/my-team/results/",
+        "/my-team/members/",
+        "/teams/night-owls/",
+    ],
+)
 def test_the_query_count_does_not_grow_with_submissions_or_members(
     path: str, browse: Any, bob: User, make_user: Any, bobs_team: Any, settings: Any
 ) -> None:

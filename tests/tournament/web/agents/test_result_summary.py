@@ -79,18 +79,19 @@ def test_my_team_shows_the_rank_and_the_error_that_lost_matches_first(play, clie
     page = client_of(bob).get("/my-team/").text
     text = plain_text(page)
     assert "3rd of 3 in Spring cup" in text
-    assert "same error cost you 2 of 6 matches (myTeam.py line 38). Watch replay" in text
+    assert "same error cost you 2 of 6 matches" in text
+    assert text.count("myTeam.py line 38") == 1
     last = Match.objects.filter(faults__isnull=False).latest("pk")
     assert f'href="/matches/{last.pk}/#move=236"' in page
-    assert '/play/?file=myTeam.py&amp;line=38">Fix line 38' in page
-    assert page.index("3rd") < page.index('id="status"') < page.index("data-upload")
+    assert f'href="/matches/{last.pk}/debug/red/">Debug this match' in page
+    assert page.index("data-needs-fix") < page.index("Submission v1") < page.index("data-upload")
     assert HtmlChecker(page).faults == []
 
 
 def test_errors_are_listed_most_frequent_first(play, client_of, bob):
     play([at_line(9), at_line(38), at_line(38)])
     text = plain_text(client_of(bob).get("/").text)
-    assert "2 different errors cost you 3 of 9 matches:" in text
+    assert "2 different errors cost you 3 of 9 matches" in text
     assert text.index("line 38") < text.index("line 9")
 
 
@@ -98,7 +99,8 @@ def test_an_error_without_logs_is_described_by_its_kind(play, client_of, bob):
     play([at_line(9)])
     Job.objects.update(first_logs="", second_logs="")
     text = plain_text(client_of(bob).get("/").text)
-    assert "1 of 3 matches. Watch replay An agent crashed" in text
+    assert "1 of 3 matches" in text
+    assert "An agent crashed Debug this match Watch replay" in text
 
 
 @pytest.mark.parametrize("state", [TournamentState.FINISHED, TournamentState.RUNNING])
@@ -126,7 +128,8 @@ def test_crashes_in_trial_matches_are_reported_once_with_a_replay_link(agent, cl
     ]
     Trial.objects.update(state="done", report={**agent.trial.report, "matches": matches})
     page = client_of(bob).get("/my-team/").text
-    assert "same error cost you 4 of 4 trial matches (myTeam.py line 12). Watch" in plain_text(page)
+    assert "same error cost you 4 of 4 trial matches" in plain_text(page)
+    assert page.count("myTeam.py line 12") == 1
     assert page.count("KeyError: 60") == 1
     assert f'href="/agents/{agent.pk}/matches/1/#move=236"' in page
     assert not READY.search(page)
@@ -138,7 +141,8 @@ def test_faults_in_annulled_jobs_are_not_counted(play, agent, client_of, bob):
     store_totals(tournament)
     text = plain_text(client_of(bob).get("/my-team/").text)
     assert "cost you" not in text
-    assert "The power failed. Not counted" in text
+    assert "The power failed." in text
+    assert "Not counted" in text
     assert failing_ids([agent]) == set()
 
 
@@ -146,7 +150,7 @@ def test_different_illegal_actions_count_as_the_same_error(play, client_of, bob)
     play(
         [{**CRASH, "kind": "illegal", "message": name, "traceback": []} for name in ("Up", "Down")]
     )
-    assert "same error cost you 2 of 6 matches." in plain_text(client_of(bob).get("/").text)
+    assert "same error cost you 2 of 6 matches" in plain_text(client_of(bob).get("/").text)
 
 
 def test_one_forfeit_in_many_matches_does_not_mark_a_submission_as_failing(play, agent):

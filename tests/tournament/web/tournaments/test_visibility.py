@@ -32,6 +32,7 @@ PAGES = (
     *(CUP + tab for tab in (*TABS, "standings.json", "jobs.csv", "matches.csv")),
     *("/", "/tournaments/", "/leaderboard/", "/leaderboard/statistics/", "/calendar.ics"),
     *("/my-team/", "/my-team/notices/", "/teams/night-owls/", "/accounts/data.zip"),
+    *("/my-team/results/", "/my-team/submissions/", "/my-team/summary/", "/my-team/status/"),
     "/leaderboard/compare/?team=night-owls&team=early-birds",
 )
 

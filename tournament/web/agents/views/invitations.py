@@ -14,12 +14,15 @@ from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Invitation, Team, TeamInvitationMail
 from tournament.domain.permissions import Resource, require
-from tournament.web.agents.forms import InviteForm, UploadForm
-from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
+from tournament.web.agents import offers
+from tournament.web.agents.forms import InviteForm
+from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 
-from .team import INVITATION_SESSION_KEY, session_invitation_id, team_page
+from .joining import offer_page
+from .team import INVITATION_SESSION_KEY, session_invitation_id
+from .team_tabs import members_page
 
 
 @requires(Resource.ACCOUNT)
@@ -34,10 +37,10 @@ def send(request: SignedInRequest) -> HttpResponse:
         try:
             invitation = invitations.invite(team=team, by=request.user, who=who)
             _flash_delivery_status(request, invitation)
-            return redirect("agents:my_team")
+            return redirect("agents:members")
         except Refusal as refusal:
             form.add_error("who", str(refusal))
-    return team_page(request, team, UploadForm(), form, status=422)
+    return members_page(request, team, form, status=422)
 
 
 @requires(Resource.TEAMS)
@@ -65,17 +68,7 @@ def _flash_delivery_status(request: HttpRequest, invitation: Invitation) -> None
         messages.success(request, f"An invitation is on its way to {invitation.email}.")
 
 
-def _sign_in_reason(token: str) -> str:
-    """Return the text that describes a team invitation on the sign-in and sign-up pages.
-
-    Return "" if the token is invalid or the invitation is closed.
-    """
-    invitation = invitations.from_token(token)
-    return invitations.invitation_text(invitation) if invitation and invitation.is_open else ""
-
-
 @require_http_methods(["GET", "HEAD", "POST"])
-@sign_in_reason(_sign_in_reason)
 def open_link(request: HttpRequest, token: str) -> HttpResponseBase:
     """Show the invitation that a link refers to, or process the answer on POST.
 
@@ -86,11 +79,19 @@ def open_link(request: HttpRequest, token: str) -> HttpResponseBase:
         raise Http404
     if request.method == "POST":
         return _answer(request, invitation)
+    offer = offers.from_invitation(token)
+    if offer is None:
+        context = {
+            "title": "This invitation is no longer valid",
+            "lead": "The invitation has already been answered, was revoked, or is more than two"
+            " weeks old. Ask the team for a new one.",
+            "team": invitation.team,
+        }
+        return render(request, "agents/invalid_offer.html", context)
     # Store the invitation in the session, so that a visitor who signs up from another page still
     # sees it.
     request.session[INVITATION_SESSION_KEY] = invitation.pk
-    context = {"invitation": invitation, "words": invitations.invitation_text(invitation)}
-    return render(request, "agents/invitation.html", context)
+    return offer_page(request, offer)
 
 
 @requires(Resource.ACCOUNT)
@@ -103,13 +104,14 @@ def answer(request: SignedInRequest, pk: int) -> HttpResponseBase:
 
 @requires(Resource.ACCOUNT)
 def _answer(request: SignedInRequest, invitation: Invitation) -> HttpResponse:
-    with flash_result(request):
+    try:
         if request.POST.get("answer") == "accept":
             team = invitations.accept(invitation=invitation, user=request.user)
-            messages.success(request, f"Welcome to {team}.")
-        else:
-            invitations.decline(invitation=invitation, user=request.user)
-            messages.success(request, "Invitation declined.")
+            return offers.welcome(request, team)
+        invitations.decline(invitation=invitation, user=request.user)
+        messages.success(request, "Invitation declined.")
+    except Refusal as refusal:
+        messages.error(request, str(refusal))
     return redirect("agents:my_team")
 
 
@@ -121,4 +123,4 @@ def revoke(request: HttpRequest, pk: int) -> HttpResponse:
     with flash_result(request):
         invitations.revoke(invitation=invitation)
         messages.success(request, "Invitation revoked.")
-    return redirect("agents:my_team")
+    return redirect("agents:members")

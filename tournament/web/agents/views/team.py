@@ -1,13 +1,13 @@
-"""Views for the *My team* page, team membership and a team's public page."""
+"""Views for the *Overview* tab of *My team*, team membership and a team's public page."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Any
 
 from django.contrib import messages
 from django.core.exceptions import ValidationError
 from django.core.paginator import Paginator
+from django.db.models import OuterRef, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
@@ -19,18 +19,26 @@ from tournament.domain.agents.enrolled_people import unclaimed_entries_for
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.domain.permissions import Resource, allowed, require
-from tournament.domain.tournaments.selectors import recent_jobs
 from tournament.domain.tournaments.team_deadlines import deadlines_for, late_submission
 from tournament.pipeline.submissions import activation
 from tournament.pipeline.submissions.uploads import has_unfinished_check
-from tournament.results import forfeits
 from tournament.results.agent_status import failing_ids
-from tournament.results.notices.selectors import unread
-from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
+from tournament.results.notices.selectors import unread_besides_results
+from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard, line_of
 from tournament.results.ratings.selectors import latest_versions
 from tournament.results.standings.selectors import Participation, entries_of, head_to_head, history
 from tournament.web.agents.check_progress import queue_position, steps_of
-from tournament.web.agents.forms import InviteForm, MemberForm, MergeForm, TeamForm, UploadForm
+from tournament.web.agents.forms import (
+    InviteForm,
+    MemberForm,
+    MergeForm,
+    TeamForm,
+    UploadForm,
+    blank_upload_form,
+)
+from tournament.web.agents.offers import PastedLinkForm
+from tournament.web.agents.team_header import TeamHeader
+from tournament.web.agents.team_results import active_errors, match_counts, recent_pairings
 from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of, current_access
@@ -43,8 +51,8 @@ ACTIVATION_NOTE = (
     " Tournaments that have started or are past their deadline are not affected."
 )
 INVITATION_SESSION_KEY = "invitation"
-MAX_VERSIONS = 10
-MAX_RECENT_JOBS = 6
+PAIRINGS_IN_OVERVIEW = 3
+PAIRINGS_IN_RESULTS = 10
 TOURNAMENTS_PER_PAGE = 20
 
 
@@ -53,9 +61,8 @@ TOURNAMENTS_PER_PAGE = 20
 def my_team(request: SignedInRequest) -> HttpResponse:
     team = selectors.team_of(request.user, course_of(request))
     if team is None:
-        return no_team_page(request, TeamForm())
-    agreed = Agent.objects.filter(uploaded_by=request.user).exists()
-    return team_page(request, team, UploadForm(initial={"consent": agreed}), InviteForm())
+        return no_team_page(request)
+    return team_page(request, team, blank_upload_form(request.user, team))
 
 
 def session_invitation_id(request: HttpRequest) -> int | None:
@@ -66,14 +73,20 @@ def session_invitation_id(request: HttpRequest) -> int | None:
     return pk
 
 
-def no_team_page(request: SignedInRequest, form: TeamForm, status: int = 200) -> HttpResponse:
-    """Render the page on which a user without a team can create a team or accept an invitation."""
+def no_team_page(
+    request: SignedInRequest,
+    form: TeamForm | None = None,
+    link_form: PastedLinkForm | None = None,
+    status: int = 200,
+) -> HttpResponse:
+    """Render the page on which a user without a team can create or join a team."""
     course = course_of(request)
     closed = (
         ARCHIVED.format(course) if course.archived_at else exclusion_reason(course, request.user)
     )
     context = {
-        "form": form,
+        "form": form or TeamForm(),
+        "link_form": link_form or PastedLinkForm(),
         "invitations": selectors.invitations_for(
             request.user, session_invitation_id(request), course
         ),
@@ -85,27 +98,18 @@ def no_team_page(request: SignedInRequest, form: TeamForm, status: int = 200) ->
 
 
 def team_page(
-    request: HttpRequest, team: Team, upload: UploadForm, invite: InviteForm, status: int = 200
+    request: HttpRequest, team: Team, upload: UploadForm, status: int = 200
 ) -> HttpResponse:
-    """Render *My team* for a member of the team. The given forms may contain errors to display."""
-    members = list(selectors.members(team))
-    course, lines = course_of(request), leaderboard(course=team.course_id)
-    record = record_context(team, lines)
-    versions = versions_context(team)
+    """Render the *Overview* tab for a member. The form `upload` may contain errors to display."""
+    outcome = outcome_context(history(entries_of(team)[:1]))
+    shown = outcome["latest"].entry if outcome["latest"] else None
     context = {
-        **status_context(team, lines, versions["versions"]),
-        **versions,
-        "members": members,
-        "is_lead": any(m.is_lead and m.user_id == request.user.pk for m in members),
-        "is_free": course.students_choose_teams and not course.archived_at,
-        "places_left": membership.MAX_MEMBERS - len(members),
-        "invitations": selectors.open_invitations(team),
-        "notices": unread(request.user.pk, course),
+        **status_context(team, leaderboard(course=team.course_id)),
+        **outcome,
+        "recent": recent_pairings(team, PAIRINGS_IN_OVERVIEW) if shown else [],
+        "notices": unread_besides_results(request.user.pk, course_of(request), shown),
         "upload": upload,
         "sender": sender_id(request, team),
-        "invite": invite,
-        **record,
-        **outcome_context(record["seasons"]),
     }
     return render(request, "agents/my_team.html", context, status=status)
 
@@ -122,7 +126,7 @@ def sender_id(request: HttpRequest, team: Team) -> str:
 def record_context(
     team: Team, lines: list[LeaderboardLine], page: str | None = None
 ) -> dict[str, Any]:
-    """Return the template context for a team's rating, past tournaments and recent pairings.
+    """Return the template context for a team's rating, tournaments, pairings and opponents.
 
     `lines` is the course's leaderboard. `page` selects a page of the tournament list.
     """
@@ -133,88 +137,58 @@ def record_context(
     return {
         "page": found,
         "seasons": history(found.object_list),
+        "line": line_of(team, lines),
         "rating": own,
         "history": own and rating_plots.history(latest_versions(team), baselines),
-        "recent": recent_jobs(team, MAX_RECENT_JOBS),
+        "recent": recent_pairings(team, PAIRINGS_IN_RESULTS),
+        "opponents": head_to_head(team),
     }
 
 
+def comparable_versions(team: Team) -> QuerySet[Agent]:
+    """Return the team's submissions, each with the primary key of its predecessor as `previous`."""
+    earlier = Agent.objects.filter(team=team, version__lt=OuterRef("version")).order_by("-version")
+    return selectors.versions(team).annotate(previous=Subquery(earlier.values("pk")[:1]))
+
+
 def outcome_context(participations: list[Participation]) -> dict[str, Any]:
-    """Return the template context for the team's latest tournament and its forfeits in it.
+    """Return the template context for the team's result in its latest tournament.
 
     `participations` lists the team's tournament results, newest first. This takes one query.
     """
     latest = participations[0] if participations else None
-    return {"latest": latest, "lost": forfeits.in_tournament(latest) if latest else None}
+    return {"latest": latest, "matches": match_counts(latest.entry) if latest else None}
 
 
-def status_context(
-    team: Team, lines: list[LeaderboardLine], versions: Iterable[Agent] = ()
-) -> dict[str, Any]:
-    """Return the template context for the live status panel of the team's latest submission.
+def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
+    """Return the template context for `agents/status.html` and the header of *My team*.
 
-    `lines` is the whole leaderboard. `versions` are the other submissions shown on the same page.
+    `lines` is the whole leaderboard.
     """
-    latest = selectors.latest_agent(team)
+    latest, playing = selectors.latest_agent(team), selectors.playing_agent(team)
+    if playing and playing == latest:
+        playing = latest  # already has its trial matches loaded
+    was_chosen = playing is not None and playing.chosen == playing.pk
     trial = trial_progress(latest) if latest else None
     deadlines = deadlines_for(team, latest)
+    upcoming = [deadline for deadline in deadlines if deadline.is_open]
+    header = TeamHeader(team, lines, playing, upcoming, has_unfinished_check(team))
     return {
         "team": team,
+        "header": header,
         "agent": latest,
         "steps": steps_of(latest.check_row) if latest else [],
-        **active_submission_context(team),
+        "playing": playing,
+        "passed_over": selectors.latest_ready_agent(team) if was_chosen else None,
+        "errors": active_errors(team, playing) if playing else None,
         "cups": [deadline for deadline in deadlines if not deadline.is_open],
         "late": late_submission(deadlines, latest),
-        "coming_cups": [deadline for deadline in deadlines if deadline.is_open],
-        "place": next((line for line in lines if line.team.pk == team.pk), None),
-        "places": sum(bool(line.rank) for line in lines),
+        "coming_cups": upcoming,
         "whole": trial,
-        "failing": failing_ids({*versions, latest} if latest else ()),
-        "lost_whole": forfeits.in_trial(latest) if latest else None,
+        "failing": failing_ids([latest] if latest else []),
         "queued": queue_position(latest.check_row) if latest else None,
-        "live": has_unfinished_check(team) or (trial is not None and trial.live),
+        "live": header.is_checking or (trial is not None and trial.live),
     }
-
-
-def active_submission_context(team: Team) -> dict[str, Any]:
-    """Return the template context for the submission that plays in the team's next tournaments.
-
-    The key `playing` has that submission. By default it is the team's newest submission that is
-    ready to play. If the team chose a submission by hand, the key `passed_over` has the default
-    submission. Otherwise `passed_over` is None.
-    """
-    playing = selectors.playing_agent(team)
-    was_chosen = playing is not None and playing.chosen == playing.pk
-    passed_over = selectors.latest_ready_agent(team) if was_chosen else None
-    return {"playing": playing, "passed_over": passed_over}
-
-
-def versions_context(team: Team) -> dict[str, Any]:
-    """Return the template context for the table of a team's latest submissions."""
-    found = list(selectors.versions(team)[: MAX_VERSIONS + 1])
-    return {
-        "versions": found[:MAX_VERSIONS],
-        "more_versions": len(found) > MAX_VERSIONS,
-        "may_choose": True,
-    }
-
-
-@requires(Resource.ACCOUNT)
-@require_safe
-def versions(request: SignedInRequest) -> HttpResponse:
-    """Render the table of submissions that the *My team* page polls for updates."""
-    team = selectors.team_of(request.user, course_of(request))
-    if team is None:
-        return HttpResponse(status=404)
-    shown = versions_context(team)
-    context = {
-        "team": team,
-        "live": has_unfinished_check(team),
-        "playing": selectors.playing_agent(team),
-        **shown,
-        "failing": failing_ids(shown["versions"]),
-    }
-    return render(request, "agents/versions.html", context)
 
 
 @requires(Resource.ACCOUNT)
@@ -239,7 +213,7 @@ def activate(request: SignedInRequest, pk: int) -> HttpResponse:
         messages.success(
             request, f"v{agent.version} is now your active submission. {ACTIVATION_NOTE}"
         )
-    return redirect("agents:my_team")
+    return redirect("agents:submissions" if "from_list" in request.POST else "agents:my_team")
 
 
 @requires(Resource.ACCOUNT)
@@ -254,7 +228,7 @@ def create(request: SignedInRequest) -> HttpResponse:
             return redirect("agents:my_team")
         except (Refusal, ValidationError) as error:
             form.add_error("name", str(error))
-    return no_team_page(request, form, 422)
+    return no_team_page(request, form, status=422)
 
 
 @requires(Resource.ACCOUNT)
@@ -277,7 +251,7 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
         membership.remove(member=member, by=request.user)
         messages.success(request, f"{member.user} has been removed from {member.team}.")
     is_own_team = current_access(request).team == member.team_id
-    return redirect("agents:my_team") if is_own_team else redirect(member.team)
+    return redirect("agents:members") if is_own_team else redirect(member.team)
 
 
 @require_http_methods(["GET", "HEAD"])
@@ -286,12 +260,13 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug)
     require(request.user, Resource.STANDINGS)
     is_member_or_staff = allowed(request.user, Resource.LOGS, team)
-    versions = selectors.versions(team) if is_member_or_staff else None
+    versions = comparable_versions(team) if is_member_or_staff else None
     context = {
         "team": team,
         "members": selectors.members(team),
         "playing": selectors.playing_agent(team),
         "versions": versions,
+        "may_debug": is_member_or_staff,
         "failing": failing_ids(versions or []),
         "may_choose": allowed(request.user, Resource.UPLOAD, team),
         "give": InviteForm(),
@@ -299,6 +274,5 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
         "merge": MergeForm(team=team),
         "add": MemberForm(team=team),
         **record_context(team, leaderboard(course=team.course_id), request.GET.get("page")),
-        "opponents": head_to_head(team),
     }
     return render(request, "agents/team.html", context)

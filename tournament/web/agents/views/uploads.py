@@ -24,7 +24,7 @@ from tournament.pipeline.submissions.checks import retry_check
 from tournament.pipeline.submissions.uploads import NewerSubmission, upload
 from tournament.results.agent_status import failing_ids
 from tournament.web.agents.check_progress import queue_position, steps_of
-from tournament.web.agents.forms import InviteForm, UploadForm
+from tournament.web.agents.forms import UploadForm
 from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, current_access
@@ -70,7 +70,7 @@ def submit(request: SignedInRequest) -> HttpResponse:
         newer = {"newer": describe_submission(form.conflict.agent)} if form.conflict else {}
         return JsonResponse({**answer, **newer}, status=422)
     if agent is None:
-        return team_page(request, team, form, InviteForm(), status=422)
+        return team_page(request, team, form, status=422)
     if wants_json:
         stored = {"location": agent.get_absolute_url(), "submission": describe_submission(agent)}
         return JsonResponse(stored, status=201)

@@ -1,0 +1,103 @@
+"""Display data for a team's pairings, matches and forfeits, from that team's point of view."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass
+
+from django.db.models import Exists, OuterRef, Q
+
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.tournaments.models import Entry, Fault, Job, Match
+from tournament.domain.tournaments.models.matches import Ruling, Side, Winner
+from tournament.domain.tournaments.selectors import recent_jobs
+from tournament.domain.tournaments.visibility import public_jobs
+from tournament.results import forfeits
+from tournament.results.standings.aggregates import COUNTED, COUNTED_FAULTS
+from tournament.results.standings.selectors import entries_of, history
+
+
+@dataclass(frozen=True)
+class MatchResult:
+    """A match. `result` is "won", "drawn", "lost" or "void", and includes any ruling."""
+
+    match: Match
+    side: str
+    result: str
+    is_forfeit: bool
+
+
+@dataclass(frozen=True)
+class PairingResult:
+    """A pairing and its matches. `result` is "won", "drawn", "lost" or "void"."""
+
+    job: Job
+    opponent: Team
+    result: str
+    matches: list[MatchResult]
+
+    @property
+    def is_decided_by_score(self) -> bool:
+        return self.result in ("won", "lost") and self.job.first_wins == self.job.second_wins
+
+
+@dataclass(frozen=True)
+class ActiveErrors:
+    """The errors of a team's active submission. `entry` is None if they are from trial matches."""
+
+    summary: forfeits.ForfeitSummary
+    entry: Entry | None
+
+
+def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
+    """Return the team's latest pairings with public results, newest first. Five queries."""
+    jobs = {job.pk: job for job in recent_jobs(team, limit)}
+    own_faults = Fault.objects.filter(match=OuterRef("pk"), entry__team=team)
+    found = Match.objects.filter(job__in=jobs).defer("fuel").order_by("number")
+    matches = defaultdict(list)
+    for match in found.annotate(is_forfeit=Exists(own_faults)):
+        side = _side(match.red_is_first, jobs[match.job_id].first.team_id == team.pk)
+        result = _match_result(side, match.winner, match.ruling, match.end)
+        matches[match.job_id].append(MatchResult(match, side, result, match.is_forfeit))
+    return [_pairing(job, team, matches[job.pk]) for job in jobs.values()]
+
+
+def match_counts(entry: Entry) -> Counter[str]:
+    """Count a team's matches in one tournament by `MatchResult.result`. One query."""
+    jobs = Job.objects.filter(COUNTED, public_jobs(), Q(first=entry) | Q(second=entry))
+    rows = jobs.order_by().values_list(
+        "first", "matches__red_is_first", "matches__winner", "matches__ruling", "matches__end"
+    )
+    return Counter(
+        _match_result(_side(red_is_first, first == entry.pk), winner, ruling, end)
+        for first, red_is_first, winner, ruling, end in rows
+    )
+
+
+def active_errors(team: Team, active: Agent) -> ActiveErrors | None:
+    """Return the errors that the team still has to fix, or None if there are none.
+
+    They come from the last tournament in which the `active` submission forfeited a match, or else
+    from that submission's trial matches.
+    """
+    faults = Fault.objects.filter(COUNTED_FAULTS, public_jobs("match__job__"), entry=OuterRef("pk"))
+    found = history(entries_of(team).filter(Exists(faults), agent=active)[:1])
+    summary = forfeits.in_tournament(found[0]) if found else forfeits.in_trial(active)
+    return ActiveErrors(summary, found[0].entry if found else None) if summary else None
+
+
+def _pairing(job: Job, team: Team, matches: list[MatchResult]) -> PairingResult:
+    is_first = job.first.team_id == team.pk
+    results = {"first" if is_first else "second": "won", "draw": "drawn", "void": "void"}
+    opponent = job.second if is_first else job.first
+    return PairingResult(job, opponent.team, results.get(job.outcome, "lost"), matches)
+
+
+def _side(red_is_first: bool, is_first: bool) -> str:
+    return str(Side.RED if red_is_first == is_first else Side.BLUE)
+
+
+def _match_result(side: str, winner: str, ruling: str, end: str) -> str:
+    if ruling == Ruling.ANNULLED or (end == "void" and not ruling):
+        return "void"
+    return {side: "won", str(Winner.DRAW): "drawn"}.get(ruling or winner, "lost")

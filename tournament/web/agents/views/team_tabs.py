@@ -1,0 +1,121 @@
+"""Views for the *Submissions*, *Results* and *Members* tabs of *My team*, and for its header."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.conf import settings
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_safe
+
+from tournament.classroom.teams import membership
+from tournament.domain.agents import selectors
+from tournament.domain.agents.models import Team
+from tournament.domain.permissions import Resource
+from tournament.results import forfeits
+from tournament.results.agent_status import failing_ids
+from tournament.web.agents.forms import InviteForm
+from tournament.web.agents.team_header import TeamHeader, team_header
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+
+from .team import SIGN_IN_REASON, comparable_versions, record_context
+
+SUBMISSIONS_PER_PAGE = 20
+
+
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
+@require_safe
+def submissions(request: SignedInRequest) -> HttpResponse:
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return redirect("agents:my_team")
+    context = _submissions_context(request, team_header(team))
+    return render(request, "agents/submissions.html", context)
+
+
+@requires(Resource.ACCOUNT)
+@require_safe
+def versions(request: SignedInRequest) -> HttpResponse:
+    """Render the table of submissions that the *Submissions* tab polls for updates."""
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return HttpResponse(status=404)
+    return render(request, "agents/versions.html", _submissions_context(request, team_header(team)))
+
+
+@requires(Resource.ACCOUNT)
+@require_safe
+def summary(request: SignedInRequest) -> HttpResponse:
+    """Render the part of the header that every tab polls for updates during a check."""
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return HttpResponse(status=404)
+    return render(request, "agents/team_summary.html", {"header": team_header(team)})
+
+
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
+@require_safe
+def results(request: SignedInRequest) -> HttpResponse:
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return redirect("agents:my_team")
+    header = team_header(team)
+    record = record_context(team, header.lines, request.GET.get("page"))
+    latest = next(iter(record["seasons"]), None)
+    context = {
+        "header": header,
+        "team": team,
+        "may_debug": True,
+        "latest": latest,
+        "lost": forfeits.in_tournament(latest) if latest else None,
+        **record,
+    }
+    return render(request, "agents/results.html", context)
+
+
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
+@require_safe
+def members(request: SignedInRequest) -> HttpResponse:
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return redirect("agents:my_team")
+    return members_page(request, team, InviteForm())
+
+
+def members_page(
+    request: HttpRequest, team: Team, invite: InviteForm, status: int = 200
+) -> HttpResponse:
+    """Render the *Members* tab. The form `invite` may contain errors to display."""
+    course, people = course_of(request), list(selectors.members(team))
+    path = team.join_token and reverse("agents:join", args=[team.slug, team.join_token])
+    context = {
+        "header": team_header(team),
+        "team": team,
+        "members": people,
+        "max_members": membership.MAX_MEMBERS,
+        "is_full": len(people) >= membership.MAX_MEMBERS,
+        "is_lead": any(one.is_lead and one.user_id == request.user.pk for one in people),
+        "is_free": course.students_choose_teams and not course.archived_at,
+        "join_link": path and settings.SITE_URL + path,
+        "invitations": selectors.open_invitations(team),
+        "invite": invite,
+    }
+    return render(request, "agents/my_members.html", context, status=status)
+
+
+def _submissions_context(request: HttpRequest, header: TeamHeader) -> dict[str, Any]:
+    page = Paginator(comparable_versions(header.team), SUBMISSIONS_PER_PAGE).get_page(
+        request.GET.get("page")
+    )
+    return {
+        "header": header,
+        "page": page,
+        "versions": page,
+        "playing": header.active,
+        "failing": failing_ids(page),
+        "may_choose": True,
+    }
