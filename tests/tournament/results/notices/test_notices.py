@@ -72,10 +72,10 @@ def test_a_team_is_notified_of_its_rank_and_the_reason(student, rivals, bob, eve
     link = mailoutbox[1].body.split("Debug this match: ")[1].split()[0]
     assert "/debug/" in link
     assert student.get(link).status_code == 200
-    page = student.get("/").text
-    assert "Mark as read" in page
-    assert (notifications_of(bob)[1] in page, ERROR in page) == (True, False)
-    assert "Mark as read" not in student.post("/my-team/notices/read/", follow=True).text
+    page = student.get("/my-team/notices/").text
+    assert notifications_of(bob)[1] in page
+    assert page.count("Unread: ") == 1
+    assert "Unread: " not in student.post("/my-team/notices/read/", {"list": ""}, follow=True).text
 
 
 def test_a_repeated_error_is_notified_once_per_error_and_version(rivals, bob):
