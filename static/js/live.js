@@ -1,6 +1,7 @@
 // Live updates by polling. An element with data-live="URL" is replaced every two seconds by the HTML fragment
 // at that URL. Polling stops when a fragment has no data-live attribute.
 //
+// - An empty fragment removes the element.
 // - A fragment with data-reload reloads the whole page.
 // - A fragment with data-say="text" has that text announced to screen readers whenever the text changes.
 //
@@ -61,7 +62,7 @@ async function fetchFragment(url) {
 function watch(part) {
   if (!part?.dataset?.live || part.dataset.liveWatched) return;
   part.dataset.liveWatched = "yes";
-  let last = "";
+  let last = null;
   let delay = POLL_INTERVAL_MS;
   async function poll() {
     if (!part.isConnected) return;

@@ -33,6 +33,7 @@ def test_a_volunteer_creates_a_key_is_approved_and_revokes_the_key(open_page: Op
     ada.get_by_role("button", name="Approve kim").click()
     expect(ada.get_by_text("Approved kim.")).to_be_visible()
 
+    expect(kim.locator("#not-admitted")).to_have_count(0)  # without a reload
     kim.goto("/volunteer/")
     expect(kim.locator("#not-admitted")).to_have_count(0)
     kim.locator("#devices .confirm > summary").click()

@@ -9,6 +9,7 @@ _STAFF = "instructor/volunteers/"
 
 urlpatterns = [
     path("volunteer/", volunteer.start, name="start"),
+    path("volunteer/approval/", volunteer.live_approval, name="live_approval"),
     path("volunteer/tab/", volunteer.attach_tab, name="attach_tab"),
     path("volunteer/keys/", volunteer.add_device, name="add_device"),
     path("volunteer/keys/<int:pk>/revoke/", volunteer.revoke_device, name="revoke_device"),

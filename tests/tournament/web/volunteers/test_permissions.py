@@ -38,6 +38,7 @@ WALK = [
     Endpoint("/volunteer/everybody/", allow(A, S, M, I)),
     Endpoint("/volunteer/hosts/", allow(S, M, I)),
     Endpoint("/volunteer/hosts/live/", allow(S, M, I)),
+    Endpoint("/volunteer/approval/", allow(S, M, I)),
     Endpoint(HOST, allow(M, I)),
     Endpoint(f"{HOST}live/", allow(M, I)),
     Endpoint(f"{HOST}trust/", allow(I), "post"),

@@ -43,6 +43,18 @@ def start(request: SignedInRequest) -> HttpResponse:
     return _page(request, DeviceForm())
 
 
+@never_cache
+@require_safe
+@requires(Resource.ACCOUNT)
+def live_approval(request: SignedInRequest) -> HttpResponse:
+    """Render the notice that the user awaits approval as a fragment, empty once approved."""
+    volunteer = own_hosts.volunteer_of(request.user)
+    if own_hosts.is_admitted(request.user, volunteer, course_of(request)):
+        return HttpResponse("")
+    context = {"devices": own_hosts.devices_of(request.user)}
+    return render(request, "volunteers/_awaiting_approval.html", context)
+
+
 @with_sandbox
 @require_POST
 @requires(Resource.ACCOUNT)
