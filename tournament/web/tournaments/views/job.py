@@ -14,16 +14,18 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
+from pacman_engine.job_documents import MATCHES_PER_JOB
 from pacman_engine.match_log import log_for_display
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.labels import end_label, fault_label, format_duration
-from tournament.domain.tournaments.models import Entry, Job, Match
+from tournament.domain.tournaments.models import Entry, Job, Match, Ruling
 from tournament.domain.tournaments.states import JobWinner
 from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.replays.models import Gif
 from tournament.web.common.access import may, requires
+from tournament.web.common.current_course import current_access
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
 from tournament.web.common.tournament_lookups import get_job
 from tournament.web.volunteers.queries.job_hosts import (
@@ -42,6 +44,7 @@ class MatchCard:
     end: str
     faults: list[str]
     is_representative: bool
+    debug_url: str
 
 
 @dataclass(frozen=True)
@@ -99,15 +102,19 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
     first, second = job.first.team.name, job.second.team.name
     may_manage = may(request, Resource.MANAGE)
     visitor = Visitor(request.user.pk, may_manage)
+    logs, own_team = _logs(request, job), current_access(request).team
+    own = next((one.matches for one in logs if one.entry.team_id == own_team), [])
+    debug_urls = {log["number"]: log["debug_url"] for log in own}
     return {
         "job": job,
         "tournament": job.tournament,
         "title": f"{first} vs {second}",
         "verdict": verdict_of(job),
         "matches_won": f"{job.first_wins}\N{EN DASH}{job.second_wins}",
+        "matches_drawn": _draws_text(job),
         "score_words": f"total score for {first}",
         "played_in": format_duration(job.seconds or 0.0),
-        "cards": [_card(job, match) for match in job.matches.all()],
+        "cards": [_card(job, one, debug_urls.get(one.number, "")) for one in job.matches.all()],
         "gif": gif,
         "film": _gif_context(job, gif) if gif is not None and store.has(gif.sha256) else None,
         "filmed": filmed,
@@ -116,7 +123,7 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "drop_url": reverse("tournaments:drop", args=[job.pk]),
         "count_url": reverse("tournaments:count_again", args=[job.pk]),
         "is_live": not job.is_final or (gif is not None and not gif.is_over),
-        "logs": _logs(request, job),
+        "logs": logs,
         "where": job_attempts(job, visitor),
         "before": _previous_result(job, visitor) if may_manage else None,
         "may_manage": may_manage,
@@ -144,13 +151,23 @@ def _gif_context(job: Job, gif: Gif) -> dict[str, str]:
     }
 
 
-def _card(job: Job, match: Match) -> MatchCard:
+def _draws_text(job: Job) -> str:
+    """Account for the matches that neither team won, or return "" if there are none."""
+    rest = MATCHES_PER_JOB - job.first_wins - job.second_wins
+    are_draws = all(
+        one.ruling != Ruling.ANNULLED and (one.ruling or one.end != "void")
+        for one in job.matches.all()
+    )
+    return f"{rest} {'drawn' if are_draws else 'without a winner'}" if rest else ""
+
+
+def _card(job: Job, match: Match, debug_url: str) -> MatchCard:
     match.job = job
     faults = [
         _describe_fault(match, fault.side, fault.move, fault.kind) for fault in match.faults.all()
     ]
     shown = match.number == job.representative
-    return MatchCard(match, match.red, match.blue, end_label(match.end), faults, shown)
+    return MatchCard(match, match.red, match.blue, end_label(match.end), faults, shown, debug_url)
 
 
 def _describe_fault(match: Match, side: str, move: int, kind: str) -> str:
@@ -201,11 +218,16 @@ def _read_logs(
         logs = plain_document([log_for_display(log) for log in json.loads(store.get(sha256))])
     except store.Missing:
         return TeamLogs(entry, side, [], missing=True)
-    plots = [_plot(match, replay, side) for match, replay in replays]
-    rows = zip(logs, plots, strict=False)
     matches = [
-        {**log, "plot": plot, "label": str(n), "is_shown": n == shown}
-        for n, (log, plot) in enumerate(rows, 1)
+        {
+            **log,
+            "plot": _plot(replay, _colour(match, side)),
+            "number": match.number,
+            "label": str(match.number),
+            "is_shown": match.number == shown,
+            "debug_url": _debug_url(match, side) if replay else "",
+        }
+        for log, (match, replay) in zip(logs, replays, strict=False)
     ]
     return TeamLogs(entry, side, matches)
 
@@ -217,11 +239,17 @@ def _replay(match: Match) -> tuple[Match, dict[str, Any]]:
         return match, {}
 
 
-def _plot(match: Match, replay: dict[str, Any], side: str) -> TimePlot | None:
-    """Return the time usage plot for the "first" or "second" team, or None if no times were
-    recorded.
-    """
+def _colour(match: Match, side: str) -> str:
+    """Return the colour that the "first" or "second" team played in a match."""
+    return "red" if match.red_is_first == (side == "first") else "blue"
+
+
+def _debug_url(match: Match, side: str) -> str:
+    return reverse("replays:debug", args=[match.pk, _colour(match, side)])
+
+
+def _plot(replay: dict[str, Any], colour: str) -> TimePlot | None:
+    """Return one team's time usage plot, or None if no times were recorded."""
     if "evidence" not in replay:
         return None
-    colour = "red" if match.red_is_first == (side == "first") else "blue"
     return time_plot(TimeUse.of_match(replay["evidence"], replay["starter"], colour))
