@@ -21,6 +21,7 @@ from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.exports import people
 from tournament.results.exports.xlsx import CONTENT_TYPE as WORKBOOK
 from tournament.results.exports.xlsx import write_workbook
+from tournament.results.standings.points import Tally
 from tournament.results.standings.selectors import standings
 
 Row = dict[str, Any]
@@ -30,6 +31,20 @@ BATCH_SIZE = 500  # Jobs per query.
 FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
+def tally_columns(tally: Tally) -> Row:
+    return {
+        "points": tally.points,
+        "jobs": tally.jobs,
+        "won": tally.won,
+        "drawn": tally.drawn,
+        "lost": tally.lost,
+        "void": tally.void,
+        "matches_won": tally.matches_won,
+        "matches_lost": tally.matches_lost,
+        "score_difference": tally.score,
+    }
+
+
 def standings_rows(tournament: Tournament) -> list[Row]:
     return [
         {
@@ -37,15 +52,7 @@ def standings_rows(tournament: Tournament) -> list[Row]:
             "team": line.entry.team.name,
             "version": line.entry.agent.version,
             "state": line.entry.state,
-            "points": line.tally.points,
-            "jobs": line.tally.jobs,
-            "won": line.tally.won,
-            "drawn": line.tally.drawn,
-            "lost": line.tally.lost,
-            "void": line.tally.void,
-            "matches_won": line.tally.matches_won,
-            "matches_lost": line.tally.matches_lost,
-            "score_difference": line.tally.score,
+            **tally_columns(line.tally),
             "faults": line.faults,
             "baseline": line.entry.team.is_baseline,
         }

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.results.ratings.models import TeamRating
+from tournament.results.ratings.rank_ranges import tier_name
 from tournament.results.standings.models import TeamTotals
 from tournament.results.standings.points import RankedTeam, Tally, rank
 
@@ -38,6 +39,10 @@ class LeaderboardLine:
             return None
         worst = min(self.rating.worst, self.teams)
         return min(self.rating.best or self.rank, self.rank), max(worst, self.rank)
+
+    @property
+    def tier(self) -> str:
+        return tier_name(self.rating.band) if self.rating and self.is_rated else ""
 
     @property
     def trend(self) -> list[int]:

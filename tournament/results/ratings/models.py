@@ -13,7 +13,6 @@ from tournament.core.background.work import Work
 
 from . import scale
 from .bradley_terry import Strength
-from .rank_ranges import range_text
 
 # No foreign key constraints, so that writing thousands of these rows does not lock teams and
 # submissions.
@@ -127,7 +126,3 @@ class TeamRating(Rating):
 
     def __str__(self) -> str:
         return f"rating of team {self.pk}"
-
-    @property
-    def places(self) -> str:
-        return range_text(self.best, self.worst) if self.best else ""

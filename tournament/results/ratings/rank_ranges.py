@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Mapping
 from random import Random
 
-from pacman_engine.trial_text import ordinal
-
 from .bradley_terry import Strength, Z, match_expectation
 
 SAMPLES = 300
@@ -45,9 +43,12 @@ def bands(strengths: Mapping[int, Strength]) -> dict[int, int]:
     return found
 
 
-def range_text(best: int, worst: int) -> str:
-    """Format a rank range, for example "2nd to 4th"."""
-    return ordinal(best) if best == worst else f"{ordinal(best)} to {ordinal(worst)}"
+def tier_name(number: int) -> str:
+    """Convert a tier's number to letters (1 is A, 27 is AA). Return "" for 0."""
+    if not number:
+        return ""
+    more, letter = divmod(number - 1, 26)
+    return tier_name(more) + chr(ord("A") + letter)
 
 
 def matches_to_decide(one: Strength, other: Strength, drawing: float) -> int | None:

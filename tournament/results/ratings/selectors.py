@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from django.db.models import Exists, OuterRef, Q
 
+from pacman_engine.job_documents import MATCHES_PER_JOB
 from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
@@ -18,7 +19,7 @@ from tournament.results.standings.points import Tally
 from tournament.results.standings.selectors import StandingsLine, entries_of
 
 from .models import TeamRating, TournamentRating, VersionRating
-from .rank_ranges import matches_to_decide, range_text
+from .rank_ranges import matches_to_decide
 
 MAX_RECENT = 12
 NO_VERSION = "No submission has passed its check"
@@ -44,6 +45,11 @@ class TeamComparison:
         return self.one.strength.percent_stronger_than(self.other.strength)
 
     @property
+    def matches_drawn(self) -> int:
+        """The number of matches between the two teams that neither of them won."""
+        return MATCHES_PER_JOB * self.tally.jobs - self.tally.matches_won - self.tally.matches_lost
+
+    @property
     def more_matches(self) -> int | None:
         return matches_to_decide(self.one.strength, self.other.strength, self.one.drawing)
 
@@ -65,8 +71,10 @@ def compare_teams(ratings: Iterable[TeamRating]) -> TeamComparison:
     )
 
 
-def plausible_ranks(tournament: Tournament, lines: Iterable[StandingsLine]) -> dict[int, str]:
-    """Return each entry's plausible rank range as text, such as "2nd to 4th", keyed by entry ID.
+def plausible_ranks(
+    tournament: Tournament, lines: Iterable[StandingsLine]
+) -> dict[int, tuple[int, int]]:
+    """Return each entry's best and worst plausible rank, keyed by entry ID.
 
     A range always includes the entry's actual rank. Takes one query.
     """
@@ -76,7 +84,7 @@ def plausible_ranks(tournament: Tournament, lines: Iterable[StandingsLine]) -> d
     places = rated.values_list("places", flat=True).first() or {}
     found = ((line, places.get(str(line.entry.pk))) for line in lines)
     return {
-        line.entry.pk: range_text(min(ends[0], line.rank), max(ends[1], line.rank))
+        line.entry.pk: (min(ends[0], line.rank), max(ends[1], line.rank))
         for line, ends in found
         if ends and line.rank
     }

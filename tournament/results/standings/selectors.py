@@ -20,6 +20,7 @@ from tournament.results.standings.models import TeamTotals
 from tournament.results.standings.points import JobResult, Tally
 
 NO_TALLY = Tally()
+FINAL_TITLE = "Final"
 
 
 @dataclass(frozen=True)
@@ -94,7 +95,7 @@ def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
             tournament, entries, aggregates.counted_results(tournament)
         )
         found = {
-            f"Group {number}" if number else "Final": [
+            f"Group {number}" if number else FINAL_TITLE: [
                 replace(by_key[place.key], tally=place.tally) for place in places
             ]
             for number, places in stages.items()

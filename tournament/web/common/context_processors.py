@@ -4,6 +4,7 @@ static assets.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Any
 
@@ -19,36 +20,43 @@ from tournament.results.notices.selectors import unread
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
 
-STYLESHEETS = [
-    f"css/{name}.css"
-    for name in (
-        "tokens",
-        "base",
-        "frame",
-        "components",
-        "tables",
-        "forms",
-        "reports",
-        "tournaments",
-        "ratings",
-        "layouts",
-        "volunteers",
-    )
-]
-SCRIPTS = [
-    f"js/{name}.js"
-    for name in (
-        "live",
-        "copy",
-        "dialog",
-        "sort",
-        "gif-toggle",
-        "crosstab",
-        "tabs",
-        "local-time",
-        "upload",
-    )
-]
+STYLESHEETS = (
+    "tokens",
+    "base",
+    "frame",
+    "components",
+    "tables",
+    "forms",
+    "reports",
+    "tournaments",
+    "ratings",
+    "layouts",
+    "volunteers",
+)
+SCRIPTS = (
+    "live",
+    "copy",
+    "dialog",
+    "sort",
+    "gif-toggle",
+    "crosstab",
+    "tabs",
+    "local-time",
+    "upload",
+)
+
+
+def assets_without(
+    sheets: Collection[str] = (), scripts: Collection[str] = ()
+) -> dict[str, list[str]]:
+    """Return the paths of the shared style sheets and scripts, except for the named ones.
+
+    A page with a long table passes the result to `base.html` as `page_assets`, to stay small.
+    """
+    return {
+        "sheets": [f"css/{name}.css" for name in STYLESHEETS if name not in sheets],
+        "scripts": [f"js/{name}.js" for name in SCRIPTS if name not in scripts],
+    }
 
 
 @dataclass(frozen=True)
@@ -124,6 +132,5 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
         "strip": live_strip(course_of(request)),
         "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
         "version": __version__,
-        "sheets": STYLESHEETS,
-        "scripts": SCRIPTS,
+        "assets": assets_without(),
     }

@@ -27,6 +27,7 @@ from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
 from tournament.web.common.todo import todo_items
 from tournament.web.stalls.background import failures
+from tournament.web.standings.leaderboard_table import leaderboard_table
 from tournament.web.volunteers.queries.public_stats import online_capacity
 
 MAX_TOP_TEAMS = 10
@@ -39,7 +40,7 @@ def home(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     lines = leaderboard(course=course)
     context: dict[str, Any] = {
-        "top": [line for line in lines if line.rank][:MAX_TOP_TEAMS],
+        "top": leaderboard_table([line for line in lines if line.rank][:MAX_TOP_TEAMS]),
         "gif": latest_gif(course),
         "running": tournaments.visible_tournaments(drafts=False, course=course).filter(
             state=TournamentState.RUNNING

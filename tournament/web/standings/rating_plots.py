@@ -14,8 +14,9 @@ from typing import NamedTuple
 
 from tournament.results.ratings.models import Rating, TeamRating, VersionRating
 
-_TICK_STEPS = (10, 20, 50, 100, 200, 500, 1000, 2000)
+_TICK_STEPS = (10, 20, 50, 100, 200, 400, 500, 1000, 2000)
 _MAX_TICKS, _PADDING = 5, 0.12
+_MARGIN = 10  # the minimum padding of an axis, in rating points
 _OUTLIER_DISTANCE = 600  # outliers are this many points below the median (odds of 64 to 1)
 _LABEL_HEIGHT, _LABEL_WIDTH = 9, 7
 
@@ -28,7 +29,7 @@ class Axis(NamedTuple):
     def around(cls, ratings: Iterable[Rating], padding: float = 0.0) -> Axis:
         ends = [one.points + sign * one.margin for one in ratings for sign in (-1, 1)]
         low, high = min(ends, default=0), max(ends, default=0)
-        extra = max(padding * (high - low), 10)
+        extra = max(padding * (high - low), _MARGIN)
         return cls(low - extra, high + extra)
 
     @classmethod
@@ -53,6 +54,10 @@ class Axis(NamedTuple):
             (s for s in _TICK_STEPS if self.high - self.low <= s * _MAX_TICKS), _TICK_STEPS[-1]
         )
         return range(int(self.low // step + 1) * step, int(self.high) + 1, step)
+
+    def labels(self) -> list[tuple[float, int]]:
+        """Return the position and the rating of each tick, or nothing for an axis of no ratings."""
+        return [(self.at(points), points) for points in self.ticks()] if self.high > _MARGIN else []
 
 
 class Interval(NamedTuple):

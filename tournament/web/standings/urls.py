@@ -1,12 +1,13 @@
 from __future__ import annotations
 
-from django.urls import path
+from django.urls import path, re_path
 
 from . import views
 
 app_name = "standings"
 urlpatterns = [
     path("leaderboard/", views.leaderboard_page, name="leaderboard"),
+    re_path(r"^leaderboard\.(?P<form>csv|xlsx)$", views.export, name="export"),
     path("leaderboard/compare/", views.compare_teams, name="two"),
     path("leaderboard/statistics/", views.statistics_page, name="statistics"),
 ]

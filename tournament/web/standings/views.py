@@ -2,32 +2,58 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from django.http import HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
 from django.shortcuts import render
+from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
+from tournament.core.files.downloads import download
 from tournament.domain.permissions import Resource
+from tournament.results.exports import tables
+from tournament.results.exports.leaderboard import leaderboard_rows
 from tournament.results.ratings import selectors as ratings
-from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.ratings.leaderboard import leaderboard, line_of
 from tournament.web.common.access import requires
+from tournament.web.common.context_processors import assets_without
 from tournament.web.common.current_course import course_of
+from tournament.web.standings.leaderboard_table import leaderboard_table
 from tournament.web.standings.rating_plots import Axis
 
 from .statistics_text import statistics_context
+
+_ASSETS = assets_without(
+    sheets=("forms", "reports", "tournaments", "layouts", "volunteers"),
+    scripts=("copy", "dialog", "gif-toggle", "crosstab", "tabs", "local-time", "upload"),
+)
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def leaderboard_page(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
-    lines = leaderboard(course=course)
-    axis = Axis.without_outliers([line.rating for line in lines if line.rating])
     context = {
-        "lines": [(line, line.rating and axis.interval(line.rating)) for line in lines],
-        "has_baselines": any(line.team.is_baseline and line.rating for line in lines),
+        "table": leaderboard_table(leaderboard(course=course)),
         "unlisted": ratings.unlisted_teams(course).items(),
+        "page_assets": _ASSETS,
     }
     return render(request, "standings/leaderboard.html", context)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def export(request: HttpRequest, form: str) -> HttpResponseBase:
+    rows = partial(leaderboard_rows, course_of(request))
+    response = download(
+        request,
+        lambda: tables.write_rows("leaderboard", rows, form),
+        name=f"leaderboard.{form}",
+        kind=tables.CONTENT_TYPES[form],
+    )
+    patch_cache_control(response, no_store=True)
+    return response
 
 
 @require_safe
@@ -40,8 +66,8 @@ def compare_teams(request: HttpRequest) -> HttpResponse:
     context: dict[str, object] = {"rated": rated.values(), "chosen": [*chosen, None, None][:2]}
     if len(chosen) == 2:
         duel, axis = ratings.compare_teams(chosen), Axis.around(chosen, 0.1)
-        context["duel"] = duel
-        context["both"] = [(one, axis.interval(one)) for one in (duel.one, duel.other)]
+        both = [(line_of(one.team, lines), axis.interval(one)) for one in (duel.one, duel.other)]
+        context |= {"duel": duel, "axis": axis, "both": both}
     return render(request, "ratings/compare_teams.html", context)
 
 

@@ -88,7 +88,7 @@ def load_gifs(contents: Contents) -> dict[int, tuple[str, str]]:
 def load_ratings(contents: Contents) -> dict[int, TeamRating]:
     """Return unsaved ratings from this tournament's matches alone, keyed by entry ID.
 
-    The average team is rated 2000. There are no ratings while results are hidden.
+    There are no ratings while results are hidden.
     """
     if contents.tournament.cutoff:
         return {}

@@ -17,6 +17,7 @@ from tournament.web.standings.cross_table import (
     format_cell,
     row_cells,
 )
+from tournament.web.standings.podium import podium
 from tournament.web.standings.rating_plots import Axis
 from tournament.web.static_report.contents import Contents, Pairing, load_ratings
 from tournament.web.static_report.folder import Files, OutputFile
@@ -64,13 +65,13 @@ class Pages:
     def _standings(self) -> OutputFile:
         axis = Axis.without_outliers(list(self.ratings.values()))
         found = tables(self.contents.tournament)
-        leaders = [line for line in self.contents.lines if line.rank and line.tally.jobs][:3]
         context = {
             "tables": [
                 (title, [self._standings_row(line, axis) for line in lines])
                 for title, lines in found.items()
             ],
-            "leaders": [self._standings_row(line, axis) for line in leaders],
+            "axis": axis,
+            "podium": podium(self.contents.tournament, found, team_page),
             "featured": self._featured(),
             "downloads": EXPORTED_TABLES.items(),
             "has_ratings": bool(self.ratings),

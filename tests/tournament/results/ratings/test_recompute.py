@@ -54,7 +54,7 @@ def upload(team):
 
 @pytest.mark.slow
 @pytest.mark.database
-def test_a_bug_fix_starts_provisional_and_recovers_in_one_tournament(rivals, bob, client_of):
+def test_a_bug_fix_starts_unrated_and_recovers_in_one_tournament(rivals, bob, client_of):
     owls, field = rivals[0], [*rivals, *make_teams(3)]
     play_and_rate(field, crashes=[owls], rounds=3)
     broken = rating(owls)
@@ -62,7 +62,7 @@ def test_a_bug_fix_starts_provisional_and_recovers_in_one_tournament(rivals, bob
     upload(owls)
     assert (rating(owls).points, rating(owls).version) == (broken.points, 2)
     assert rating(owls).margin > broken.margin
-    assert "v2 Provisional" in text(client_of(bob), "/leaderboard/")
+    assert f"v2 Unrated {broken.points} from v1" in text(client_of(bob), "/leaderboard/")
     play_and_rate(field, rounds=3)
     assert (leaderboard()[0].team, rating(owls).best) == (owls, 1)
     assert leaderboard()[0].tally.average < leaderboard()[1].tally.average
@@ -120,7 +120,7 @@ def test_a_baseline_anchors_the_rating_scale_across_courses(rivals, robotics):
     baseline.agents.update(sha256="cd" * 32)
     play_and_rate([*rivals, baseline])
     play_and_rate([*rivals, baseline], upset=True, rounds=2)
-    assert (rating(baseline).points, rating(baseline).places) == (2000, "")
+    assert (rating(baseline).points, rating(baseline).best) == (2000, 0)
     rivals[1].agents.update(sha256="ef" * 32)
     heir, newcomer = *make_baselines(1), *make_teams(1)
     heir.agents.update(sha256="ef" * 32)
@@ -136,7 +136,7 @@ def test_the_leaderboard_explains_every_unrated_team(rivals, make_team, make_use
     controls.remove_entry(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
     update_ratings()
     page = text(anonymous, "/leaderboard/")
-    assert "Night Owls No rated matches Not rated" in page
+    assert "Night Owls No rated matches Unrated" in page
     for expected in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{REMOVED}: Early Birds"):
         assert expected in page
     assert "once at least two" in text(anonymous, "/leaderboard/compare/")
@@ -145,14 +145,13 @@ def test_the_leaderboard_explains_every_unrated_team(rivals, make_team, make_use
 def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkeypatch):
     cup = play_and_rate([*rivals, *make_teams(2)])
     monkeypatch.delattr("tournament.results.ratings.bradley_terry.Fit.__init__")
-    assert re.search(
-        "2 statistically tied: 1st to 3rd Early Birds", text(anonymous, cup.get_absolute_url())
-    )
-    assert "1st to 2nd Night Owls" in text(anonymous, "/")
-    assert "1st to 2nd on the leaderboard" in text(anonymous, "/teams/night-owls/")
+    assert "2 likely 1\N{EN DASH}3 Early Birds" in text(anonymous, cup.get_absolute_url())
+    assert "1 likely 1\N{EN DASH}2 Night Owls" in text(anonymous, "/")
+    assert "likely 1\N{EN DASH}2" in text(anonymous, "/teams/night-owls/")
     page = text(anonymous, "/leaderboard/compare/?team=early-birds&team=night-owls")
     assert re.search(r"[89]\d% chance that Night Owls is stronger .* About \d+ more matches", page)
-    assert "Night Owls won 3 matches and Early Birds won 0. Night 0 3\N{EN DASH}0" in page
+    assert "Night Owls won Drawn Early Birds won Pairings 1 0 0 Matches 3 0 0" in page
+    assert "Night 0 3\N{EN DASH}0" in page
     for odd in ("team=night-owls&team=night-owls", "team=nobody&team=night-owls", "team=%00"):
         assert "Choose two different" in text(anonymous, f"/leaderboard/compare/?{odd}")
 

@@ -79,7 +79,7 @@ def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymou
     make_played_tournament(4)
     update_ratings()
     html = anonymous.get(url).content.decode()
-    shown = re.findall(r'<strong>(\d+)</strong> <span class="soft small">± \d+', html)
+    shown = re.findall(r"<b>(\d+)</b><small> ± \d+", html)
     assert shown == [str(line.rating.points) for line in leaderboard()]
     assert [int(number) for number in shown] == sorted(map(int, shown), reverse=True)
     assert "Rating</th>" in html
@@ -87,7 +87,7 @@ def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymou
 
 def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):
     make_played_tournament(4)
-    shown = re.findall(r'([\d.]+)<span class="pick-more">score', anonymous.get(PAGES[0]).text)
+    shown = re.findall(r"avg ([\d.]+) points", anonymous.get(PAGES[0]).text)
     assert shown == [f"{line.tally.average:.2f}" for line in leaderboard()]
 
 

@@ -2,7 +2,7 @@
 
 from tournament.domain.agents.models import Team
 from tournament.results.ratings.models import TeamRating, VersionRating
-from tournament.web.common.templatetags.components import band_name
+from tournament.results.ratings.rank_ranges import tier_name
 from tournament.web.standings.rating_plots import Axis, history
 
 
@@ -33,4 +33,4 @@ def test_the_history_orders_boxes_by_rating_and_time_without_label_overlap():
 
 
 def test_tier_names_continue_after_z():
-    assert [*map(band_name, ("", 0, 1, 26, 27))] == ["", "", "A", "Z", "AA"]
+    assert [*map(tier_name, (0, 1, 26, 27))] == ["", "A", "Z", "AA"]

@@ -154,8 +154,8 @@ def test_changes_in_rank_are_shown(cup, out):
     before = {first: ranks[first] + 7, second: ranks[second], third: ranks[third] + 9}
     write_report(cup, out, previous_ranks=before)
     page = (out / "index.html").read_text("utf-8")
-    assert re.findall(r"up </span>(\d+)", page) == ["7", "9"]
-    assert page.count(">new<") == 1
+    assert re.findall(r'aria-label="up (\d+)"', page) == ["7", "9"]
+    assert page.count(">New<") == 1
 
 
 def test_an_update_keeps_unchanged_matches_and_deletes_the_others(cup, out):

@@ -41,7 +41,7 @@ PUBLIC_PAGES = (
         f"{TOURNAMENT}standings.csv",
     ),
     *("/jobs/{job}/", "/jobs/{job}/live/", "/jobs/{job}/film/"),
-    *("/leaderboard/", "/leaderboard/statistics/", "/leaderboard/compare/"),
+    *("/leaderboard/", "/leaderboard/statistics/", "/leaderboard/compare/", "/leaderboard.csv"),
     *(f"/gifs/{UNKNOWN_GIF_HASH}.gif", f"/gifs/{UNKNOWN_GIF_HASH}.png"),
     *("/matches/{match}/", "/matches/{match}/film.json", "/matches/{match}/replay.json"),
     "/matches/{match}/proof.json",

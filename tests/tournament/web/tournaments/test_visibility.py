@@ -33,6 +33,7 @@ PAGES = (
     *("/", "/tournaments/", "/leaderboard/", "/leaderboard/statistics/", "/calendar.ics"),
     *("/my-team/", "/my-team/notices/", "/teams/night-owls/", "/accounts/data.zip"),
     *("/my-team/results/", "/my-team/submissions/", "/my-team/summary/", "/my-team/status/"),
+    "/leaderboard.csv",
     "/leaderboard/compare/?team=night-owls&team=early-birds",
 )
 

@@ -134,17 +134,6 @@ def signed(number: float | None) -> str:
 
 
 @register.filter
-def band_name(number: int | str) -> str:
-    """Convert a rating tier's number to letters (1 is A, 27 is AA). Return "" for 0 or
-    no number.
-    """
-    if not number:
-        return ""
-    more, letter = divmod(int(number) - 1, 26)
-    return band_name(more) + chr(ord("A") + letter)
-
-
-@register.filter
 def margin(score: int | None) -> int:
     """Return the winning margin of a match, which is the absolute value of its score."""
     return abs(score or 0)
@@ -279,14 +268,14 @@ def is_checkbox(field: BoundField) -> bool:
 
 @dataclass(frozen=True)
 class Column:
-    """A table column. `kind` is "num", "text" or "-" (not sortable)."""
+    """A table column. `kind` is "num", "text", "axis" or "-"."""
 
     name: str
     kind: str = "text"
 
     @property
     def sortable(self) -> bool:
-        return self.kind != "-"
+        return self.kind in ("num", "text")
 
 
 @register.filter

@@ -24,6 +24,7 @@ from tournament.results.exports.people import participants
 from tournament.results.ratings.selectors import plausible_ranks
 from tournament.results.standings.selectors import standings, tables
 from tournament.web.standings.cross_table import cross_table, format_rows
+from tournament.web.standings.podium import podium
 
 
 @dataclass(frozen=True)
@@ -73,6 +74,7 @@ def standings_table(tournament: Tournament) -> Table:
         luck = plausible_ranks(tournament, (line for lines in found.values() for line in lines))
         context = {
             "tournament": tournament,
+            "podium": podium(tournament, found),
             "has_luck": bool(luck),
             "tables": [
                 (title, [(one, people.get(one.entry.pk), luck.get(one.entry.pk)) for one in lines])

@@ -37,6 +37,7 @@ from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.results.exports import tables
 from tournament.web.common.access import may, requires
+from tournament.web.common.context_processors import assets_without
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
 from tournament.web.stalls import host_shortage, report
@@ -47,6 +48,9 @@ from tournament.web.tournaments.views.cached_tables import crosstable, standings
 
 PER_PAGE = 50
 PREVIEW_TEAMS_PER_PAGE = 25
+_STANDINGS_ASSETS = assets_without(
+    sheets=("reports", "layouts", "volunteers"), scripts=("gif-toggle", "crosstab", "upload")
+)
 
 
 @require_safe
@@ -80,7 +84,8 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
             **_draft_context(request, tournament),
         )
     table = standings_table(tournament).html_for(own_team(request, tournament))
-    return render_tab(request, tournament, "standings", "tournaments/standings.html", table=table)
+    context = {"table": table, "page_assets": _STANDINGS_ASSETS}
+    return render_tab(request, tournament, "standings", "tournaments/standings.html", **context)
 
 
 @require_safe

@@ -1,0 +1,157 @@
+"""Tests that the leaderboard's numbers agree with each other, with its export and other pages."""
+
+import csv
+import io
+import re
+from pathlib import Path
+
+import pytest
+from django.contrib.staticfiles.finders import find
+
+from tests.tournament.factories import make_played_tournament, make_teams
+from tests.tournament.results.ratings.test_recompute import play_and_rate, text, upload
+from tests.tournament.simulated_term import make_baselines, update_ratings
+from tests.tournament.web.agents.html_checker import HtmlChecker
+from tournament.domain.agents.models import Team
+from tournament.results.ratings.models import TeamRating
+from tournament.results.ratings.rank_history import MAX_TREND
+from tournament.results.standings.models import TeamTotals
+from tournament.web.common.emblems import COLOURS, emblem
+from tournament.web.standings.leaderboard_table import TREND_HEIGHT, TREND_WIDTH, trend_of
+
+pytestmark = pytest.mark.django_db
+DASH = "\N{EN DASH}"
+
+
+def exported(client):
+    content = client.get("/leaderboard.csv").getvalue().decode("utf-8-sig")
+    return list(csv.DictReader(io.StringIO(content)))
+
+
+def total(rows, column):
+    return sum(int(row[column]) for row in rows)
+
+
+@pytest.fixture
+def played(db):
+    """Return a rated tournament of seven teams that has wins and draws."""
+    cup = make_played_tournament(7)
+    update_ratings()
+    return cup
+
+
+def test_the_totals_add_up(played, anonymous):
+    rows = exported(anonymous)
+    assert total(rows, "won") == total(rows, "lost")
+    assert total(rows, "matches_won") == total(rows, "matches_lost")
+    assert total(rows, "score_difference") == 0 < total(rows, "drawn")
+    assert total(rows, "jobs") == 2 * played.jobs.count()
+    for row in rows:
+        won, drawn, lost, void = (int(row[name]) for name in ("won", "drawn", "lost", "void"))
+        assert won + drawn + lost + void == int(row["jobs"])
+        assert int(row["points"]) == 3 * won + drawn
+        assert float(row["points_per_job"]) == round(int(row["points"]) / int(row["jobs"]), 2)
+        assert 1 <= int(row["likely_best"]) <= int(row["rank"]) <= int(row["likely_worst"]) <= 7
+
+
+@pytest.mark.parametrize("url", ["/", "/leaderboard/"])
+def test_a_page_shows_the_exported_numbers(played, anonymous, url):
+    page = text(anonymous, url)
+    for row in exported(anonymous):
+        likely = DASH.join(dict.fromkeys((row["likely_best"], row["likely_worst"])))
+        assert re.search(
+            f"{row['rank']} likely {likely} {row['team']} v1 · {row['rated_matches']} matches"
+            f" {row['rating']} ± {row['margin']} ({row['tier']} )?"
+            + DASH.join((row["won"], row["drawn"], row["lost"])),
+            page,
+        )
+
+
+def test_the_bars_and_the_axis_share_one_scale(played, anonymous):
+    html = anonymous.get("/leaderboard/").text
+    ticks = [(float(x), int(n)) for x, n in re.findall(r'<text x="([\d.]+)%" y="11">(\d+)', html)]
+    (left, low), (right, high) = ticks[0], ticks[-1]
+    dots = re.findall(r'<circle cx="([\d.]+)%" cy="7" r="4"', html)
+    for x, row in zip(dots, exported(anonymous), strict=True):
+        shown = low + (float(x) - left) * (high - low) / (right - left)
+        assert shown == pytest.approx(int(row["rating"]), abs=3)
+
+
+def test_head_to_head_accounts_for_every_pairing_and_match(played, anonymous):
+    job = played.jobs.filter(outcome="draw").first()
+    url = f"/leaderboard/compare/?team={job.first.team.slug}&team={job.second.team.slug}"
+    drawn = 3 - job.first_wins - job.second_wins
+    assert f"Pairings 0 1 0 Matches {job.first_wins} {drawn} {job.second_wins}" in text(
+        anonymous, url
+    )
+
+
+def test_an_unrated_submission_gets_no_estimate(rivals, anonymous):
+    play_and_rate(rivals)
+    upload(rivals[0])
+    row = exported(anonymous)[0]
+    assert (row["rank"], row["version"], row["rated_version"]) == ("1", "2", "1")
+    assert row["margin"] == row["likely_best"] == row["tier"] == ""
+    for url in ("/", "/leaderboard/", "/leaderboard/compare/?team=night-owls&team=early-birds"):
+        page = text(anonymous, url)
+        assert "Unrated" in page
+        assert f"{row['rating']} ±" not in page
+        assert "% chance" not in page
+
+
+def test_pages_with_movement_and_baselines_are_well_formed(rivals, client_of, bob):
+    field = [*rivals, *make_baselines(1)]
+    play_and_rate(field)
+    cup = play_and_rate([*field, *make_teams(1)], upset=True, rounds=2)
+    for url in ("/", "/leaderboard/", cup.get_absolute_url()):
+        assert HtmlChecker(client_of(bob).get(url).text).faults == [], url
+    rows = exported(client_of(bob))
+    moves = re.findall(r'aria-label="(up|down) (\d+)"', client_of(bob).get("/leaderboard/").text)
+    assert [int(n) if way == "up" else -int(n) for way, n in moves] == [
+        int(row["movement"]) for row in rows if row["movement"] not in ("", "0")
+    ]
+    assert moves
+    assert [row["rank"] for row in rows if row["baseline"] == "True"] == [""]
+
+
+def test_the_export_escapes_formulas_and_covers_one_course(played, robotics, anonymous):
+    Team.objects.filter(pk=played.entries.first().team_id).update(name="=1+1")
+    assert "'=1+1" in [row["team"] for row in exported(anonymous)]
+    other = anonymous.get(f"{robotics.get_absolute_url()}leaderboard.csv")
+    assert b"=1+1" not in other.getvalue()
+    assert anonymous.get("/leaderboard.xlsx").getvalue().startswith(b"PK")
+
+
+def test_a_page_of_100_teams_stays_under_150_kilobytes(anonymous):
+    teams = make_teams(100, "The Pellet Pursuers")
+    totals = {"jobs": 400, "won": 200, "drawn": 50, "tournaments": 10}
+    TeamTotals.objects.bulk_create(TeamTotals(team=team, **totals) for team in teams)
+    rating = {"error": 0.3, "link": 0, "drawing": 0, "matches": 300, "version": 12, "band": 2}
+    rating |= {"best": 10, "worst": 40, "earlier_ranks": [*range(20, 19 + MAX_TREND)]}
+    TeamRating.objects.bulk_create(
+        TeamRating(team=team, course_id=team.course_id, mean=n / 30, **rating)
+        for n, team in enumerate(teams)
+    )
+    page = anonymous.get("/leaderboard/")
+    files = set(re.findall(r'"/static/([^"#?]+)', page.text))
+    assert len(page.content) + sum(Path(find(name)).stat().st_size for name in files) < 150_000
+
+
+def test_a_trend_ends_at_the_right_edge_with_better_ranks_higher():
+    assert trend_of([4], 8) is None
+    first, second, last = trend_of([30, 1, 12], 8).points
+    assert 0 < first[0] < second[0] < last[0] == TREND_WIDTH
+    assert 0 == second[1] < last[1] < first[1] == TREND_HEIGHT
+
+
+def test_the_teams_of_a_large_course_have_different_emblems():
+    assert len({emblem(Team(pk=pk)) for pk in range(1000, 1700)}) == 700
+    assert emblem(Team(pk=5, name="Owls")) == emblem(Team(pk=5, name="Renamed"))
+    styles = Path(find("css/components.css")).read_text("utf-8")
+    assert all(f".emblem-{number} " in styles for number in range(COLOURS))
+
+
+def test_the_home_page_has_one_main_button(rivals, anonymous, client_of, ada, bob, vic):
+    play_and_rate(rivals, crashes=rivals[:1])
+    clients = [anonymous, *map(client_of, (ada, bob, vic))]
+    assert [one.get("/").text.count("button-main") for one in clients] == [1, 1, 1, 1]
