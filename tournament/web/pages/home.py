@@ -18,7 +18,7 @@ from tournament.domain.tournaments import selectors as tournaments
 from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
-from tournament.results.notices.selectors import unread
+from tournament.results.notices.selectors import unread, unread_besides_results
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.replays.front_page_gif import latest_gif
 from tournament.results.standings.selectors import entries_of, history
@@ -51,13 +51,15 @@ def home(request: HttpRequest) -> HttpResponse:
     if not request.user.is_authenticated:
         context["scheduler_url"] = f"{settings.SITE_URL}{reverse('boinc:scheduler')}"
         return render(request, "home.html", context)
-    context["notices"] = unread(request.user.pk, course)
     team = agents.team_of(request.user, course)
     if team is not None:
         del context["coming"]  # the team's status panel lists these deadlines
         seasons = history(entries_of(team)[:1])
         context |= {**status_context(team, lines), **outcome_context(seasons)}
+        shown = seasons[0].entry if seasons else None
+        context["notices"] = unread_besides_results(request.user.pk, course, shown)
     else:
+        context["notices"] = unread(request.user.pk, course)
         context["invitations"] = agents.invitations_for(
             request.user, session_invitation_id(request), course
         )

@@ -66,7 +66,7 @@ def test_a_bug_fix_starts_unrated_and_recovers_in_one_tournament(rivals, bob, cl
     play_and_rate(field, rounds=3)
     assert (leaderboard()[0].team, rating(owls).best) == (owls, 1)
     assert leaderboard()[0].tally.average < leaderboard()[1].tally.average
-    page = text(client_of(bob), "/my-team/")
+    page = text(client_of(bob), "/my-team/results/")
     assert re.search(
         r"v2 \+\d+: 99% chance that it is stronger than v1 .* has no forfeits.*36 forfeits", page
     )
@@ -147,7 +147,7 @@ def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkey
     monkeypatch.delattr("tournament.results.ratings.bradley_terry.Fit.__init__")
     assert "2 likely 1\N{EN DASH}3 Early Birds" in text(anonymous, cup.get_absolute_url())
     assert "1 likely 1\N{EN DASH}2 Night Owls" in text(anonymous, "/")
-    assert "likely 1\N{EN DASH}2" in text(anonymous, "/teams/night-owls/")
+    assert "#1 of 4" in text(anonymous, "/teams/night-owls/")
     page = text(anonymous, "/leaderboard/compare/?team=early-birds&team=night-owls")
     assert re.search(r"[89]\d% chance that Night Owls is stronger .* About \d+ more matches", page)
     assert "Night Owls won Drawn Early Birds won Pairings 1 0 0 Matches 3 0 0" in page
@@ -160,7 +160,7 @@ def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkey
 def test_every_page_with_an_interval_mentions_the_layouts(rivals, bob, client_of):
     cup = play_and_rate([*rivals, *make_teams(2)])
     duel = "/leaderboard/compare/?team=early-birds&team=night-owls"
-    for url in ("/", "/leaderboard/", "/my-team/", "/teams/early-birds/", duel):
+    for url in ("/", "/leaderboard/", "/my-team/results/", "/teams/early-birds/", duel):
         assert re.search(r"(the|these) layouts", text(client_of(bob), url)), url
     assert re.search(r"(the|these) layouts", text(client_of(bob), cup.get_absolute_url()))
 
