@@ -18,13 +18,14 @@ def _somewhere(monkeypatch, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES)
-def test_the_starter_passes_the_check_in_the_sandbox(capsys, style):
+def test_the_starter_passes_the_check_and_trial_matches_without_warnings(capsys, style):
     assert main(["new", "mine", "--style", style]) == 0
     assert main(["check", "mine", "--json", "report.json"]) == 0
     with open("report.json", encoding="utf-8") as file:
         report = json.load(file)
     assert report["verdict"] == "ready"
     assert report["warnings"] == []
+    assert [match["warnings"] for match in report["trial"]["matches"]] == [[]] * 4
     assert report["stdout"] == report["stderr"] == ""
 
 

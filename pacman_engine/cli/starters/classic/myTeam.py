@@ -3,10 +3,15 @@
 Both agents work the same way: `chooseTarget` picks a cell to go
 to, and `chooseAction` takes one step along the shortest path to
 it. To try your own strategy, start by editing `chooseTarget`.
+
+Ideas: eat capsules, avoid dead ends, chase scared ghosts, or let
+the defender go to where food has just disappeared.
 """
 
+import random
+
 from captureAgents import CaptureAgent
-from game import Actions
+from game import Actions, Directions
 
 # The attacker heads home once it is carrying this much food.
 FULL_BAG = 4
@@ -33,6 +38,7 @@ class Walker(CaptureAgent):
         # The base class sets up getMazeDistance.
         CaptureAgent.registerInitialState(self, gameState)
         self.border = self.findBorder(gameState)
+        self.waypoint = None
 
     def chooseAction(self, gameState):
         """Called on every turn.
@@ -46,7 +52,10 @@ class Walker(CaptureAgent):
             cell = Actions.getSuccessor(here, action)
             return self.isDangerous(gameState, cell), self.getMazeDistance(cell, target)
 
-        return min(gameState.getLegalActions(self.index), key=cost)
+        actions = gameState.getLegalActions(self.index)
+        actions = [one for one in actions if one != Directions.STOP]
+        random.shuffle(actions)  # break ties at random
+        return min(actions, key=cost)
 
     def chooseTarget(self, gameState, here):
         """Return the (x, y) cell to move towards (never a wall)."""
@@ -92,11 +101,17 @@ class Attacker(Walker):
         late = ownMovesLeft < self.getMazeDistance(here, home) + 5
         if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
             return home
-        return self.nearest(here, dots)
+        # If a ghost is in the way, try to cross somewhere else.
+        if here == self.waypoint:
+            self.waypoint = None
+        nearby = Actions.getLegalNeighbors(here, gameState.getWalls())
+        if any(self.isDangerous(gameState, cell) for cell in nearby):
+            self.waypoint = random.choice(self.border)
+        return self.waypoint or self.nearest(here, dots)
 
 
 class Defender(Walker):
-    """Chases visible invaders, or else waits on the border."""
+    """Chases visible invaders, or else patrols the border."""
 
     def chooseTarget(self, gameState, here):
         invaders = [
@@ -107,4 +122,6 @@ class Defender(Walker):
         scared = gameState.getAgentState(self.index).scaredTimer > 0
         if invaders and not scared:
             return self.nearest(here, invaders)
-        return self.border[len(self.border) // 2]
+        if self.waypoint in (None, here):
+            self.waypoint = random.choice(self.border)
+        return self.waypoint

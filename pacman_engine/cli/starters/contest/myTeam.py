@@ -3,10 +3,15 @@
 Both agents work the same way: `choose_target` picks a cell to go
 to, and `choose_action` takes one step along the shortest path to
 it. To try your own strategy, start by editing `choose_target`.
+
+Ideas: eat capsules, avoid dead ends, chase scared ghosts, or let
+the defender go to where food has just disappeared.
 """
 
+import random
+
 from contest.capture_agents import CaptureAgent
-from contest.game import Actions
+from contest.game import Actions, Directions
 
 # The attacker heads home once it is carrying this much food.
 FULL_BAG = 4
@@ -33,6 +38,7 @@ class Walker(CaptureAgent):
         # The base class sets up get_maze_distance.
         CaptureAgent.register_initial_state(self, game_state)
         self.border = self.find_border(game_state)
+        self.waypoint = None
 
     def choose_action(self, game_state):
         """Called on every turn.
@@ -46,7 +52,10 @@ class Walker(CaptureAgent):
             cell = Actions.get_successor(here, action)
             return self.is_dangerous(game_state, cell), self.get_maze_distance(cell, target)
 
-        return min(game_state.get_legal_actions(self.index), key=cost)
+        actions = game_state.get_legal_actions(self.index)
+        actions = [one for one in actions if one != Directions.STOP]
+        random.shuffle(actions)  # break ties at random
+        return min(actions, key=cost)
 
     def choose_target(self, game_state, here):
         """Return the (x, y) cell to move towards (never a wall)."""
@@ -92,11 +101,17 @@ class Attacker(Walker):
         late = own_moves_left < self.get_maze_distance(here, home) + 5
         if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
             return home
-        return self.nearest(here, dots)
+        # If a ghost is in the way, try to cross somewhere else.
+        if here == self.waypoint:
+            self.waypoint = None
+        nearby = Actions.get_legal_neighbors(here, game_state.get_walls())
+        if any(self.is_dangerous(game_state, cell) for cell in nearby):
+            self.waypoint = random.choice(self.border)
+        return self.waypoint or self.nearest(here, dots)
 
 
 class Defender(Walker):
-    """Chases visible invaders, or else waits on the border."""
+    """Chases visible invaders, or else patrols the border."""
 
     def choose_target(self, game_state, here):
         invaders = [
@@ -107,4 +122,6 @@ class Defender(Walker):
         scared = game_state.get_agent_state(self.index).scared_timer > 0
         if invaders and not scared:
             return self.nearest(here, invaders)
-        return self.border[len(self.border) // 2]
+        if self.waypoint in (None, here):
+            self.waypoint = random.choice(self.border)
+        return self.waypoint

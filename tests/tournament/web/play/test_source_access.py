@@ -64,7 +64,7 @@ def test_a_published_submission_can_be_played_and_used_for_verification(
 ):
     publish = f"/agents/{eves_team.agents.get().pk}/publish/"
     client_of(ada).post(publish, {"published": "1"})
-    assert f'"{PUBLIC_URLS[1]}">Early Birds v1' in anonymous.get("/play/").text
+    assert f'"Early Birds v1" data-url="{PUBLIC_URLS[1]}"' in anonymous.get("/play/").text
     own = client_of(bob)
     fetched = [own.get(url).content for url in plan(own, match)["archives"]]
     assert fetched == [team.to_zip() for team in TEAMS]

@@ -1,0 +1,141 @@
+"""Browser tests for the Play page's opponents, match settings and run on all layouts."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from urllib.parse import parse_qsl, urlsplit
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from pacman_engine.layout import layout_names
+from tests.system.browser.accessibility import axe_violations
+from tests.system.browser.conftest import OpenPage, screenshot
+from tests.system.browser.test_play import AGENT, expect_status, press, visit, write
+from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT, LADDER
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser]
+CRASHES_ON_SMALL_LAYOUTS = AGENT.format(
+    "walls = state.getWalls(); print('size', walls.width, walls.height); "
+    "assert walls.height > 7, '<i>low</i>'; assert state.data.timeleft > 1190, 'late'"
+)
+
+
+@pytest.fixture
+def page(open_page: OpenPage) -> Iterator[Page]:
+    """Yield the Play page as a newcomer sees it, and leave no settings behind in the shared tab."""
+    page = open_page()
+    page.goto("/guide/")
+    page.evaluate("localStorage.clear()")
+    yield visit(page)
+    page.evaluate("localStorage.clear()")
+
+
+def query(page: Page) -> dict[str, str]:
+    return dict(parse_qsl(urlsplit(page.evaluate("location.href")).query))
+
+
+def load(page: Page, url: str) -> None:
+    page.goto(url)
+    expect(page.locator("#start")).to_be_enabled()
+
+
+def expect_accessible(page: Page) -> None:
+    for scheme in ("dark", "light"):
+        page.emulate_media(color_scheme=scheme)
+        assert axe_violations(page) == []
+
+
+def test_a_win_is_remembered_and_leads_to_the_next_opponent(page: Page):
+    following = list(LADDER)[list(LADDER).index(FIRST_OPPONENT) + 1]
+    press(page, "Run")
+    expect_status(page, "Won by")
+    write(page, CRASHES_ON_SMALL_LAYOUTS)
+    offer = page.get_by_role("button", name="Play next")
+    offer.click()
+    expect_status(page, f"(?i)Lost by forfeit against {following}")
+    expect(offer).to_have_count(0)
+    load(page, "/play/")
+    page.locator("#opponent-menu summary").click()
+    beaten = page.get_by_role("radio", name="Beaten")
+    expect(beaten).to_have_attribute("value", FIRST_OPPONENT)
+    expect(page.get_by_role("radio", checked=True)).to_have_attribute("value", following)
+    expect_accessible(page)
+    screenshot(page, "play-ladder")
+    page.once("dialog", lambda question: question.accept())
+    press(page, "Reset progress")
+    expect(beaten).to_have_count(0)
+
+
+def test_settings_are_in_the_url_and_survive_a_new_visit(page: Page):
+    menu = page.locator("#opponent-menu summary")
+    menu.press("Enter")
+    page.keyboard.press("Tab")
+    page.keyboard.press("ArrowDown")
+    expect(page.get_by_role("radio", checked=True)).to_be_focused()
+    page.keyboard.press("Escape")
+    expect(menu).to_be_focused()
+    menu.click()
+    page.get_by_text("Capsule hunter").first.click()
+    expect(page.get_by_role("radio")).to_have_count(0)
+    page.locator("#layout-menu summary").click()
+    page.get_by_role("combobox", name="Layout").select_option("harbour")
+    page.get_by_label("Your side").select_option("blue")
+    page.get_by_role("textbox", name="Seed").fill("a&ü")
+    page.keyboard.press("Tab")
+    expect_accessible(page)
+    chosen = {"opponent": "capsule_hunter", "layout": "harbour", "side": "blue", "seed": "a&ü"}
+    assert query(page).items() >= chosen.items()
+    load(page, "/play/")
+    assert query(page).items() >= chosen.items()
+    load(page, "/play/?opponent=self&seed=7")
+    assert query(page).items() >= (chosen | {"opponent": "self", "seed": "7"}).items()
+    expect(page.locator("#settings-notice")).to_be_hidden()
+
+
+def test_unknown_settings_are_reported_with_their_replacements(page: Page):
+    load(page, "/play/?opponent=<b>nobody</b>&layout=nowhere&side=green&seed=" + "9" * 41)
+    messages = page.locator("#settings-notice p")
+    wrong = [f"<b>nobody</b>.*{FIRST_OPPONENT}", f"nowhere.*{FIRST_LAYOUT}", "green.*red", "999.*1"]
+    expect(messages).to_have_text([re.compile(pattern) for pattern in wrong])
+    expect_accessible(page)
+    press(page, "Dismiss")
+    expect(messages.first).to_be_hidden()
+
+
+def test_every_match_of_a_run_on_all_layouts_can_be_watched(page: Page):
+    write(page, CRASHES_ON_SMALL_LAYOUTS)
+    page.locator("#layout-menu summary").click()
+    press(page, "Run on all layouts")
+    totals = f"0 won, 0 drawn, {len(layout_names())} lost"
+    expect_status(page, totals)
+    table = page.locator("#all-layouts")
+    expect(table).to_contain_text(totals)
+    expect(table.get_by_role("rowheader")).to_have_text(layout_names())
+    expect(table.get_by_role("row", name="glowworm")).to_contain_text("<i>low</i>")
+    expect_accessible(page)
+    screenshot(page, "play-all-layouts")
+    table.get_by_role("button", name="glowworm").click()
+    expect(page.locator(".play-error")).to_contain_text("<i>low</i>")
+    expect(page.locator("#panel-console")).to_contain_text("size 20 7")
+
+    write(page, "def createTeam(:")
+    page.locator("#layout-menu summary").click()
+    press(page, "Run on all layouts")
+    expect(page.locator(".play-error")).to_contain_text("SyntaxError")
+    expect(table).to_contain_text(totals)
+
+
+def test_a_stopped_run_on_all_layouts_keeps_its_finished_matches(page: Page):
+    first_is_quick = "assert state.getWalls().width != 40; sum(range(3 * 10**6))"
+    write(page, AGENT.format(first_is_quick))
+    page.locator("#layout-menu summary").click()
+    press(page, "Run on all layouts")
+    watch = page.locator("#all-layouts").get_by_role("button")
+    expect(watch).to_have_count(1)
+    press(page, "Stop")
+    expect_status(page, "Stopped")
+    expect(page.get_by_role("cell", name="Not played")).to_have_count(len(layout_names()) - 1)
+    watch.click()
+    expect(page.locator(".play-error")).to_contain_text("AssertionError")
