@@ -1,8 +1,8 @@
 // Plays the open draft against the selected opponent on every layout, and lists the matches in the Results
 // panel.
 import { element } from "../viewer/elements.js";
-import { nameOf } from "./compare.js";
 import * as game from "./game.js";
+import { nameOf } from "./labels.js";
 import { recordWin } from "./ladder.js";
 import { viewer } from "./live-viewer.js";
 import { matchSettings } from "./match-settings.js";

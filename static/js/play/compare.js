@@ -1,36 +1,34 @@
 // Compares the draft in the Play page's editor with another version of the team's code. Contains the setup
 // dialog and the result card.
 import { element } from "../viewer/elements.js";
-import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";
+import { nameOf, optionGroups } from "./labels.js";
+import { submissions, withFiles } from "./submissions.js";
 import { STARTER } from "./workspace.js";
-
-export const nameOf = (version) => (version.key ? `Draft ${version.number}` : version.note);
 
 export class Comparison {
   constructor(dialog, card) {
     Object.assign(this, { dialog, card, form: dialog.querySelector("[data-choices]") });
-    this.uploaded = [...this.form.old.querySelectorAll("optgroup")];
   }
 
-  // Open the setup dialog. On submit, `onStart(choice)` receives the choice to pass to `play`. `upload` is
-  // the key of an uploaded version to preselect.
-  openDialog({ all, current }, onStart, upload) {
-    const others = [STARTER, ...all].reverse().filter((version) => version !== current);
-    const option = (version, index) => new Option(version.key ? `${nameOf(version)} · ${version.note}` : version.note, index);
-    this.form.old.replaceChildren(element("optgroup", { label: "Drafts in this browser" }, ...others.map(option)), ...this.uploaded);
-    const options = [...this.form.old.options];
-    (options.find(({ dataset, text }) => (upload ? dataset.key === upload : this.isUndecided && text === this.lastChoice)) ?? options[0] ?? {}).selected = true;
+  // Open the setup dialog. On submit, `onStart(choice)` receives the choice to pass to `play`. `submissionId`
+  // is the ID of a submission to preselect.
+  openDialog({ all, current }, onStart, submissionId) {
+    const isOther = (code) => code !== current, drafts = [STARTER, ...all].filter(isOther);
+    const { listed, groups } = optionGroups(submissions.all.filter((code) => isOther(code) && code.state === "ready"), drafts);
+    const preferred = [submissions.find(submissionId), this.isUndecided && this.lastChoice, all.length > 1 && drafts.at(-1), submissions.active];
+    this.form.old.replaceChildren(...groups);
+    this.form.old.selectedIndex = Math.max(0, listed.indexOf(preferred.find((code) => listed.includes(code))));
     this.dialog.querySelector("[data-new]").textContent = nameOf(current);
     const errorBox = this.dialog.querySelector("[data-trouble]");
-    errorBox.textContent = options.length ? "" : "There is nothing to compare with yet. Edit the code to create a new draft, then try again.";
+    errorBox.textContent = listed.length ? "" : "There is nothing to compare with yet. Edit the code to create a new draft, then try again.";
     this.form.onsubmit = (event) => {
       event.preventDefault();
-      const opponents = new FormData(this.form).getAll("opponent"), [{ value, text }] = this.form.old.selectedOptions;
+      const opponents = new FormData(this.form).getAll("opponent");
       if (!opponents.length) return void (errorBox.textContent = "Select at least one opponent.");
       this.dialog.close();
-      this.lastChoice = text;
-      onStart({ old: others[value] ?? { source: value, note: text }, opponents });
+      this.lastChoice = listed[this.form.old.selectedIndex];
+      onStart({ old: this.lastChoice, opponents });
     };
     this.dialog.showModal();
   }
@@ -40,7 +38,7 @@ export class Comparison {
   async play(version, { old, opponents }, options, onUpdate) {
     const settings = JSON.stringify([nameOf(old), nameOf(version), opponents]);
     if (settings !== this.settings || !this.isUndecided) Object.assign(this, { settings, result: null, seed: Math.random().toString(36).slice(2, 8) });
-    const oldTeam = old.files ? old : await game.open(new File([await fetchBytes(old.source, options.signal)], "agent.zip"), "", options);
+    const oldTeam = await withFiles(old);
     const show = (result) => { this.show(result); onUpdate(result); };
     const request = { names: [nameOf(old), nameOf(version)], seed: this.seed };
     do {

@@ -46,10 +46,11 @@ function selectedValues() {
 }
 
 function applySelection() {
-  const { opponent, board, seed } = matchSettings();
+  const { opponent, board, side, seed } = matchSettings();
   byId("seed").value = seed;
   byId("opponent-label").textContent = opponent.label;
   byId("layout-label").textContent = board;
+  byId("side-label").textContent = `· ${side} · seed ${seed}`;
   viewer.preview(board, config.boards[board]);
   setQuery(selectedValues());
   stored.set(selectedValues());

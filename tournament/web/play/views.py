@@ -16,7 +16,7 @@ from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.faults import Side
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.replay import ReplayError
-from tournament.classroom.practice.selectors import conditions_of, own_versions
+from tournament.classroom.practice.selectors import conditions_of
 from tournament.core.files import store
 from tournament.core.http.csp import with_editor
 from tournament.core.sandbox_backends import missing_numpy
@@ -110,7 +110,6 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
         "agent": agent,
         "debug_side": debug_side,
         **opponents.page_context(course_of(request)),
-        "uploaded": own_versions(current_access(request).team),
         "upload": UploadForm(),
         "given": {
             "images": public_sources.image_digests(),

@@ -20,6 +20,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import team_of
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.permissions import Resource, allowed, is_member, require
+from tournament.web.agents.team_header import team_header
 from tournament.web.common.access import SignedInRequest, may, requires, sign_in_reason
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
@@ -67,6 +68,7 @@ def index(request: SignedInRequest) -> HttpResponse:
     context = {
         **forms,
         "team": team,
+        "header": team_header(team),
         "versions": versions,
         "usual_matches": TYPICAL_MATCHES,
         "quota": selectors.quota_of(team),
