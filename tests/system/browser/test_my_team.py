@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.live_site import PASSWORD
+from tests.seed_site import PASSWORD
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import OpenPage
 from tests.system.browser.test_play import press, visit
