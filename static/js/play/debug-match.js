@@ -3,6 +3,7 @@
 import { element } from "../viewer/elements.js";
 import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";
+import { nameOf } from "./labels.js";
 import { viewer } from "./live-viewer.js";
 import { outcomeOf } from "./outcome.js";
 import { byId } from "./page.js";
@@ -22,14 +23,16 @@ function nameMatch({ red, blue, layout_name: layout }) {
   byId("debug-layout").textContent = `${layout} · `;
 }
 
-// Show the recorded match. Its error is marked in the editor unless the code has been edited since.
+// Show the recorded match. Its error is marked in the editor only if the submission that played is open.
 export const showRecordedMatch = () => runTask("Loading the match…", async ({ signal }) => {
   const recorded = await fetchMatch(signal), { current } = workspace.versions;
   const limitation = recorded.limitation && `${recorded.limitation} Your code may therefore choose other moves here.`;
   nameMatch(recorded.film);
   viewer.showRecording(recorded, side);
-  showProblems(current.key ? null : current, { fault: recorded.fault, warnings: [limitation].filter(Boolean) });
-  showStatus(`This is the recorded match. Press Run to ${recorded.fault ? "reproduce the error" : "play it again"} with the code in the editor.`);
+  const hasPlayed = current.id === game.config.submission;
+  showProblems(hasPlayed ? current : null, { fault: recorded.fault, warnings: [limitation].filter(Boolean) });
+  const purpose = recorded.fault && hasPlayed ? "reproduce the error" : "play it again";
+  showStatus(`This is the recorded match. Press Run to ${purpose} with ${nameOf(current)}.`);
 });
 
 export const repeatMatch = () => runTask("Playing…", async (options) => {

@@ -30,5 +30,5 @@ byId("setup").addEventListener("submit", (event) => { event.preventDefault(); if
 byId("hand-in").addEventListener("click", checkAndSubmit);
 byId("compare").addEventListener("click", () => openComparisonDialog());
 byId("play").addEventListener("keydown", ({ key, ctrlKey, metaKey }) => { if (key === "Enter" && (ctrlKey || metaKey)) run(); });
-await setUpOpening();
+setUpOpening();
 debugging?.showRecordedMatch();

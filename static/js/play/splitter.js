@@ -2,19 +2,12 @@
 //
 // The splitter's ARIA attributes give its orientation, limits and default position, as percentages of its
 // parent's size. The position is set on the parent as the custom property named after the splitter's ID.
+import { Remembered } from "./remembered.js";
+
 const KEY_STEP = 2; // Percentage points.
 
-// The browser may block storage, in which case the position lasts until the page is reloaded.
-function tryStorage(action) {
-  try {
-    return action(window.localStorage);
-  } catch {
-    return null;
-  }
-}
-
 export function setUpSplitter(splitter) {
-  const parent = splitter.parentElement, key = `play-${splitter.id}`;
+  const parent = splitter.parentElement, remembered = new Remembered(`play-${splitter.id}`);
   const read = (name) => Number(splitter.getAttribute(`aria-value${name}`));
   const [minimum, maximum, initial] = ["min", "max", "now"].map(read);
   const isVertical = splitter.getAttribute("aria-orientation") === "vertical";
@@ -25,9 +18,9 @@ export function setUpSplitter(splitter) {
   };
   const move = (percent) => {
     place(percent);
-    tryStorage((storage) => storage.setItem(key, read("now")));
+    remembered.set(read("now"));
   };
-  place(Number(tryStorage((storage) => storage.getItem(key))) || initial);
+  place(Number(remembered.get()) || initial);
 
   splitter.addEventListener("pointerdown", ({ button, pointerId }) => { if (button === 0) splitter.setPointerCapture(pointerId); });
   splitter.addEventListener("pointermove", ({ pointerId, clientX, clientY }) => {

@@ -84,7 +84,7 @@ def test_a_newcomer_on_a_phone_runs_fixes_and_submits_an_agent(open_page: OpenPa
     sha256 = TeamArchive({"myTeam.py": CRASHES.encode()}, "myTeam.py").sha256
     assert site.value("SELECT state FROM agents_agent WHERE sha256 = ?", sha256) == "rejected"
 
-    expect_status(page, "Opened Pia's Pack v1")
+    expect_status(page, "Opened v1")
     expect(page.locator(".play-faulty")).to_contain_text("assert state")
     write(page, AGENT.format("pass"))
     press(page, "Submit")
