@@ -40,10 +40,12 @@ export class SubmitDialog {
     if (!steps.length) return;
     this.url = response.url;
     this.lead.textContent = `${this.verdict} ${steps[0].dataset.step}`;
+    // The user may have just signed in or joined a team.
+    if (page.querySelector("[data-upload]")) submissions.refresh();
     page.querySelector("[data-drop]")?.remove();
     page.querySelector("[data-upload] button")?.replaceChildren("Submit");
     this.steps.replaceChildren(...page.querySelectorAll(".toasts .toast"), ...steps);
-    (this.steps.querySelector("[aria-invalid=true]") ?? this.steps.querySelector("input:not([type=hidden])"))?.focus();
+    (this.steps.querySelector("[aria-invalid=true]") ?? this.steps.querySelector("input:not([type=hidden]), button"))?.focus();
   }
 
   follow(event) {

@@ -22,7 +22,7 @@ from django.contrib.auth.hashers import PBKDF2PasswordHasher
 from tournament.classroom import accounts
 from tournament.classroom.teams import membership
 PBKDF2PasswordHasher.iterations = 1
-for n in range(4):
+for n in range(5):
     ann, ben = (
         accounts.sign_up(username=name, email=name + "@uni.example", password={PASSWORD!r})
         for name in (f"ann{{n}}", f"ben{{n}}")
@@ -198,3 +198,27 @@ def test_a_draft_in_the_first_format_opens_and_can_be_compared_across_files(memb
     expect(dialog).to_contain_text("x = '<i>'")
     dialog.get_by_label("From").select_option(index=0)
     expect(dialog.locator("summary")).to_have_count(0)
+
+
+def test_the_submit_dialog_joins_a_team_with_a_pasted_link(own_site, member):
+    ann, ben = member("ann"), member("ben")
+    submit_form(own_site, fill_form(ann, "first"))
+    token = next(one["value"] for one in ben.context.cookies() if one["name"] == "csrftoken")
+    assert ben.request.post("/my-team/leave/", form={"csrfmiddlewaretoken": token}).ok
+    newest = "SELECT slug, join_token FROM agents_team t JOIN agents_agent a ON a.team_id = t.id"
+    slug, secret = own_site.rows(f"{newest} ORDER BY a.id DESC")[0]
+    play(ben)
+    press(ben, "Submit")
+    dialog = ben.get_by_role("dialog")
+    dialog.get_by_label("Join link").fill(f"{own_site.url}/teams/{slug}/join/{secret}/")
+    assert_accessible(ben)
+    screenshot(ben, "play-join")
+    dialog.get_by_label("Join link").press("Enter")
+    join = dialog.get_by_role("button", name="Join")
+    expect(join).to_be_focused()
+    screenshot(ben, "play-join-confirm")
+    join.click()
+    dialog.get_by_label("I agree").check()
+    dialog.get_by_role("button", name="Submit").click()
+    expect(dialog.get_by_label("Replace v1")).to_be_visible()
+    expect(ben.locator("#version")).to_contain_text("v1, active")

@@ -17,7 +17,7 @@ from django.utils import timezone
 
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.submission_import import staging
-from tournament.classroom.teams.membership import assign_missing_leads
+from tournament.classroom.teams.membership import assign_missing_leads, renew_join_links
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
@@ -81,6 +81,7 @@ def _delete(pk: int) -> str:
     _anonymise_account(user)
     user.memberships.all().delete()
     assign_missing_leads(teams)
+    renew_join_links(teams)
     Invitation.objects.filter(
         Q(invitee=user) | Q(email__in=addresses) | Q(team__in=renamed)
     ).delete()

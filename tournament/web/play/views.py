@@ -107,7 +107,6 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
     baselines = public_sources.baselines()
     team = agent.team_id if agent else current_access(request).team
     context = {
-        "agent": agent,
         "debug_side": debug_side,
         **opponents.page_context(course_of(request)),
         "upload": UploadForm(),

@@ -132,6 +132,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
     trial = trial_progress(agent)
     context = {
         "agent": agent,
+        "previous": agent.team.agents.filter(version__lt=agent.version).first(),
         "check": check,
         "report": check.report,
         "failing": failing_ids([agent]),
