@@ -11,17 +11,17 @@ const OMITTED = "Some output was omitted because it exceeded the limit.";
 const MAX_HIGHLIGHTS = 100; // Per line.
 const COPIED_MS = 1500;
 
-// Return the lines in the debug logs of one or both teams, each as { call, stream, text }.
-function linesOf(logs) {
-  const calls = logs.flatMap((log) => log.calls).sort((a, b) => a.move - b.move || ORDER.indexOf(a.call) - ORDER.indexOf(b.call));
-  const lines = [];
-  for (const call of calls) {
-    for (const stream of ["stdout", "stderr"].filter((name) => call[name])) {
-      for (const text of call[stream].replace(/\n$/, "").split("\n")) lines.push({ call, stream, text });
-    }
-    if (call.cut) lines.push({ call, stream: "omitted", text: OMITTED });
+// Return the calls in the debug logs of one or both teams, in the order in which they happened.
+const callsOf = (logs) => logs.flatMap((log) => log.calls).sort((a, b) => a.move - b.move || ORDER.indexOf(a.call) - ORDER.indexOf(b.call));
+
+const isSameCall = (a, b) => ["move", "agent", "stdout", "stderr", "cut"].every((name) => a[name] === b?.[name]);
+
+// Append a call's output to `lines`, each line as { call, stream, text }.
+function appendLines(lines, call) {
+  for (const stream of ["stdout", "stderr"].filter((name) => call[name])) {
+    for (const text of call[stream].replace(/\n$/, "").split("\n")) lines.push({ call, stream, text });
   }
-  return lines;
+  if (call.cut) lines.push({ call, stream: "omitted", text: OMITTED });
 }
 
 function highlight(text, pattern) {
@@ -44,6 +44,7 @@ async function copyText(text) {
 }
 
 export class OutputConsole {
+  calls = [];
   lines = [];
   pattern = null;
 
@@ -55,15 +56,18 @@ export class OutputConsole {
   }
 
   clear() {
-    Object.assign(this, { lines: [], frame: null });
+    Object.assign(this, { calls: [], lines: [], frame: null });
     this.list.reset([], true);
     this.updateLabels();
   }
 
   // Show the debug logs of the match so far. The first output opens the tab, unless `keepTab` is true.
   show(logs, keepTab) {
-    const wasEmpty = !this.lines.length;
-    this.lines = linesOf(logs);
+    const calls = callsOf(logs), wasEmpty = !this.lines.length;
+    // An update normally only adds calls, and then only those are split into lines.
+    if (!this.calls.every((call, index) => isSameCall(call, calls[index]))) this.clear();
+    for (const call of calls.slice(this.calls.length)) appendLines(this.lines, call);
+    this.calls = calls;
     if (wasEmpty && this.lines.length && !keepTab) selectPanel("console");
     this.list.extend(this.matchingLines());
     this.updateLabels();

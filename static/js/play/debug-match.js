@@ -19,7 +19,7 @@ const fetchMatch = async (signal) => JSON.parse(new TextDecoder().decode(await f
 
 function nameMatch({ red, blue, layout_name: layout }) {
   const team = (colour, name) => element("span", { className: `side side-${colour}` }, element("span", { className: "clip" }, name));
-  byId("debug-teams").replaceChildren(team("red", red), " vs ", team("blue", blue));
+  byId("debug-teams").replaceChildren(team("red", red), element("span", { className: "soft" }, " vs "), team("blue", blue));
   byId("debug-layout").textContent = `${layout} · `;
 }
 
@@ -40,5 +40,5 @@ export const repeatMatch = () => runTask("Playing…", async (options) => {
   const played = await watchMatch(side, "in the recorded match", options, (team, live) => game.repeat(team, recorded, side, live));
   const { divergence, repetition, fault } = played, { text } = outcomeOf(played, side);
   const comparison = divergence ? `The match differs from the recorded one at move ${divergence[0]}.` : repetition;
-  showStatus(`${comparison} Result: ${text}.`, fault ? "bad" : divergence ? "warn" : "good");
+  showStatus(`${comparison} Your team ${text}.`, fault ? "bad" : divergence ? "warn" : "good");
 });

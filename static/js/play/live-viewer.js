@@ -10,7 +10,7 @@ import { isPanelOpen } from "./panels.js";
 
 const STATUS_HEIGHT = 52; // Pixels kept free above the board on narrow screens, for the match's outcome.
 const SUMMARY_HEIGHT = 64; // Pixels kept free below the controls on wide screens.
-const PREVIEW_PADDING = 16;
+const PREVIEW_PADDING = 20;
 
 class LiveViewer {
   speed = 4;
