@@ -123,7 +123,7 @@ def test_the_export_escapes_formulas_and_covers_one_course(played, robotics, ano
 
 
 def test_a_page_of_100_teams_stays_under_150_kilobytes(anonymous):
-    teams = make_teams(100, "The Pellet Pursuers")
+    teams = make_teams(100, "Pellet_Pursuers")
     totals = {"jobs": 400, "won": 200, "drawn": 50, "tournaments": 10}
     TeamTotals.objects.bulk_create(TeamTotals(team=team, **totals) for team in teams)
     rating = {"error": 0.3, "link": 0, "drawing": 0, "matches": 300, "version": 12, "band": 2}
