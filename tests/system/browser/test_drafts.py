@@ -214,7 +214,7 @@ def test_the_submit_dialog_joins_a_team_with_a_pasted_link(own_site, member):
     assert_accessible(ben)
     screenshot(ben, "play-join")
     dialog.get_by_label("Join link").press("Enter")
-    join = dialog.get_by_role("button", name="Join")
+    join = dialog.get_by_role("button", name="Join team", exact=True)
     expect(join).to_be_focused()
     screenshot(ben, "play-join-confirm")
     join.click()
