@@ -84,6 +84,7 @@ ENDPOINTS = [
     Endpoint("/agents/{agent}/play/", allow(M, T, I)),
     Endpoint("/agents/{agent}/publish/", allow(I), "post"),
     Endpoint("/play/", allow(A, S, M, I)),
+    Endpoint("/play/api.json", allow(A, S, M, I)),
     Endpoint(f"/play/teams/{'0' * 64}.zip", allow(A, S, M, I)),
     Endpoint("/agents/{agent}/again/", allow(M, T, I), "post"),
     Endpoint("/agents/{agent}/choose/", allow(M), "post"),
