@@ -61,9 +61,9 @@ def test_everything_fits_the_window_and_an_error_opens_problems(open_page: OpenP
 
 def test_splitters_move_by_pointer_and_keyboard_and_are_remembered(fresh_page: Page):
     page = visit(fresh_page)
-    height = size_of(page, "#editor", "height")
+    height = size_of(page, "#code", "height")
     page.get_by_role("separator", name="Editor height").press("ArrowUp")
-    lower = size_of(page, "#editor", "height")
+    lower = size_of(page, "#code", "height")
     assert lower < height
     page.get_by_role("separator", name="Editor width").hover()
     page.mouse.down()
@@ -71,7 +71,7 @@ def test_splitters_move_by_pointer_and_keyboard_and_are_remembered(fresh_page: P
     page.mouse.up()
     visit(page)
     assert size_of(page, "#split-columns", "x") == pytest.approx(500, abs=10)
-    assert size_of(page, "#editor", "height") == lower
+    assert size_of(page, "#code", "height") == lower
 
 
 def test_output_opens_the_console_which_searches_copies_and_jumps(open_page: OpenPage):
