@@ -258,6 +258,7 @@ def test_the_permission_matrix_covers_every_url() -> None:
     elsewhere = ["/accounts/sign-out/", "/accounts/reset/MQ/token/", "/invitations/1/answer/"]
     elsewhere += [f"/images/{'0' * 64}.wasm", "/favicon.ico", "/kit/a.whl"]
     names = {"slug": "owls", "agent": 1, "membership": 1, "invitation": 1, "token": "x"}
+    names["secret"] = "x"
     apps = ("", "accounts", "agents", "play", "courses", "course", "rosters")
     assert uncovered_patterns(ENDPOINTS, *apps, person=1, elsewhere=elsewhere, **names) == []
 

@@ -121,15 +121,14 @@ def test_an_empty_team_has_no_link(how, team, client_of, bob):
 
 
 @pytest.mark.parametrize("rule", ["staff assign teams", "archived", "roster only", "other team"])
-def test_the_link_respects_the_rules_of_the_course(rule, team, link, client_of, vic):
+def test_the_link_respects_the_rules_of_the_course(rule, team, link, client_of, make_user):
+    Course.objects.update(anyone_joins=rule != "roster only")
+    vic = make_user("vic")
     if rule == "staff assign teams":
         Course.objects.update(students_choose_teams=False)
     elif rule == "archived":
         Course.objects.update(archived_at=timezone.now())
-    elif rule == "roster only":
-        Course.objects.update(anyone_joins=False)
-        vic.enrolments.all().delete()
-    else:
+    elif rule == "other team":
         membership.create_team(user=vic, name="Larks")
     assert f'action="{link}"' not in client_of(vic).get(link).text
     client_of(vic).post(link)
