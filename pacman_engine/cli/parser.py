@@ -10,21 +10,22 @@ from typing import TypeAlias
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.cli import new
 from pacman_engine.cli.program_name import command
-from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
+from pacman_engine.cli.shared_options import (
+    IMAGE_HELP,
+    add_fps,
+    add_image_option,
+    add_main,
+    add_rules,
+    add_sandbox,
+    at_least,
+    move_count,
+    port_number,
+)
 from pacman_engine.comparison import MAX_PAIRS, OPPONENTS
 from pacman_engine.layout import DEFAULT_LAYOUT
-from pacman_engine.replay import MAX_LENGTH
-from pacman_engine.teams.backends import BACKENDS, DEFAULT, OPT_IN_VARIABLE
+from pacman_engine.teams.backends import BACKENDS
 
 _TEAM = "a folder, a .zip file, a .py file or the name of a built-in team"
-_SANDBOX = (
-    f"where teams run (default: {DEFAULT}). wasm: in the sandbox, which measures time by counting "
-    "instructions, so a match has the same result on every computer. native: in a Linux jail, "
-    "timed by the system clock. process: in a lightly isolated process; needs the environment "
-    f"variable {OPT_IN_VARIABLE}=1. none: directly in this process, without isolation; use this "
-    "only for your own code"
-)
-_IMAGE = "an image file, or the SHA-256 (at least 8 digits) of an image on this computer"
 _REPLAY = (
     "save the replay to FILE, and the teams' output and debug drawings to a .logs.json file next "
     "to it"
@@ -33,7 +34,6 @@ _NUMPY = (
     "build the image that includes numpy, from PyPI packages. This takes several minutes at low "
     "priority. Later matches use this image automatically"
 )
-MIN_FPS, MAX_FPS = 0.1, 1000.0
 Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 Run = Callable[[argparse.Namespace], int]
 
@@ -96,7 +96,7 @@ def _add_play(commands: Commands) -> None:
         parser.add_argument(
             f"--{side}", required=True, metavar="TEAM", help=f"the {side} team: {_TEAM}"
         )
-        _add_main(parser, f"--{side}-main")
+        add_main(parser, f"--{side}-main")
         parser.add_argument(
             f"--{side}-name", metavar="NAME", help=f"the {side} team's name in the replay and GIF"
         )
@@ -119,8 +119,8 @@ def _add_play(commands: Commands) -> None:
         help="random seed; determines who moves first, the noise in distance readings and the "
         "agents' random numbers",
     )
-    _add_rules(parser)
-    _add_sandbox(parser)
+    add_rules(parser)
+    add_sandbox(parser)
     parser.add_argument(
         "--rng",
         choices=("own", "shared"),
@@ -135,7 +135,7 @@ def _add_play(commands: Commands) -> None:
         "on with --sandbox none)",
     )
     parser.add_argument("--watch", action="store_true", help="show the match in the terminal")
-    _add_fps(parser)
+    add_fps(parser)
     parser.add_argument("--view", action="store_true", help="show the match in the browser")
     parser.add_argument(
         "--logs", action="store_true", help="show the teams' output and how long their moves took"
@@ -152,62 +152,14 @@ def _add_debug(commands: Commands) -> None:
     parser = _command(commands, "debug", text, _lazy("debug"))
     parser.add_argument("replay", metavar="REPLAY", help="the replay file")
     parser.add_argument("team", metavar="TEAM", help=f"your team: {_TEAM}")
-    _add_main(parser, "--main")
+    add_main(parser, "--main")
     parser.add_argument(
         "--side",
         choices=("red", "blue"),
         help="your team's side (default: the side that ran this code, or else that forfeited)",
     )
-    _add_sandbox(parser)
+    add_sandbox(parser)
     parser.add_argument("--save", metavar="FILE", help=_REPLAY)
-
-
-def _add_rules(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument(
-        "--length",
-        type=_length,
-        default=1200,
-        metavar="N",
-        help="total number of moves for all four agents (default: 1200)",
-    )
-    parser.add_argument(
-        "--rules",
-        choices=("classic", "modern"),
-        default="modern",
-        help="rule set (default: modern)",
-    )
-
-
-def _add_main(parser: argparse.ArgumentParser, option: str) -> None:
-    parser.add_argument(
-        option,
-        default="",
-        metavar="FILE",
-        help="the team's main file, if several files define createTeam",
-    )
-
-
-def _add_sandbox(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--sandbox", choices=BACKENDS, default=DEFAULT, help=_SANDBOX)
-    _add_image_option(parser)
-
-
-def _add_image_option(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument(
-        "--image",
-        metavar="FILE|SHA",
-        help=f"the runtime image to use, such as one downloaded from your site: {_IMAGE} (default: "
-        "this engine's image, with numpy if that image has been built)",
-    )
-
-
-def _add_fps(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument(
-        "--fps",
-        type=_fps,
-        metavar="N",
-        help=f"playback speed in the terminal, in moves per second (default: {DEFAULT_FPS:g})",
-    )
 
 
 def _add_check(commands: Commands) -> None:
@@ -217,7 +169,7 @@ def _add_check(commands: Commands) -> None:
     )
     parser = _command(commands, "check", text, _lazy("check"))
     parser.add_argument("team", metavar="TEAM", help=_TEAM)
-    _add_main(parser, "--main")
+    add_main(parser, "--main")
     parser.add_argument(
         "--layout",
         action="append",
@@ -226,7 +178,7 @@ def _add_check(commands: Commands) -> None:
         help="a layout to check the team on, as a name or a file; can be repeated (default: "
         "built-in layouts)",
     )
-    _add_sandbox(parser)
+    add_sandbox(parser)
     parser.add_argument(
         "--quick", action="store_true", help="skip the trial matches that follow the check"
     )
@@ -240,7 +192,7 @@ def _add_compare(commands: Commands) -> None:
     parser = _command(commands, "compare", text, _lazy("compare"))
     parser.add_argument("old", metavar="OLD", help=f"the old version: {_TEAM}")
     parser.add_argument("new", metavar="NEW", help=f"the new version: {_TEAM}")
-    _add_main(parser, "--main")
+    add_main(parser, "--main")
     parser.add_argument(
         "--against",
         action="append",
@@ -256,21 +208,21 @@ def _add_compare(commands: Commands) -> None:
     parser.add_argument(
         "--seed", metavar="SEED", help="random seed; the same seed gives the same matches"
     )
-    _add_rules(parser)
+    add_rules(parser)
     parser.add_argument(
         "--matches",
-        type=_at_least(2),
+        type=at_least(2),
         default=2 * MAX_PAIRS,
         metavar="N",
         help=f"stop after this many matches (default: {2 * MAX_PAIRS})",
     )
     parser.add_argument(
         "--cores",
-        type=_at_least(1),
+        type=at_least(1),
         metavar="N",
         help="number of matches to play in parallel (default: one per CPU core)",
     )
-    _add_image_option(parser)
+    add_image_option(parser)
     parser.add_argument(
         "--json", metavar="FILE|-", help="write the result as JSON (use - for stdout)"
     )
@@ -283,11 +235,11 @@ def _add_replays(commands: Commands) -> None:
     parser.add_argument("out", metavar="OUT", help="the GIF file to write")
     parser = _command(commands, "watch", "Show a replay in the terminal.", _lazy("watch"))
     parser.add_argument("replay", metavar="REPLAY", help="the replay file")
-    _add_fps(parser)
+    add_fps(parser)
     parser.add_argument(
         "--from",
         dest="start",
-        type=_start,
+        type=move_count,
         default=0,
         metavar="MOVE",
         help="skip this many moves (default: 0)",
@@ -315,7 +267,7 @@ def _add_view(commands: Commands) -> None:
     )
     parser.add_argument(
         "--port",
-        type=_port,
+        type=port_number,
         default=0,
         metavar="N",
         help="port for the local web server (default: any free port)",
@@ -335,12 +287,12 @@ def _add_verify(commands: Commands) -> None:
     )
     for side in ("red", "blue"):
         parser.add_argument(f"--{side}", metavar="TEAM", help=f"the {side} team: {_TEAM}")
-        _add_main(parser, f"--{side}-main")
+        add_main(parser, f"--{side}-main")
     parser.add_argument(
         "--archives", metavar="DIR", help="a folder of team archives, which are matched by SHA-256"
     )
     parser.add_argument(
-        "--image", metavar="FILE|SHA", help=f"the runtime image of the match: {_IMAGE}"
+        "--image", metavar="FILE|SHA", help=f"the runtime image of the match: {IMAGE_HELP}"
     )
     parser.add_argument(
         "--sandbox",
@@ -362,43 +314,6 @@ def _add_lists(commands: Commands) -> None:
     parser.add_argument(
         "what", nargs="?", choices=("list",), default="list", help="the default action"
     )
-
-
-def _length(text: str) -> int:
-    if not text.isascii() or not text.isdigit() or not 1 <= int(text[:9]) <= MAX_LENGTH:
-        raise argparse.ArgumentTypeError(f"must be a number of moves from 1 to {MAX_LENGTH}")
-    return int(text)
-
-
-def _at_least(minimum: int) -> Callable[[str], int]:
-    def number(text: str) -> int:
-        if not text.isascii() or not text.isdigit() or int(text[:9]) < minimum:
-            raise argparse.ArgumentTypeError(f"must be a whole number, at least {minimum}")
-        return int(text[:9])
-
-    return number
-
-
-def _start(text: str) -> int:
-    if not text.isascii() or not text.isdigit() or int(text[:9]) > MAX_LENGTH:
-        raise argparse.ArgumentTypeError(f"must be a number of moves from 0 to {MAX_LENGTH}")
-    return int(text)
-
-
-def _port(text: str) -> int:
-    if not text.isascii() or not text.isdigit() or not 1 <= int(text[:9]) <= 65_535:
-        raise argparse.ArgumentTypeError("must be a number from 1 to 65535")
-    return int(text)
-
-
-def _fps(text: str) -> float:
-    try:
-        fps = float(text)
-    except ValueError:
-        fps = 0.0
-    if not MIN_FPS <= fps <= MAX_FPS:
-        raise argparse.ArgumentTypeError(f"must be a number from {MIN_FPS:g} to {MAX_FPS:g}")
-    return fps
 
 
 def _add_image(commands: Commands) -> None:

@@ -1,0 +1,105 @@
+"""The options that several commands share, and the parsers for numeric values."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable
+
+from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
+from pacman_engine.replay import MAX_LENGTH
+from pacman_engine.teams.backends import BACKENDS, DEFAULT, OPT_IN_VARIABLE
+
+MIN_FPS, MAX_FPS = 0.1, 1000.0
+_SANDBOX = (
+    f"where teams run (default: {DEFAULT}). wasm: in the sandbox, which measures time by counting "
+    "instructions, so a match has the same result on every computer. native: in a Linux jail, "
+    "timed by the system clock. process: in a lightly isolated process; needs the environment "
+    f"variable {OPT_IN_VARIABLE}=1. none: directly in this process, without isolation; use this "
+    "only for your own code"
+)
+IMAGE_HELP = "an image file, or the SHA-256 (at least 8 digits) of an image on this computer"
+
+
+def add_rules(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--length",
+        type=_length,
+        default=1200,
+        metavar="N",
+        help="total number of moves for all four agents (default: 1200)",
+    )
+    parser.add_argument(
+        "--rules",
+        choices=("classic", "modern"),
+        default="modern",
+        help="rule set (default: modern)",
+    )
+
+
+def add_main(parser: argparse.ArgumentParser, option: str) -> None:
+    parser.add_argument(
+        option,
+        default="",
+        metavar="FILE",
+        help="the team's main file, if several files define createTeam",
+    )
+
+
+def add_sandbox(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--sandbox", choices=BACKENDS, default=DEFAULT, help=_SANDBOX)
+    add_image_option(parser)
+
+
+def add_image_option(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--image",
+        metavar="FILE|SHA",
+        help=f"the runtime image to use, such as one downloaded from your site: {IMAGE_HELP} "
+        "(default: this engine's image, with numpy if that image has been built)",
+    )
+
+
+def add_fps(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--fps",
+        type=_fps,
+        metavar="N",
+        help=f"playback speed in the terminal, in moves per second (default: {DEFAULT_FPS:g})",
+    )
+
+
+def _length(text: str) -> int:
+    if not text.isascii() or not text.isdigit() or not 1 <= int(text[:9]) <= MAX_LENGTH:
+        raise argparse.ArgumentTypeError(f"must be a number of moves from 1 to {MAX_LENGTH}")
+    return int(text)
+
+
+def at_least(minimum: int) -> Callable[[str], int]:
+    def number(text: str) -> int:
+        if not text.isascii() or not text.isdigit() or int(text[:9]) < minimum:
+            raise argparse.ArgumentTypeError(f"must be a whole number, at least {minimum}")
+        return int(text[:9])
+
+    return number
+
+
+def move_count(text: str) -> int:
+    if not text.isascii() or not text.isdigit() or int(text[:9]) > MAX_LENGTH:
+        raise argparse.ArgumentTypeError(f"must be a number of moves from 0 to {MAX_LENGTH}")
+    return int(text)
+
+
+def port_number(text: str) -> int:
+    if not text.isascii() or not text.isdigit() or not 1 <= int(text[:9]) <= 65_535:
+        raise argparse.ArgumentTypeError("must be a number from 1 to 65535")
+    return int(text)
+
+
+def _fps(text: str) -> float:
+    try:
+        fps = float(text)
+    except ValueError:
+        fps = 0.0
+    if not MIN_FPS <= fps <= MAX_FPS:
+        raise argparse.ArgumentTypeError(f"must be a number from {MIN_FPS:g} to {MAX_FPS:g}")
+    return fps
