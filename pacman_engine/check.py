@@ -18,14 +18,18 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterable
+from copy import deepcopy
 from dataclasses import replace
-from queue import Empty, SimpleQueue
+from functools import partial
+from queue import SimpleQueue
 from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
+from pacman_engine.background_call import BackgroundCall
 from pacman_engine.check_layout_selection import OPEN_FIELD, layouts_to_try, may_depend_on_layout
-from pacman_engine.check_report import FORMAT, STEPS, Report, Reporter
+from pacman_engine.check_report import FORMAT, STEPS, FirstSteps, Report, Reporter
+from pacman_engine.check_supervisor import Supervisor
 from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import FaultKind, Side
 from pacman_engine.layout import Layout
@@ -34,20 +38,22 @@ from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.replay import Replay
 from pacman_engine.rules import Rules
 from pacman_engine.state import AGENTS
-from pacman_engine.teams.backends import opener, require_backend
+from pacman_engine.teams.backends import opener, require_backend, resolve_image
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.missing_modules import (
     missing_in_sandbox_note,
     unused_imports_note,
 )
 from pacman_engine.teams.diagnosis.native_only import native_modules
+from pacman_engine.teams.diagnosis.timeout_location import Location, with_location
 from pacman_engine.teams.helper_teams import IdleTeam, RecordingOpener, TimeUsage
-from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.timeout_search import TeamTimeouts, is_timeout
 from pacman_engine.trial_text import (
     all_layouts_failed_warning,
+    describe_fault,
     own_move_number,
     some_layouts_failed_warning,
 )
@@ -58,26 +64,16 @@ if TYPE_CHECKING:
 
 __all__ = ["FORMAT", "STEPS", "check_agent", "check_in_turn"]
 
-FIRST_VERDICT_SECONDS = 4.4
 FIRST_MOVES = 8
 FIRST_MOVES_SECONDS = 3.5
 MATCH_MOVES = 100
 MATCH_SECONDS = 20.0
-CHECK_SECONDS = 120.0
-"""Maximum wall-clock seconds for both short matches together, counted from the "ready" verdict."""
-UNDECIDED_SECONDS = 1800.0
-"""Maximum wall-clock seconds for the check to load a team and play its first moves.
-
-Only a busy machine reaches this limit, because a slow team exceeds its own time limits first.
-"""
-HEARTBEAT_SECONDS = 30.0
-"""Maximum seconds between two calls of the `on_step` callback, even if the check report has not
-changed.
-"""
 MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
+SEARCH_DEADLINE_SECONDS = 120.0
+"""Wall-clock seconds from the start of a check, after which a timeout is left without its line."""
 LENGTH = 1200
-TIMED_OUT_DETAIL = "the check ran out of time"
+_MAX_DETAIL_LENGTH = 200
 Document = dict[str, Any]
 OnStep = Callable[[Report], None]
 Contestants = tuple[Contestant, Contestant]
@@ -116,7 +112,13 @@ def check_agent(
     check = _Check(
         teams, backend, image, native, limits or TimeLimits(), layouts_to_try(layouts), reporter
     )
-    return _Supervisor(check, reporter, changes).wait_for_verdict(on_step or (lambda report: None))
+    notify = on_step or (lambda report: None)
+    until = monotonic() + SEARCH_DEADLINE_SECONDS
+    report = Supervisor(check, reporter, changes).wait_for_verdict(notify)
+    if check.locate_timeout and (left := until - monotonic()) > 0:
+        report = check.with_location(report, BackgroundCall(check.locate_timeout).result(left))
+    notify(report)
+    return report
 
 
 def check_in_turn(
@@ -134,87 +136,19 @@ def check_in_turn(
     reported.
     """
     reporter = Reporter("wasm", on_step, archive.main)
-    _Check(
+    check = _Check(
         (archive, baseline), "wasm", image, False, TimeLimits(), layouts_to_try(layouts), reporter
-    ).run()
-    return reporter.close()
-
-
-class _Supervisor:
-    """Runs a check in a background thread and enforces its wall-clock deadlines.
-
-    The thread is needed because a call into the sandbox cannot be interrupted. The call blocks
-    until it finishes or uses up its instruction budget (fuel).
-    """
-
-    def __init__(
-        self, check: _Check, reporter: Reporter, changes: SimpleQueue[Report | None]
-    ) -> None:
-        self._check = check
-        self._reporter = reporter
-        self._changes = changes
-        self._error: BaseException | None = None
-
-    def wait_for_verdict(self, on_step: OnStep) -> Report:
-        threading.Thread(target=self._run, name="check", daemon=True).start()
-        began = monotonic()
-        try:
-            self._follow(on_step, began)
-            report = self._reporter.close()
-        finally:
-            self._reporter.close()
-            self._check.stopped.set()
-        on_step(report)
-        return report
-
-    def _run(self) -> None:
-        try:
-            self._check.run()
-        except BaseException as error:  # re-raised in the caller's thread
-            self._error = error
-        finally:
-            self._changes.put(None)
-
-    def _follow(self, on_step: OnStep, began: float) -> None:
-        ready_at: float | None = None
-        while True:
-            verdict, now = self._reporter["verdict"], monotonic()
-            if verdict == "ready" and ready_at is None:
-                ready_at = now
-            end = began + UNDECIDED_SECONDS if ready_at is None else ready_at + CHECK_SECONDS
-            if now >= end:
-                return self._cut_short()
-            until = min(
-                end, began + FIRST_VERDICT_SECONDS if verdict is None else now + HEARTBEAT_SECONDS
-            )
-            try:
-                report = self._changes.get(timeout=max(0.0, until - now))
-            except Empty:
-                self._reporter.undecided()
-                continue
-            if report is None:
-                break
-            on_step(report)
-        if self._error is not None:
-            raise self._error
-        return None
-
-    def _cut_short(self) -> None:
-        if self._reporter["verdict"] != "ready":
-            raise HostFault(
-                "The check could not finish the team's first moves within "
-                f"{UNDECIDED_SECONDS:.0f} s because this computer is too busy or too slow. Run "
-                "the check again."
-            )
-        self._check.warn_about_times()
-        self._reporter.skip_remaining_steps(TIMED_OUT_DETAIL)
-        self._reporter.warn("The check ran out of time, so some steps were skipped.")
-        self._check.ready()
+    )
+    check.run()
+    location = check.locate_timeout() if check.locate_timeout else None
+    return check.with_location(reporter.close(), location)
 
 
 class _Check:
     """Runs the steps of an upload check (loading, first moves, two short matches) and records their
     results in the report.
+
+    If the reported fault is a timeout, `locate_timeout` is set to a function that finds its line.
     """
 
     def __init__(
@@ -235,6 +169,7 @@ class _Check:
         self.layouts = layouts
         self.report = reporter
         self.stopped = threading.Event()
+        self.locate_timeout: Callable[[], Location | None] | None = None
         self._failed_layouts: list[tuple[str, Document]] = []
 
     def run(self) -> None:
@@ -263,6 +198,21 @@ class _Check:
                 self.report.warn(some_layouts_failed_warning(names, fault))
         self.report.write(verdict="ready", plays_in=[self.backend])
 
+    def with_location(self, report: Report, location: Location | None) -> Report:
+        """Return a copy of the finished report in which the timeout names its line."""
+        if location is None:
+            return report
+        report = deepcopy(report)
+        for field in ("fault", "layout_fault"):
+            report[field] = report[field] and with_location(report[field], location)
+        for step in report["steps"]:
+            if step["state"] == "failed":
+                step["detail"] = report["fault"]["message"][:_MAX_DETAIL_LENGTH]
+        for _, fault in self._failed_layouts[:1]:
+            old, new = describe_fault(fault), describe_fault(with_location(fault, location))
+            report["warnings"] = [warning.replace(old, new) for warning in report["warnings"]]
+        return report
+
     def _try_layouts(self) -> TimeUsage:
         """Run the check on one layout after another until the team passes.
 
@@ -274,7 +224,7 @@ class _Check:
         """
         failures: list[tuple[Report, TimeUsage]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
-        self._failed_layouts = []
+        self._failed_layouts, self.locate_timeout = [], None
         for layout in self.layouts:
             self.report.restart(self.backend, layout.name, warnings)
             account = self._all_steps(layout)
@@ -312,7 +262,7 @@ class _Check:
 
     def _first_moves(self, candidate: Contestant, layout: Layout) -> TimeUsage:
         began = monotonic()
-        steps = _Steps(self.report)
+        steps = FirstSteps(self.report)
         watched = RecordingOpener(candidate.open, steps.reached)
         steps.begin()
 
@@ -379,16 +329,18 @@ class _Check:
 
         Return True if there was no fault.
         """
-        logs = [record.logs[Side.RED]]
-        if step == "self":
-            logs.append(record.logs[Side.BLUE])
-        faulty_log = next((log for log in logs if log["fault"]), None)
-        self.report.store_output(faulty_log or logs[0])
-        self._record_slow_moves(step, logs)
-        if faulty_log is None:
+        sides = list(Side) if step == "self" else [Side.RED]
+        side = next((one for one in sides if record.logs[one]["fault"]), Side.RED)
+        log = record.logs[side]
+        self.report.store_output(log)
+        self._record_slow_moves(step, [record.logs[one] for one in sides])
+        if not log["fault"]:
             return True
-        fault = readable_fault(faulty_log["fault"])
-        self.report.step(step, "failed", seconds, detail=fault["message"][:200])
+        if is_timeout(log) and not self._failed_layouts:  # only the first fault is reported
+            search = TeamTimeouts(self.archive, resolve_image(self.backend, self.image))
+            self.locate_timeout = partial(search.locate, record.replay, side, log)
+        fault = readable_fault(log["fault"])
+        self.report.step(step, "failed", seconds, detail=fault["message"][:_MAX_DETAIL_LENGTH])
         self.report.write(fault=fault)
         return False
 
@@ -405,41 +357,6 @@ class _Check:
     def warn_about_times(self) -> None:
         for warning in time_limit_warnings(self.report["time"], self.limits):
             self.report.warn(warning)
-
-
-class _Steps:
-    """Reports the status and duration of the first three steps in the automatic check of an upload.
-
-    The steps are importing the team's module, calling `createTeam` and playing the first moves.
-    """
-
-    _CALLS = {"load": ("load",), "create_team": ("create",), "moves": ("start", "act")}
-
-    def __init__(self, report: Reporter) -> None:
-        self._report = report
-        self.current = STEPS[0]
-        self.account = TimeUsage()
-
-    def begin(self) -> None:
-        self._report.step(self.current, "running")
-
-    def reached(self, call: str, account: TimeUsage) -> None:
-        """Mark the check's current step as passed, and start the next step.
-
-        `call` is "load" if the team's module has just been imported, or "create" if its agents have
-        just been created. `account` is the team's time usage so far.
-        """
-        self.account = account
-        self.passed()
-        self.current = {"load": "create_team", "create": "moves"}[call]
-        self.begin()
-
-    def passed(self, detail: str = "") -> None:
-        self._report.step(self.current, "passed", self.seconds(), detail=detail)
-
-    def seconds(self) -> float:
-        """Return the seconds that the team has spent in the current step of the check."""
-        return sum(self.account.calls.get(call, 0.0) for call in self._CALLS[self.current])
 
 
 class _MatchCutoff:

@@ -9,6 +9,7 @@ from typing import Any
 
 from pacman_engine.match_log import LogDoc
 from pacman_engine.teams.diagnosis.fault_messages import readable_stderr
+from pacman_engine.teams.helper_teams import TimeUsage
 
 FORMAT = "pacman-check/2"
 STEPS = ("load", "create_team", "moves", "self", "baseline")
@@ -138,6 +139,41 @@ class Reporter:
 
     def _step(self, name: str) -> dict[str, Any]:
         return next(step for step in self._report["steps"] if step["name"] == name)
+
+
+class FirstSteps:
+    """Reports the status and duration of the first three steps in the automatic check of an upload.
+
+    The steps are importing the team's module, calling `createTeam` and playing the first moves.
+    """
+
+    _CALLS = {"load": ("load",), "create_team": ("create",), "moves": ("start", "act")}
+
+    def __init__(self, report: Reporter) -> None:
+        self._report = report
+        self.current = STEPS[0]
+        self.account = TimeUsage()
+
+    def begin(self) -> None:
+        self._report.step(self.current, "running")
+
+    def reached(self, call: str, account: TimeUsage) -> None:
+        """Mark the check's current step as passed, and start the next step.
+
+        `call` is "load" if the team's module has just been imported, or "create" if its agents have
+        just been created. `account` is the team's time usage so far.
+        """
+        self.account = account
+        self.passed()
+        self.current = {"load": "create_team", "create": "moves"}[call]
+        self.begin()
+
+    def passed(self, detail: str = "") -> None:
+        self._report.step(self.current, "passed", self.seconds(), detail=detail)
+
+    def seconds(self) -> float:
+        """Return the seconds that the team has spent in the current step of the check."""
+        return sum(self.account.calls.get(call, 0.0) for call in self._CALLS[self.current])
 
 
 def _initial_results() -> dict[str, Any]:

@@ -29,6 +29,7 @@ from pacman_engine.teams.helper_teams import RecordingOpener
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.timeout_search import TeamTimeouts
 from pacman_engine.trial_text import idle_warnings
 from pacman_engine.versions import version_of
 
@@ -113,6 +114,7 @@ class _LiveMatch:
         self._side, self._image, self._show = side, image, show
         self._own_sides = [side] if opponent else list(Side)
         self._archives = [team if one is side else opponent or team for one in Side]
+        self._team = team
         self._messages = list(team.notes)
         self._next_update = 0.0
         self.open_team = RecordingOpener(
@@ -125,6 +127,9 @@ class _LiveMatch:
         self, spec: MatchSpec, red: Contestant, blue: Contestant, limits: TimeLimits
     ) -> Document:
         record = play_match(spec, red, blue, limits=limits, follow=partial(self._update, limits))
+        for side, contestant in zip(Side, (red, blue), strict=True):
+            if side in self._own_sides:
+                TeamTimeouts(self._team, self._image, contestant.options).update_log(record, side)
         account = self.open_team.account
         slow = [move["move"] for move in record.logs[self._side]["warnings"]]
         messages = [
@@ -151,7 +156,8 @@ class _LiveMatch:
     def _snapshot(self, record: MatchRecord, limits: TimeLimits) -> Document:
         replay = with_evidence(record, self._archives, self._image, limits)
         notes = {
-            str(one): build_debug_log(replay, one, record.logs[one]) for one in self._own_sides
+            str(one): build_debug_log(replay, one, record.logs[one], shorten=False)
+            for one in self._own_sides
         }
         return {"film": build_playback(replay), "notes": notes, "replay": replay}
 

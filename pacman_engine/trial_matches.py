@@ -10,15 +10,16 @@ the `play` command can reproduce the match.
 
 from __future__ import annotations
 
-import os
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from itertools import product
 from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
+from pacman_engine.background_call import BackgroundCall
 from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import Side
 from pacman_engine.layout import Layout, LayoutError, load_layout
@@ -27,11 +28,13 @@ from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import End, Replay
 from pacman_engine.rerun import with_evidence
-from pacman_engine.teams.backends import opener
+from pacman_engine.teams.backends import opener, resolve_image
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.timeout_search import TeamTimeouts, is_timeout
 from pacman_engine.trial_text import (
     GIVEN_UP,
     STOPPED,
@@ -52,7 +55,6 @@ MAX_TEAM_SECONDS = 60.0
 """Maximum total seconds for a team's moves in one trial match, as measured by the backend."""
 MAX_WALL_SECONDS = 120.0
 """Wall-clock seconds after which a trial match is abandoned because the machine is too busy."""
-_POLL_INTERVAL = 0.5  # seconds
 Document = dict[str, Any]
 ProgressCallback = Callable[[float], None]
 StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
@@ -160,6 +162,7 @@ class _Game:
         self._spec = spec_of({**match, "layout": _layout(match).text, "length": LENGTH}, image)
         side = Side(match["side"])
         team = opener(backend, archive, image)
+        self._search = TeamTimeouts(archive, resolve_image(backend, image))
         self._own = {side: RecordingOpener(team)}
         opponent = archive if match["opponent"] == "self" else find_team(BASELINE)
         self._archives = [archive if one is side else opponent for one in Side]
@@ -175,44 +178,39 @@ class _Game:
                 side.other: baseline,
             }
         self._moves = 0
-        self._over = threading.Event()
         self._abandoned = threading.Event()
-        self._record: MatchRecord | None = None
-        self._error: BaseException | None = None
 
     def play(self, nice: int, watch: ProgressCallback) -> MatchRecord | None:
-        """Play the match and return its record, or None if it exceeds `MAX_WALL_SECONDS`."""
-        thread = threading.Thread(target=self._run, args=(nice,), name="trial", daemon=True)
-        thread.start()
+        """Play the match and return its record, or None if it exceeds `MAX_WALL_SECONDS`.
+
+        The line of a timeout is added to the record if it is found within the same time.
+        """
+
+        def show_progress() -> None:
+            watch(self._moves / LENGTH)
+
         until = monotonic() + MAX_WALL_SECONDS
+        match = BackgroundCall(self._run, nice)
         try:
-            while not self._over.wait(_POLL_INTERVAL):
-                watch(self._moves / LENGTH)
-                if monotonic() > until:
-                    break
+            record = match.result(MAX_WALL_SECONDS, show_progress)
         finally:
             self._abandoned.set()
-        if not self._over.is_set():
+        if record is None:
             if self._in_this_process:  # the team's folder and modules would disturb the next match
-                thread.join()
+                match.join()
             return None
-        if self._error is not None:
-            raise self._error
-        return self._record
+        for side, log in self.own_logs(record).items():
+            if is_timeout(log):
+                search = BackgroundCall(
+                    partial(self._search.locate, record.replay, side, log), nice
+                )
+                location = search.result(until - monotonic(), show_progress)
+                log["fault"] = with_location(log["fault"], location)
+        return record
 
-    def _run(self, nice: int) -> None:
-        try:
-            if nice:
-                with suppress(AttributeError, OSError):  # not supported on every system
-                    os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), nice)
-            red, blue = self._contestants[Side.RED], self._contestants[Side.BLUE]
-            self._record = play_match(
-                self._spec, red, blue, limits=self._limits, cut=self._should_stop
-            )
-        except BaseException as error:  # re-raised in the caller's thread
-            self._error = error
-        finally:
-            self._over.set()
+    def _run(self) -> MatchRecord:
+        red, blue = self._contestants[Side.RED], self._contestants[Side.BLUE]
+        return play_match(self._spec, red, blue, limits=self._limits, cut=self._should_stop)
 
     def _should_stop(self, moves: int) -> bool:
         self._moves = moves

@@ -33,17 +33,21 @@ def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[st
     `match` has the keys described in `pacman_engine.practice`. `files` names the archives of the
     team and its opponent, in the current directory.
     """
+    from pacman_engine.faults import Side
     from pacman_engine.practice import play_without_updates
     from pacman_engine.rerun import with_evidence
     from pacman_engine.runtime import find_image
     from pacman_engine.teams.limits import TimeLimits
     from pacman_engine.teams.upload.archive import read_archive
+    from pacman_engine.timeout_search import TeamTimeouts
 
     team, opponent = (read_archive(Path(Path(file).name)) for file in files)
     found = find_image(image)
     record = play_without_updates(match, team, opponent, found)
     by_side = (team, opponent) if match["side"] == "red" else (opponent, team)
     replay = with_evidence(record, by_side, found, TimeLimits.parse(match["limits"]))
+    for side, archive in zip(Side, by_side, strict=True):
+        TeamTimeouts(archive, found).update_log(record, side)
     logs = {str(side): log for side, log in record.logs.items()}
     return {"replay": replay, "logs": logs, "seconds": record.seconds}
 

@@ -22,6 +22,7 @@ from pacman_engine.referee import play_match
 from pacman_engine.replay import Replay, faults_of, resimulate
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, find_team
+from pacman_engine.timeout_search import TeamTimeouts
 from pacman_engine.versions import version_of
 
 if TYPE_CHECKING:
@@ -51,6 +52,8 @@ def run(options: argparse.Namespace) -> int:
     match = RecordedMatch(replay, side, own, substitute, version_of(image))
     with breakpoints():
         record = play_match(match.spec, match.red, match.blue, limits=match.limits)
+    contestant = match.red if side is Side.RED else match.blue
+    TeamTimeouts(team, image, contestant.options).update_log(record, side)
     name, log = f"{replay[side]} ({side})", record.logs[side]
     print_summary(record.replay)
     print_output(name, log)

@@ -27,6 +27,7 @@ from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.cli.terminal_viewer import Screen
 from pacman_engine.cli.watch import show_replay
 from pacman_engine.evidence import MAX_OPTIONS_LENGTH, Evidence, are_valid_options, build_evidence
+from pacman_engine.faults import Side
 from pacman_engine.fuel import FuelDoc
 from pacman_engine.layout import RANDOM_PREFIX, Layout, load_layout
 from pacman_engine.layout_file import read_layout_file
@@ -37,11 +38,13 @@ from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.timeout_search import TeamTimeouts, is_timeout
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 LocalTeams = tuple[LocalTeam, LocalTeam]
+_SEARCHING = "finding the line that timed out"
 _RANDOM_MAZE_SEEDS = 1_000_000
 _JOINERS = dict.fromkeys(map(ord, "\u200c\u200d"))  # zero-width joiners in text and emoji
 
@@ -158,13 +161,18 @@ def _play(
     if screen is None:
         progress(0.0, STARTING)
     try:
-        return play_match(
+        record = play_match(
             spec_of(match, image),
             red,
             blue,
             progress=None if screen else progress,
             watch=screen.show if screen else None,
         )
+        for side, team, given in zip(Side, teams, passed, strict=True):
+            if image and is_timeout(record.logs[side]):
+                progress(1.0, _SEARCHING)
+                TeamTimeouts(team.archive, image, given).update_log(record, side)
+        return record
     finally:
         progress.done()
 

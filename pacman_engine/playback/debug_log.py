@@ -42,11 +42,13 @@ MAX_SLOW_MOVES = 20
 _NOT_IN_A_MOVE = BEFORE_THE_GAME | {FaultKind.FINAL}
 
 
-def build_debug_log(replay: Mapping[str, Any], side: Side, log: LogDoc) -> DebugLog:
+def build_debug_log(
+    replay: Mapping[str, Any], side: Side, log: LogDoc, *, shorten: bool = True
+) -> DebugLog:
     """Build the debug log for one side from a replay and that side's match log.
 
-    Move times and limits come from the replay's evidence. Raises `ReplayError` if the moves cannot
-    be simulated.
+    Move times and limits come from the replay's evidence. If `shorten` is true, each call's output
+    is limited to `MAX_TEXT_LENGTH`. Raises `ReplayError` if the moves cannot be simulated.
     """
     states, log = list(play_through(replay)), log_for_display(log)
     evidence = replay.get("evidence") or {}
@@ -64,7 +66,7 @@ def build_debug_log(replay: Mapping[str, Any], side: Side, log: LogDoc) -> Debug
             str(enemy): encode_runs(int(in_sight(state, own[0], enemy)) for state in states)
             for enemy in enemies
         },
-        "calls": list(_calls(log, states[0].layout, own, len(states))),
+        "calls": list(_calls(log, states[0].layout, own, len(states), shorten)),
         "fault": _fault(log["fault"]),
         "moments": sorted(_slow_moves(log, agents, limits)),
     }
@@ -112,7 +114,7 @@ def _turns(replay: Mapping[str, Any]) -> int:
 
 
 def _calls(
-    log: LogDoc, layout: Layout, own: Sequence[int], frames: int
+    log: LogDoc, layout: Layout, own: Sequence[int], frames: int, shorten: bool
 ) -> Iterator[dict[str, Any]]:
     calls = log["calls"]
     if not calls and (log["stdout"] or log["stderr"]):  # older format, not split by call
@@ -120,7 +122,10 @@ def _calls(
     for call in sorted(calls, key=lambda call: call["move"]):
         if call["agent"] not in own or not 0 <= call["move"] < frames:
             continue
-        texts = {name: _shorten(escape_controls(call[name])) for name in ("stdout", "stderr")}
+        escaped = {name: escape_controls(call[name]) for name in ("stdout", "stderr")}
+        texts = {
+            name: _shorten(text) if shorten else (text, False) for name, text in escaped.items()
+        }
         yield {
             **{name: call[name] for name in ("call", "agent", "move")},
             **{name: text for name, (text, _) in texts.items() if text},

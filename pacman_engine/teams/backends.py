@@ -76,8 +76,10 @@ def opener(backend: str, archive: TeamArchive, image: Image | None = None) -> Op
     `BackendUnavailable` if the backend cannot be used.
     """
     require_backend(backend)
-    if backend == "wasm":
-        return _wasm_opener(archive, image)
+    if wasm_image := resolve_image(backend, image):
+        from pacman_engine.teams.runners.wasm import WasmOpener
+
+        return WasmOpener(wasm_image, archive)
     team = _team_class(backend)
     return lambda setup: team(archive, setup)
 
@@ -97,11 +99,13 @@ def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
     return partial(JailedTeam, layers=LAYERS if backend == "native" else available_layers())
 
 
-def _wasm_opener(archive: TeamArchive, image: Image | None) -> Opener:
+def resolve_image(backend: str, image: Image | None) -> Image | None:
+    """Return `image` or the default runtime image, or None if the backend does not use one."""
+    if backend != "wasm":
+        return None
     from pacman_engine.runtime import ImageError, current_image
-    from pacman_engine.teams.runners.wasm import WasmOpener
 
     try:
-        return WasmOpener(image or current_image(), archive)
+        return image or current_image()
     except ImageError as error:
         raise BackendUnavailable(f"The wasm backend is not available: {error}") from error

@@ -11,7 +11,7 @@ import zipfile
 
 import pytest
 
-from pacman_engine import trial_matches
+from pacman_engine import background_call, trial_matches
 from pacman_engine.cli import main
 from pacman_engine.faults import FaultKind, Side
 from pacman_engine.rerun import rerun_match
@@ -98,15 +98,15 @@ def test_a_slow_team_is_stopped_when_the_time_budget_is_used_up(monkeypatch):
 
 def test_a_wall_clock_timeout_is_not_blamed_on_the_team(monkeypatch):
     monkeypatch.setattr(trial_matches, "MAX_WALL_SECONDS", 0.0)
-    monkeypatch.setattr(trial_matches, "_POLL_INTERVAL", 0.0)
+    monkeypatch.setattr(background_call, "POLL_INTERVAL", 0.0)
     found = play_trial(RANDOM_MOVES)
-    assert "trial" not in [thread.name for thread in threading.enumerate()]
+    assert background_call.THREAD_NAME not in [thread.name for thread in threading.enumerate()]
     assert (found["end"], found["fault"], found["warnings"]) == ("given up", None, [])
     assert "too busy" in describe_outcome(found)
 
 
 def test_the_progress_callback_can_cancel_a_match(monkeypatch):
-    monkeypatch.setattr(trial_matches, "_POLL_INTERVAL", 0.001)
+    monkeypatch.setattr(background_call, "POLL_INTERVAL", 0.001)
 
     class Cancelled(Exception):
         pass
@@ -119,7 +119,7 @@ def test_the_progress_callback_can_cancel_a_match(monkeypatch):
     with pytest.raises(Cancelled):
         play_trial(RANDOM_MOVES, watch=watch)
     for thread in threading.enumerate():
-        if thread.name == "trial":
+        if thread.name == background_call.THREAD_NAME:
             thread.join()
 
 

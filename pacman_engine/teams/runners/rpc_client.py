@@ -122,6 +122,7 @@ KIND_OF_CALL = {
     "final": FaultKind.FINAL,
     "written": FaultKind.FINAL,
     "piece": FaultKind.FINAL,
+    "sample": FaultKind.REPLY,
 }
 _NAMES = {
     "load": "Loading the file",
@@ -131,6 +132,7 @@ _NAMES = {
     "final": "final",
     "written": "Looking at its files",
     "piece": "Reading one of its files",
+    "sample": "Starting the sampler",
 }
 
 

@@ -78,6 +78,23 @@ class WasmTeam(RpcTeam):
         """The fuel (WebAssembly instruction count) that the team has used so far."""
         return self._guest.fuel
 
+    @property
+    def seconds(self) -> float:
+        """The reference seconds that the team has used so far."""
+        return self.fuel / FUEL_PER_SECOND
+
+    def start_sampling(self, seconds: float) -> None:
+        """Sample the team's stack during its next call, which may take `seconds`.
+
+        Sampling uses fuel, so never do this in a match. Raises `TeamFault` if the runtime image has
+        no sampler.
+        """
+        self._call(["sample", seconds], 1.0)
+
+    def samples(self) -> str:
+        """Return the sampler's output. Only its beginning and end are kept."""
+        return self._output.outputs.notes.text()
+
     def load(self, seconds: float) -> float:
         """Send the team's files to the sandbox, import the main file, and return the
         seconds taken.

@@ -18,7 +18,6 @@ from pacman_engine.teams.runners.wire import PROTOCOL
 
 HOME = "/home"
 _OUT_OF_MEMORY = json.dumps({"fault": OUT_OF_MEMORY})
-_guest = TeamServer(HOME)
 
 
 class _Files(Protocol):
@@ -34,8 +33,20 @@ class _Machine(Protocol):
 
     def note(self, text: str) -> None: ...
 
+    def start_sampling(self, seconds: float) -> None: ...
 
-_files: list[_Files] = []
+
+class _SandboxServer(TeamServer):
+    """A `TeamServer` that also accepts the `sample` request, which is never sent in a match."""
+
+    machine: _Machine
+
+    def _sample(self, seconds: float) -> None:
+        debug_draw.note = lambda text: None  # Drawings would use the same stream as the samples.
+        self.machine.start_sampling(seconds)
+
+
+_guest = _SandboxServer(HOME)
 
 
 def prepare(machine: _Machine) -> None:
@@ -50,7 +61,7 @@ def prepare(machine: _Machine) -> None:
         import_module(module)
     for layout in (resources.files("pacman_engine") / "layouts").iterdir():
         machine.files.mount(str(layout), layout.read_bytes())
-    _files.append(machine.files)
+    _guest.machine = machine
     _guest.link = machine.files.link
 
 
@@ -85,4 +96,4 @@ def answer(request: str) -> str:
 
 def _mount(files: dict[str, str]) -> None:
     for name, data in files.items():
-        _files[0].mount(f"{HOME}/{name}", base64.b64decode(data))
+        _guest.machine.files.mount(f"{HOME}/{name}", base64.b64decode(data))

@@ -21,7 +21,8 @@ from pymw_bridge.interpreter.guest import blocked, numpy_support, signals, threa
 from pymw_bridge.interpreter.guest.clocks import Clocks
 from pymw_bridge.interpreter.guest.files import MemoryFiles
 from pymw_bridge.interpreter.guest.os_calls import System
-from pymw_bridge.interpreter.guest.scheduler import SCHEDULER
+from pymw_bridge.interpreter.guest.sampler import Sampler
+from pymw_bridge.interpreter.guest.scheduler import SCHEDULER, SECOND
 from pymw_bridge.interpreter.guest.streams import empty_input, text_stream
 
 HOME = ENVIRONMENT["HOME"]
@@ -78,6 +79,10 @@ class Machine:
         The data has its own output stream (number 3), separate from stdout and stderr.
         """
         self._host.host_write(3, text)
+
+    def start_sampling(self, seconds: float) -> None:
+        """Write samples of the program's stack to the debug data stream (see `sampler`)."""
+        Sampler(self._host.host_clock, self.note, round(seconds * SECOND)).start()
 
     def freeze(self) -> None:
         """Prepare the interpreter for the memory snapshot. This is the last step of an

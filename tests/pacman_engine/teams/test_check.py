@@ -11,7 +11,7 @@ from dataclasses import replace
 
 import pytest
 
-from pacman_engine import check
+from pacman_engine import check, check_supervisor
 from pacman_engine.check import check_agent
 from pacman_engine.faults import FaultKind
 from pacman_engine.layout import Layout
@@ -49,12 +49,13 @@ def test_files_that_are_lost_after_a_match_are_noted():
 @pytest.fixture
 def unhurried(monkeypatch):
     """Raise the check's wall-clock limits so that no step is cut short."""
-    for name in ("FIRST_MOVES_SECONDS", "MATCH_SECONDS", "CHECK_SECONDS"):
+    for name in ("FIRST_MOVES_SECONDS", "MATCH_SECONDS"):
         monkeypatch.setattr(check, name, 3600.0)
+    monkeypatch.setattr(check_supervisor, "CHECK_SECONDS", 3600.0)
 
 
 def test_the_first_verdict_is_promised_within_five_seconds():
-    assert check.FIRST_VERDICT_SECONDS < 5
+    assert check_supervisor.FIRST_VERDICT_SECONDS < 5
 
 
 def test_a_good_team_is_ready_with_scores_and_a_replay():
@@ -91,7 +92,7 @@ HANGS = {
 
 @pytest.mark.parametrize("place", HANGS)
 def test_a_hanging_start_up_is_first_undecided_and_then_rejected(place, monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
+    monkeypatch.setattr(check_supervisor, "FIRST_VERDICT_SECONDS", 0.1)
     monkeypatch.setattr(check, "MAX_FAILING_SECONDS", 0.0)
     report, seen = checked(archive_of(HANGS[place]), limits=TimeLimits(startup=0.5))
     verdicts = [r["verdict"] for r in seen]
@@ -109,7 +110,7 @@ def test_a_stale_report_is_not_sent_after_the_undecided_verdict(monkeypatch):
             super().undecided()
 
     monkeypatch.setattr(check, "Reporter", Overtaken)
-    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.0)
+    monkeypatch.setattr(check_supervisor, "FIRST_VERDICT_SECONDS", 0.0)
     _, seen = checked(find_team("wanderer"))
     verdicts = [r["verdict"] for r in seen]
     assert verdicts == sorted(verdicts, key=[None, "undecided", "ready"].index)
@@ -117,7 +118,7 @@ def test_a_stale_report_is_not_sent_after_the_undecided_verdict(monkeypatch):
 
 @pytest.mark.slow
 def test_a_slow_start_within_the_limit_is_accepted(monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
+    monkeypatch.setattr(check_supervisor, "FIRST_VERDICT_SECONDS", 0.1)
     report, seen = checked(archive_of("import time; time.sleep(1.0)\n" + SLOW_AND_GOOD))
     assert "undecided" in [r["verdict"] for r in seen]
     assert (report["verdict"], report["plays_in"]) == ("ready", ["process"])
@@ -270,8 +271,8 @@ def test_the_report_has_the_time_of_every_move():
 
 
 def test_a_machine_that_is_too_slow_for_the_first_moves_gives_no_verdict(monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
-    monkeypatch.setattr(check, "UNDECIDED_SECONDS", 0.5)
+    monkeypatch.setattr(check_supervisor, "FIRST_VERDICT_SECONDS", 0.1)
+    monkeypatch.setattr(check_supervisor, "UNDECIDED_SECONDS", 0.5)
     with pytest.raises(HostFault, match="too busy or too slow"):
         checked(archive_of("import time; time.sleep(1.5)"))
 
@@ -281,14 +282,14 @@ def test_a_step_cut_off_by_the_wall_clock_is_skipped_not_failed(monkeypatch):
 
     def cut_short(report):
         if states(report)["self"] == "running":
-            monkeypatch.setattr(check, "CHECK_SECONDS", 0.0)
+            monkeypatch.setattr(check_supervisor, "CHECK_SECONDS", 0.0)
 
     slow = attacker("time.sleep(0.3); return 'Stop'")
     limits = TimeLimits(move=LONG_TIMEOUT, warnings=100)
     report = check_agent(slow, backend="process", limits=limits, on_step=cut_short)
     assert report["verdict"] == "ready"
     assert states(report)["baseline"] == "skipped"
-    assert report["steps"][-1]["detail"] == check.TIMED_OUT_DETAIL
+    assert report["steps"][-1]["detail"] == check_supervisor.TIMED_OUT_DETAIL
     assert any("ran out of time" in warning for warning in report["warnings"])
     assert report["time"]["moves"]
 
@@ -416,7 +417,7 @@ def test_the_check_in_the_sandbox_is_reproducible(runtime_image, unhurried):
 
 @pytest.mark.slow
 def test_an_endless_start_up_runs_out_of_fuel_in_the_sandbox(runtime_image, monkeypatch):
-    monkeypatch.setattr(check, "FIRST_VERDICT_SECONDS", 0.1)
+    monkeypatch.setattr(check_supervisor, "FIRST_VERDICT_SECONDS", 0.1)
     limits = TimeLimits(startup=1.0)
     report, seen = checked(archive_of(HANGS["import"]), "wasm", limits=limits)
     assert "undecided" in [r["verdict"] for r in seen]
