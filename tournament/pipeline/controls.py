@@ -41,6 +41,7 @@ from tournament.domain.tournaments.states import (
     TournamentState,
 )
 from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
+from tournament.pipeline import timeout_searches
 from tournament.pipeline.job_specs import with_new_seeds
 from tournament.results.notices.result_notifications import notify_job_change, notify_ranks
 from tournament.results.replays.gif_rendering import render_all
@@ -329,6 +330,7 @@ def finish_if_complete(*, tournament: Tournament) -> bool:
         message = f"The tournament finished{undecided}."
         record(tournament=row, action="finish", sentence=message)
         render_all(tournament=row)
+        timeout_searches.queue(tournament=row)
     return True
 
 

@@ -21,7 +21,9 @@ from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, Course, InvitationMail
+from tournament.domain.tournaments.models import TimeoutSearch
 from tournament.domain.tournaments.visibility import public_jobs
+from tournament.pipeline import timeout_searches
 from tournament.pipeline.submissions import checks, trials
 from tournament.results.notices import mail as notifications
 from tournament.results.notices.models import NoticeMail
@@ -58,6 +60,13 @@ def register_work() -> None:
     )
     work.register(queue.KIND, Refresh, recompute.refresh)
     work.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
+    work.register(
+        timeout_searches.KIND,
+        TimeoutSearch,
+        timeout_searches.run_search,
+        label="searches for the lines of timeouts",
+        due=timeout_searches.startable_searches,
+    )
     mail.register(
         notifications.KIND,
         NoticeMail,

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
+from typing import Any, NamedTuple
 
 from django.urls import reverse
 
+from pacman_engine.faults import Side
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
+from pacman_engine.teams.diagnosis.timeout_location import with_location
 from tournament.core.files import store
 from tournament.core.sanitize import plain_text
 from tournament.domain.agents.models import Agent
@@ -32,7 +35,8 @@ class ErrorSummary:
     """An error in a team's code, with the number of matches that the team forfeited because of it.
 
     `place` is the source location. `url` opens one of the matches at the move where the error
-    occurred.
+    occurred, and `debug_url` opens that match in the editor. Both are empty if there is no replay.
+    `hint` is the stored hint, with its code.
     """
 
     kind: str
@@ -41,6 +45,14 @@ class ErrorSummary:
     matches: int
     url: str
     frames: list[LoggedFault]
+    debug_url: str
+    hint: str
+
+
+class _Forfeit(NamedTuple):
+    fault: LoggedFault
+    url: str = ""
+    debug_url: str = ""
 
 
 @dataclass(frozen=True)
@@ -68,9 +80,10 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
     jobs = faults.order_by("-pk").select_related("match__job")
     found = list(jobs.defer("match__job__spec", "match__job__former", "match__fuel"))
     latest = [
-        (
+        _Forfeit(
             _logged_fault(fault, participation.entry),
-            _replay_url("replays:match", [fault.match_id], fault.move),
+            f"{reverse('replays:match', args=[fault.match_id])}#move={fault.move}",
+            reverse("replays:debug", args=[fault.match_id, fault.side]),
         )
         for fault in found[:MAX_FAULTS_INSPECTED]
     ]
@@ -89,11 +102,11 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
     """
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
-    found = []
-    for number, match in enumerate(matches, 1):
-        if fault := match["fault"]:
-            url_args = [agent.pk, number] if "replay" in match else []
-            found.append((fault, _replay_url("agents:match", url_args, fault["move"])))
+    found = [
+        _trial_forfeit(agent, number, match)
+        for number, match in enumerate(matches, 1)
+        if match["fault"]
+    ]
     if not found or Fault.objects.filter(public_jobs("match__job__"), entry__agent=agent).exists():
         return None
     return _summarise(
@@ -101,13 +114,15 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
     )
 
 
-def _replay_url(page: str, match: list[int], move: int) -> str:
-    """Return the URL that opens a match's replay at move number `move`.
-
-    `page` is the name of a URL pattern, and `match` is the list of arguments for that pattern.
-    Returns "" if the list is empty.
-    """
-    return f"{reverse(page, args=match)}#move={move}" if match else ""
+def _trial_forfeit(agent: Agent, number: int, match: Mapping[str, Any]) -> _Forfeit:
+    fault = match["fault"]
+    if "replay" not in match:
+        return _Forfeit(fault)
+    return _Forfeit(
+        fault,
+        f"{reverse('agents:match', args=[agent.pk, number])}#move={fault['move']}",
+        reverse("agents:match_debug", args=[agent.pk, number, Side.of(fault["agent"])]),
+    )
 
 
 def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
@@ -121,7 +136,8 @@ def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
         known = _faults(logs)[fault.match.number - 1]
     except (store.Missing, IndexError):
         known = None
-    return known or {"kind": fault.kind, "message": "", "traceback": []}
+    logged = known or {"kind": fault.kind, "message": "", "traceback": []}
+    return with_location(logged, fault.location)
 
 
 @lru_cache(maxsize=4096)
@@ -135,24 +151,31 @@ def _faults(logs: str) -> list[LoggedFault | None]:
 
 
 def _summarise(
-    agent: Agent, found: Iterable[tuple[LoggedFault, str]], matches: int, played: int
+    agent: Agent, found: Iterable[_Forfeit], matches: int, played: int
 ) -> ForfeitSummary | None:
     """Build a forfeit summary with the most frequent errors first, or return None without faults.
 
-    `found` contains `(fault, replay URL)` pairs, starting with the latest match.
+    `found` starts with the latest match.
     """
-    common = group_by_cause(found, lambda pair: cause_of_log(pair[0]))
+    common = group_by_cause(found, lambda forfeit: cause_of_log(forfeit.fault))
     if not common:
         return None
     errors = [_error(same) for same in common[:MAX_ERRORS_SHOWN]]
     return ForfeitSummary(matches, max(played, matches), len(common), errors, agent)
 
 
-def _error(group: list[tuple[LoggedFault, str]]) -> ErrorSummary:
-    fault, url = group[0]
+def _error(group: list[_Forfeit]) -> ErrorSummary:
+    fault, url, debug_url = group[0]
     message = plain_text(" ".join(readable_message(fault["message"]).split()))
     if len(message) > MAX_MESSAGE_LENGTH:
         message = f"{message[: MAX_MESSAGE_LENGTH - 1]}…"
     return ErrorSummary(
-        fault["kind"], message, source_location(fault), len(group), url, fault["traceback"]
+        kind=fault["kind"],
+        message=message,
+        place=source_location(fault),
+        matches=len(group),
+        url=url,
+        frames=fault["traceback"],
+        debug_url=debug_url,
+        hint=fault.get("hint") or "",
     )

@@ -39,6 +39,7 @@ ORDER = (
     "tournaments.Failure",
     "tournaments.AuditEvent",
     "tournaments.Fault",
+    "tournaments.TimeoutSearch",
     "replays.Gif",
     "tournaments.Match",
     "contests.Contest",

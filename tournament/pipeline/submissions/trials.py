@@ -1,4 +1,4 @@
-"""Full-length trial matches for a new submission, run as the lowest-priority background work.
+"""Full-length trial matches for a new submission, run as low-priority background work.
 
 A worker plays one match at a time, stores the result in the `Trial` row, and then checks again for
 higher-priority work, such as checking an upload. Only one trial runs at a time across the site, so
@@ -30,6 +30,8 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 KIND = "trials"
+SEARCH_KIND = "timeouts"
+"""The only kind of work with a lower priority (see `pipeline.timeout_searches`)."""
 NICE = 10
 
 
@@ -64,7 +66,7 @@ def higher_priority_work() -> str:
     """
     if name := running_tournament_name():
         return f"the tournament {name}"
-    others = (kind for kind in work.kinds() if kind.name != KIND)
+    others = (kind for kind in work.kinds() if kind.name not in (KIND, SEARCH_KIND))
     return next((kind.label for kind in others if work.has_due_rows(kind)), "")
 
 

@@ -15,9 +15,10 @@ from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.formats import Schedule, System
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
+from tournament.pipeline.timeout_searches import run_whole_search
 from tournament.processes.migrate import prepare_quickly
 from tournament.processes.run import history, matches, output
 from tournament.processes.run.background import run_tasks
@@ -61,6 +62,8 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
 
     out = options.out.resolve()
     write_report(tournament, out, previous_ranks=ranks)
+    searches = TimeoutSearch.objects.filter(entry__tournament=tournament)
+    run_tasks(searches, run_whole_search, label="Timeouts", workers=options.workers)
     write_private_files(tournament, folder.teams, agents=entrants.rejected)
     output.write(
         f"Report (safe to publish):      {_short(out / 'index.html')}",

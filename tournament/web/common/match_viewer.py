@@ -6,6 +6,7 @@ function, which looks up its kind of match and checks that the visitor may watch
 
 from __future__ import annotations
 
+import hashlib
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -28,25 +29,36 @@ from pacman_engine.playback import (
     build_playback,
 )
 from pacman_engine.replay import Replay, ReplayError, parse_replay
+from pacman_engine.teams.diagnosis.timeout_location import Location
 from tournament import __version__
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.permissions import Resource, allowed, is_member, require
+from tournament.results.timeout_locations import log_with_location
 from tournament.web.common.match_verification import verification_plan
 from tournament.web.guide.hint_links import guide_link
 
 
 @dataclass(frozen=True)
 class StoredLog:
-    """The location of a team's log of one match: item `index` of a JSON list in the file store."""
+    """The location of a team's log of one match: item `index` of a JSON list in the file store.
+
+    `timeout` is the place where the team timed out, if that was found after the log was stored.
+    """
 
     team: Team
     sha256: str
     index: int = 0
+    timeout: Location | None = None
+
+    @property
+    def cache_key(self) -> str:
+        """A digest that changes whenever the result of `read` changes."""
+        inputs = json.dumps([self.sha256, self.index, self.timeout])
+        return hashlib.sha256(inputs.encode()).hexdigest()
 
     def read(self) -> LogDoc:
-        log: LogDoc = json.loads(store.get(self.sha256))[self.index]
-        return log
+        return log_with_location(json.loads(store.get(self.sha256))[self.index], self.timeout)
 
 
 @dataclass(frozen=True)
@@ -143,7 +155,7 @@ def debug_log(
             document["fault"]["more"] = guide_link(log["fault"]["hint"]).url
         return as_json(document)
 
-    name = f"{match.replay_sha256}-{stored.sha256}-{stored.index}-{side}-{DEBUG_LOG_FORMAT}"
+    name = f"{match.replay_sha256}-{stored.cache_key}-{side}-{DEBUG_LOG_FORMAT}"
     response = _send_document(request, name, build)
     patch_cache_control(response, private=True)
     return response

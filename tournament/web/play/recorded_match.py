@@ -22,7 +22,7 @@ def recorded_match(match: WatchableMatch, side: Side) -> dict[str, Any]:
     return {
         "replay": replay,
         "film": build_playback(replay),
-        "notes": {side: build_debug_log(replay, side, log)},
+        "notes": {side: build_debug_log(replay, side, log, shorten=False)},
         "fault": readable_fault(log["fault"]),
         "image": "" if limitation else replay["evidence"]["runtime"]["image"],
         "limitation": limitation,

@@ -4,6 +4,8 @@ JSON views.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
@@ -13,7 +15,8 @@ from pacman_engine.faults import Side
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.labels import end_label
-from tournament.domain.tournaments.models import Match
+from tournament.domain.tournaments.models import Fault, Match
+from tournament.results.timeout_locations import timeout_location
 from tournament.web.common.access import requires
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
 from tournament.web.common.tournament_lookups import get_match
@@ -50,16 +53,17 @@ def find(request: HttpRequest, pk: int) -> WatchableMatch:
     hidden.
     """
     require(request.user, Resource.REPLAY)
-    return _watchable(get_match(request, pk))
+    match = get_match(request, pk)
+    return _watchable(match, list(match.faults.all()))
 
 
-def _watchable(match: Match) -> WatchableMatch:
+def _watchable(match: Match, faults: Sequence[Fault] = ()) -> WatchableMatch:
     job, index = match.job, match.number - 1
     red, blue = job.first_logs, job.second_logs
     if not match.red_is_first:
         red, blue = blue, red
     logs = {
-        Side.RED: StoredLog(match.red.team, red, index),
-        Side.BLUE: StoredLog(match.blue.team, blue, index),
+        Side.RED: StoredLog(match.red.team, red, index, timeout_location(faults, match.red)),
+        Side.BLUE: StoredLog(match.blue.team, blue, index, timeout_location(faults, match.blue)),
     }
     return WatchableMatch(match.replay_sha256, logs, lambda: [match.red.agent, match.blue.agent])

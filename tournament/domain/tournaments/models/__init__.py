@@ -11,6 +11,7 @@ from tournament.domain.tournaments.models.jobs import Failure, Job
 from tournament.domain.tournaments.models.master_seat import MasterSeat
 from tournament.domain.tournaments.models.matches import Fault, Match, Ruling, Side, Winner
 from tournament.domain.tournaments.models.queue_sweep import QueueSweep
+from tournament.domain.tournaments.models.timeout_searches import TimeoutSearch
 from tournament.domain.tournaments.models.tournament import (
     HIDDEN,
     MAX_LENGTH,
@@ -49,6 +50,7 @@ __all__ = [
     "RulesName",
     "Ruling",
     "Side",
+    "TimeoutSearch",
     "Tournament",
     "Winner",
 ]

@@ -102,6 +102,11 @@ class Fault(models.Model):
     # The source line, such as "late.py line 35", shown only to the agent's own team. Faults with
     # the same kind and source line count as one error.
     place = models.CharField(max_length=MAX_PLACE, blank=True, default="")
+    # Where a timeout occurred (the engine's `Location`), which the match's log does not record. It
+    # contains source code, so it is as private as that log.
+    location = models.JSONField(null=True, default=None, editable=False)
+    # True once the team's code has been run again to find `location`, even without success.
+    is_searched = models.BooleanField(default=False, db_default=False, editable=False)
 
     class Meta:
         ordering = ["match", "move"]

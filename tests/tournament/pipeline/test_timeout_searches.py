@@ -1,0 +1,129 @@
+"""Tests for finding the lines of a tournament's timeouts in the background."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.urls import reverse
+
+from pacman_engine.timeout_search import TeamTimeouts
+from tests.pacman_engine.timeout_teams import assert_names_line, marked_line, team
+from tournament.core.background import work
+from tournament.core.files import store
+from tournament.domain.agents.models import Trial
+from tournament.domain.tournaments.models import Fault, Job, Match, TimeoutSearch, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline import timeout_searches
+from tournament.pipeline.submissions import trials
+from tournament.results.forfeits import _logged_fault
+from tournament.results.replays.models import Gif
+
+from .real_tournament import make_builtin_teams, run_master, started_tournament
+
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+
+ARCHIVE = team(act="time.sleep(60)  # here")
+PLACE = f"myTeam.py line {marked_line(ARCHIVE)}"
+
+
+@pytest.fixture
+def tournament():
+    """A finished tournament in which one team has timed out in each of its six matches."""
+    teams = make_builtin_teams("sleeper", "baseline", "wanderer")
+    teams[0].agents.update(sha256=store.put(ARCHIVE.to_zip()))
+    started = started_tournament(teams, rounds=3)
+    run_master(workers=1)
+    Gif.objects.all().delete()
+    assert Fault.objects.count() >= 6
+    return started
+
+
+@pytest.fixture
+def searched(monkeypatch):
+    """The digests of the matches in which the team's code is run again."""
+    digests, locate = [], TeamTimeouts.locate
+
+    def recording(self, replay, side, log):
+        digests.append(replay["digest"])
+        return locate(self, replay, side, log)
+
+    monkeypatch.setattr(TeamTimeouts, "locate", recording)
+    return digests
+
+
+def finish_searches(finish_work):
+    for _ in range(20):
+        finish_work()
+    assert TimeoutSearch.objects.get().state == work.WorkState.DONE
+
+
+def results():
+    return list(Job.objects.values()), list(Match.objects.values())
+
+
+def test_every_timeout_gets_its_line_from_a_few_searches(tournament, searched, finish_work):
+    before = results()
+    finish_searches(finish_work)
+    assert len(searched) == timeout_searches.MAX_SEARCHES
+    assert set(Fault.objects.values_list("place", flat=True)) == {PLACE}
+    assert results() == before
+    for fault in Fault.objects.all():
+        shown = _logged_fault(fault, fault.entry)
+        assert_names_line(shown, ARCHIVE)
+        assert ("probably" in shown["message"]) != fault.is_searched
+
+
+def test_only_the_team_and_the_staff_see_the_line(tournament, client, make_user, finish_work):
+    fault, line = Fault.objects.first(), f"line {marked_line(ARCHIVE)}"
+    log = reverse("replays:notes", args=[fault.match_id, fault.side])
+    pairing = fault.match.job.get_absolute_url()
+    client.force_login(make_user("ida", role="instructor"))
+    cached = client.get(log)
+    assert line not in cached.text
+    finish_searches(finish_work)
+    assert line in client.get(log, headers={"If-None-Match": cached["ETag"]}).text
+    assert line in client.get(pairing).text
+    client.force_login(make_user("zoe", role="student"))
+    assert client.get(log).status_code == 403
+    assert line not in client.get(pairing).text
+
+
+def test_a_public_match_never_refers_to_a_hidden_one(tournament, monkeypatch, finish_work):
+    public = Fault.objects.earliest("match__job__finished_at").match.job
+    Job.objects.exclude(pk=public.pk).update(finished_at=public.finished_at + timedelta(hours=1))
+    Tournament.objects.update(shown_until=public.finished_at)
+    locate = timeout_searches._locate
+    monkeypatch.setattr(
+        timeout_searches, "_locate", lambda one: None if one.match.job == public else locate(one)
+    )
+    finish_searches(finish_work)
+    for fault in Fault.objects.all():
+        assert fault.place == ("" if fault.match.job == public else PLACE)
+
+
+def test_other_work_has_priority(tournament, searched, finish_work):
+    finish_work()
+    search, count = TimeoutSearch.objects.get(), len(searched)
+    assert not trials.higher_priority_work()
+
+    def is_waiting():
+        work.run(timeout_searches.KIND, search.pk)
+        startable = timeout_searches.startable_searches(TimeoutSearch.objects.all())
+        return len(searched) == count and not startable
+
+    trial = Trial.objects.create(agent=search.entry.agent, report={})
+    assert is_waiting()
+    trial.delete()
+    Tournament.objects.update(state=TournamentState.RUNNING)
+    assert is_waiting()
+    Tournament.objects.update(state=TournamentState.FINISHED)
+    assert not is_waiting()
+
+
+def test_a_search_ends_if_the_submission_is_lost(tournament):
+    store.path(Fault.objects.first().entry.agent.sha256).unlink()
+    search = work.claim(TimeoutSearch, TimeoutSearch.objects.get().pk)
+    timeout_searches.run_whole_search(search)
+    assert search.state == work.WorkState.DONE
+    assert not Fault.objects.exclude(place="").exists()

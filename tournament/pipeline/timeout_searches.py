@@ -1,0 +1,171 @@
+"""Finding the source lines of a finished tournament's timeouts, as low-priority background work.
+
+One infinite loop can cost a team hundreds of matches, so only `MAX_SEARCHES` faults of each kind
+are searched. The team's other faults of that kind get the most frequent line, marked as inferred.
+Public and hidden matches are handled separately, so that a public log never refers to a hidden
+match.
+
+A worker searches one fault at a time, and then checks again for other work.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Callable
+from functools import partial
+
+from django.db import transaction
+from django.db.models import QuerySet
+
+from pacman_engine.background_call import BackgroundCall
+from pacman_engine.faults import FaultKind, Side
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.match_log import LogDoc
+from pacman_engine.pinned_runtime import RuntimeMissing, image_for
+from pacman_engine.replay import parse_replay
+from pacman_engine.teams.diagnosis.timeout_location import Location
+from pacman_engine.teams.upload.archive import read_archive
+from pacman_engine.timeout_search import SEARCHED_KINDS, TeamTimeouts, is_timeout
+from tournament.core.background import work
+from tournament.core.files import store
+from tournament.core.sanitize import plain_document
+from tournament.domain.agents.models import Trial
+from tournament.domain.tournaments.models import Entry, Fault, TimeoutSearch, Tournament
+from tournament.domain.tournaments.visibility import public_jobs
+from tournament.pipeline.submissions.trials import NICE, SEARCH_KIND, higher_priority_work
+from tournament.results.fault_groups import cause_of_row, group_by_cause, source_location
+from tournament.results.notices.result_notifications import notify_ranks
+
+KIND = SEARCH_KIND
+MAX_SEARCHES = 3
+MAX_WALL_SECONDS = 120.0
+"""Wall-clock seconds after which the search of one fault is abandoned."""
+_UNFINISHED = (work.WorkState.QUEUED, work.WorkState.RUNNING)
+
+
+def queue(*, tournament: Tournament) -> None:
+    """Queue a search for each team that may have timeouts without a line.
+
+    Call this in the transaction that finishes the tournament.
+    """
+    if tournament.backend != METERED_BACKEND:
+        return
+    waiting = TimeoutSearch.objects.filter(entry__tournament=tournament, state__in=_UNFINISHED)
+    faults = Fault.objects.filter(
+        entry__tournament=tournament, kind__in=SEARCHED_KINDS, place="", is_searched=False
+    ).exclude(entry__in=waiting.values("entry"))
+    if entries := sorted(faults.order_by().values_list("entry", flat=True).distinct()):
+        TimeoutSearch.objects.bulk_create(TimeoutSearch(entry_id=entry) for entry in entries)
+        transaction.on_commit(lambda: work.wake_next(KIND))
+
+
+def startable_searches(waiting: QuerySet[TimeoutSearch]) -> QuerySet[TimeoutSearch]:
+    """Return the `waiting` searches that may start now. None may while any other work is active."""
+    return waiting.none() if _has_other_work() or _running() else waiting
+
+
+def run_search(search: TimeoutSearch) -> None:
+    """Search the team's next fault, unless other work has priority."""
+    if _has_other_work() or any(work.started_before(other, search) for other in _running()):
+        work.postpone(search)
+        return
+    _search_next(search, work.postpone)
+    work.wake_next(KIND)
+
+
+def run_whole_search(search: TimeoutSearch) -> None:
+    """Search all of the team's faults now, for the `run` command, which has no other work."""
+    while not search.is_over:
+        _search_next(search, work.renew_lease)
+
+
+def _has_other_work() -> bool:
+    return bool(higher_priority_work()) or Trial.objects.filter(state__in=_UNFINISHED).exists()
+
+
+def _running() -> list[TimeoutSearch]:
+    running = TimeoutSearch.objects.filter(state=work.WorkState.RUNNING)
+    return [search for search in running if not work.is_abandoned(search)]
+
+
+def _search_next(search: TimeoutSearch, release: Callable[[TimeoutSearch], None]) -> None:
+    """Search one fault and call `release`, or finish the search if no fault is left."""
+    groups = _timeouts(search.entry)
+    fault = next(filter(None, map(_next_fault, groups)), None)
+    location = _locate(fault) if fault else None
+    with transaction.atomic():
+        tournament = Tournament.objects.select_for_update().get(pk=search.entry.tournament_id)
+        if fault:
+            Fault.objects.filter(pk=fault.pk).update(is_searched=True)
+            _store([fault], location)
+            release(search)
+            return
+        for group in groups:
+            _store([one for one in group if not one.location], _inferred_location(group))
+        work.finish(search)
+        notify_ranks(tournament)  # The notification names the line of the most frequent error.
+
+
+def _timeouts(entry: Entry) -> list[list[Fault]]:
+    """Return the team's timeouts in groups of the same kind and visibility.
+
+    Each group starts with the faults that have the fewest moves to repeat.
+    """
+    faults = Fault.objects.filter(entry=entry, kind__in=SEARCHED_KINDS).order_by("move", "pk")
+    public = set(faults.filter(public_jobs("match__job__")).values_list("pk", flat=True))
+    groups = defaultdict(list)
+    with_jobs = faults.select_related("match__job")
+    for fault in with_jobs.defer("match__job__spec", "match__job__former", "match__fuel"):
+        if fault.location or not fault.place:
+            groups[fault.kind, fault.pk in public].append(fault)
+    return list(groups.values())
+
+
+def _next_fault(group: list[Fault]) -> Fault | None:
+    if sum(fault.is_searched for fault in group) >= MAX_SEARCHES:
+        return None
+    return next((one for one in group if not one.is_searched and _is_timeout(one)), None)
+
+
+def _inferred_location(group: list[Fault]) -> Location | None:
+    found = [one for one in group if one.location and not one.location.get("is_inferred")]
+    if not found:
+        return None
+    location: Location = group_by_cause(found, cause_of_row)[0][0].location
+    return {**location, "is_inferred": True}
+
+
+def _store(faults: list[Fault], location: Location | None) -> None:
+    if location:
+        rows = Fault.objects.filter(pk__in=[one.pk for one in faults if _is_timeout(one)])
+        rows.update(location=plain_document(location), place=source_location(location))
+
+
+def _is_timeout(fault: Fault) -> bool:
+    """Return True for a timeout. A crash during start-up or in `final` has the same kind."""
+    try:
+        return fault.kind in (FaultKind.MOVE_TIME, FaultKind.WARNINGS) or is_timeout(_log(fault))
+    except store.Missing:
+        return False
+
+
+def _log(fault: Fault) -> LogDoc:
+    job = fault.match.job
+    sha256 = job.first_logs if job.first_id == fault.entry_id else job.second_logs
+    log: LogDoc = json.loads(store.get(sha256))[fault.match.number - 1]
+    return log
+
+
+def _locate(fault: Fault) -> Location | None:
+    """Run the team's code in the sandbox, and return where it timed out, if that can be found."""
+    side = Side(fault.side)
+    try:
+        replay, log = parse_replay(store.get(fault.match.replay_sha256)), _log(fault)
+        archive = read_archive(store.path(fault.entry.agent.sha256))
+        runtime = replay["evidence"]["runtime"]
+        image = image_for(runtime["backend"], runtime["engine_version"], runtime)
+    except (store.Missing, RuntimeMissing):
+        return None
+    team = TeamTimeouts(archive, image, replay["evidence"]["options"][list(Side).index(side)])
+    return BackgroundCall(partial(team.locate, replay, side, log), NICE).result(MAX_WALL_SECONDS)
