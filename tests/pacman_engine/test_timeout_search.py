@@ -156,6 +156,7 @@ def test_timeouts_outside_a_move_are_located(call):
     assert_names_line(located_fault(archive), archive)
 
 
+@pytest.mark.slow
 def test_only_the_message_and_the_traceback_change():
     archive = team(act=LOOP)
     record = play(archive)
