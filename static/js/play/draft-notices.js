@@ -34,9 +34,11 @@ export class DraftNotices {
     const { workspace } = this;
     const action = (text, onclick) => element("button", { type: "button", className: "play-notice-action", onclick }, text);
     const thenFocus = (act) => async () => { await act(); this.render(); byId("version").focus(); };
+    // For a submission, show what its author changed since the version that the open code started from.
+    const base = ({ current }) => (code.id && submissions.find(originOf(current)?.id)) || current;
     const actions = [
       action(`Open ${nameOf(code)}`, thenFocus(() => workspace.open(code))),
-      action("Show changes", () => workspace.showDiff(workspace.versions.current, code)),
+      action("Show changes", () => workspace.showDiff(base(workspace.versions), code)),
       action("Dismiss", thenFocus(dismiss)),
     ];
     return element("div", { className: "play-notice" }, element("span", {}, element("strong", {}, `${title}:`), ` ${label}`), element("span", {}, ...actions));

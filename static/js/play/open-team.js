@@ -27,18 +27,17 @@ const open = (picked, main = "") => runTask("Opening…", async (options) => {
 });
 
 function followLink(submission) {
+  showStatus(`Opened ${nameOf(submission)}. Your changes stay in this browser until you submit them.`);
   workspace.mark({ file: queryParameter("file"), line: parseInt(queryParameter("line"), 10) || 1 });
   if (queryParameter("old")) openComparisonDialog(queryParameter("old"));
   const other = submissions.find(queryParameter("diff"));
   if (other) workspace.showDiff(other, submission);
 }
 
-// Let the user open files. If the page started with a submission, say so and apply the URL's parameters.
+// Let the user open files. If the page's own submission is open, apply the URL's parameters to it.
 export function setUpOpening() {
   byId("chosen").addEventListener("change", ({ target }) => { open(pickFiles(target.files)); target.value = ""; });
   handleDrops(page, limits, (picked) => open(picked));
   const { current } = workspace.versions;
-  if (!current.id) return;
-  showStatus(`Opened ${nameOf(current)}${current.isActive ? ", the team’s active submission" : ""}. Your changes stay in this browser until you submit them.`);
   if (current.id === game.config.submission) followLink(current);
 }

@@ -64,7 +64,7 @@ export class Versions {
 
   // Call `change(version)` with an editable draft, creating a new draft if necessary, and save the result.
   edit(change) {
-    if (!this.draft) this.add(this.current, "not run yet", originOf(this.current));
+    if (!this.draft) this.add(this.current, "", originOf(this.current));
     this.draft = this.current;
     change(this.draft);
     const before = this.draft.edited;

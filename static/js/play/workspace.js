@@ -73,7 +73,7 @@ class Workspace {
   showFile(path) {
     const { files, main } = this.versions.current;
     this.editor.show(path, files.get(path));
-    const option = (name) => new Option(name === main && files.size > 1 ? `${name} (main file)` : name, name, false, name === path);
+    const option = (name) => new Option(name === main && files.size > 1 ? `${name} (main)` : name, name, false, name === path);
     byId("file").replaceChildren(...[...files.keys()].sort().map(option));
     byId("menu").querySelector("[value=remove]").disabled = path === main;
     byId("menu").querySelector("[value=main]").disabled = path === main || !path.endsWith(".py");
