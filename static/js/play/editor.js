@@ -1,21 +1,31 @@
 // The CodeMirror editor of the Play page. Shows one file at a time, and can show an error below a line.
+// Completion, help, search and closing brackets are loaded when the editor is first used.
 import * as cm from "../../vendor/codemirror.js";
 import { element } from "../viewer/elements.js";
+import { hintParagraph } from "./report.js";
 import { INVISIBLE, cleanPaste, indentUnitOf, nextIndent } from "./whitespace.js";
 
 const COMMANDS = { less: cm.indentLess, more: cm.indentMore, undo: cm.undo };
 
-class ErrorWidget extends cm.WidgetType {
-  constructor(message) {
+class BlockWidget extends cm.WidgetType {
+  constructor(node) {
     super();
-    this.message = message;
+    this.node = node;
   }
 
   toDOM() {
-    return element("div", { className: "play-error" }, this.message);
+    return this.node;
   }
 }
 
+function faultWidgets(fault) {
+  const hint = hintParagraph(fault);
+  hint?.querySelector("a").setAttribute("tabindex", "-1"); // Esc and Tab leave the editor. Problems has the same link.
+  const nodes = [element("div", { className: "play-error" }, fault.message), ...(hint ? [element("div", { className: "play-hint" }, hint)] : [])];
+  return nodes.map((node, index) => cm.Decoration.widget({ widget: new BlockWidget(node), block: true, side: 1 + index }));
+}
+
+const extrasCompartment = new cm.Compartment();
 const setMarks = cm.StateEffect.define();
 const marks = cm.StateField.define({
   create: () => cm.Decoration.none,
@@ -56,13 +66,25 @@ export class Editor {
     this.baseExtensions = [
       cm.EditorView.cspNonce.of(document.getElementById("play-script").nonce),
       cm.EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
-      cm.keymap.of([{ key: "Mod-Enter", run: () => true }, ...cm.defaultKeymap, ...cm.historyKeymap, ...cm.searchKeymap, cm.indentWithTab]),
-      cm.history(), cm.lineNumbers(), cm.highlightActiveLineGutter(), cm.highlightSpecialChars({ addSpecialChars: INVISIBLE }), cm.search(),
+      cm.keymap.of([{ key: "Mod-Enter", run: () => true }, ...cm.defaultKeymap, ...cm.historyKeymap, cm.indentWithTab]),
+      cm.history(), cm.lineNumbers(), cm.highlightActiveLineGutter(), cm.highlightSpecialChars({ addSpecialChars: INVISIBLE }), extrasCompartment.of([]),
       cm.bracketMatching(), cm.indentOnInput(), cm.syntaxHighlighting(cm.classHighlighter), marks, visibleTabs,
       cm.indentUnit.compute(["doc"], ({ doc }) => indentUnitOf(doc.toString())),
     ];
     this.view = new cm.EditorView({ parent, extensions: this.baseExtensions });
     this.states = new Map(); // Editor state by file path, including the cursor and the undo history.
+    for (const type of ["focusin", "pointermove"]) parent.addEventListener(type, () => this.loadExtras(), { once: true });
+  }
+
+  // Load and enable editor-extras.js. If the download fails, the editor works without it.
+  async loadExtras() {
+    this.extras ??= await import("./editor-extras.js").catch(() => undefined);
+    this.enableExtras();
+  }
+
+  enableExtras() {
+    const extensions = this.extras?.extensions;
+    if (extensions && extrasCompartment.get(this.view.state) !== extensions) this.view.dispatch({ effects: extrasCompartment.reconfigure(extensions) });
   }
 
   // Show a file. `content` is a string, or a Blob for a file that cannot be edited.
@@ -81,6 +103,7 @@ export class Editor {
     this.path = path;
     const next = before?.doc.toString() === doc ? before : cm.EditorState.create({ doc, extensions });
     if (next !== state) this.view.setState(next);
+    this.enableExtras();
     this.unmark();
   }
 
@@ -89,7 +112,7 @@ export class Editor {
   mark(number, fault) {
     const { view } = this, { doc } = view.state;
     const { from, to, text } = doc.line(Math.max(1, Math.min(doc.lines, number)));
-    const below = fault ? [cm.Decoration.widget({ widget: new ErrorWidget(fault.message), block: true, side: 1 }).range(to)] : [];
+    const below = fault ? faultWidgets(fault).map((widget) => widget.range(to)) : [];
     const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
     view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: setMarks.of(all) });
     const { lineHeight } = getComputedStyle(view.scrollDOM);
@@ -106,8 +129,10 @@ export class Editor {
     this.view.dispatch({ effects: cm.EditorView.scrollIntoView(this.view.state.selection.main.head, { yMargin: 80 }) });
   }
 
-  // Run an indent or undo command. On-screen keyboards have no keys for these commands.
-  command(name) {
-    COMMANDS[name]?.(this.view);
+  // Run the command of a button: "less", "more", "undo" or "find".
+  async command(name) {
+    if (name !== "find") return COMMANDS[name]?.(this.view);
+    await this.loadExtras();
+    return this.extras?.openSearchPanel(this.view);
   }
 }

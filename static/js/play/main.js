@@ -9,6 +9,7 @@ import { setUpOpening } from "./open-team.js";
 import { byId } from "./page.js";
 import { openComparisonDialog } from "./run-comparison.js";
 import { runMatch, setUpMatchSettings } from "./run-match.js";
+import "./save-shortcut.js";
 import { setUpSplitter } from "./splitter.js";
 import { showStatus } from "./status.js";
 import { isRunning, setBusy, stopTask } from "./tasks.js";

@@ -1,0 +1,17 @@
+// The editor's features that are loaded on first use: completion, help, search and closing brackets.
+import { closeBrackets, closeBracketsKeymap } from "../../vendor/codemirror-extras.js";
+import * as cm from "../../vendor/codemirror.js";
+import { loadApi } from "./agent-api.js";
+import { completion } from "./editor-completion.js";
+import { help } from "./editor-help.js";
+import { search } from "./editor-search.js";
+import { byId } from "./page.js";
+
+export { openSearchPanel } from "../../vendor/codemirror-extras.js";
+
+loadApi();
+
+export const extensions = [
+  completion, help, search, closeBrackets(), cm.Prec.high(cm.keymap.of(closeBracketsKeymap)),
+  cm.tooltips({ parent: byId("main") }), // The editor's frame would clip them.
+];
