@@ -52,7 +52,8 @@ def resolve(key, entry, style, objects):
 
 
 def test_every_name_in_the_references_tables_is_offered(entries):
-    first_cells = " ".join(re.findall(r"^\| (`.*?) \|", API, flags=re.MULTILINE))
+    sections = API.partition("\n## ")[2]  # the introduction lists only the examples' variables
+    first_cells = " ".join(re.findall(r"^\| (`.*?) \|", sections, flags=re.MULTILINE))
     documented = set(re.findall(r"`(?:\w+\.)?(\w+)", first_cells))
     assert len(documented) > 150
     assert documented == {entry["camel"]["name"] for entry in entries.values()}
