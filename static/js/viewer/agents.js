@@ -14,7 +14,6 @@ const CELL_OFFSETS = [
 ];
 // The corner of the cell in which each agent in that cell shows its number.
 const BADGE_CORNERS = [[-1, -1], [1, 1], [-1, 1], [1, -1]];
-const BADGE_OFFSET = 0.5; // Cells.
 const MIN_BADGE_SIZE = 11; // CSS pixels.
 
 export class AgentRenderer {
@@ -25,12 +24,13 @@ export class AgentRenderer {
   draw(context, { playback, size, ratio }, frame, elapsed, hidden) {
     const agents = playback.agents.map((_, number) => playback.agent(number, frame)).filter(({ number }) => !hidden.includes(number));
     const badgeSize = Math.round(Math.min(size, Math.max(MIN_BADGE_SIZE * ratio, size / 2)));
+    const badgeOffset = 0.3 + (0.4 * badgeSize) / size; // Cells. The number stays clear of the face.
     const [bodies, badges] = [[], []];
     for (const agent of agents) {
       const inSameCell = agents.filter(({ x, y }) => x === agent.x && y === agent.y), index = inSameCell.indexOf(agent);
       const [left, top, scale] = CELL_OFFSETS[inSameCell.length][index];
       const [x, y] = glidePosition(playback, agent, frame, elapsed), row = playback.height - 1 - y;
-      const [badgeLeft, badgeTop] = BADGE_CORNERS[index].map((sign) => sign * BADGE_OFFSET);
+      const [badgeLeft, badgeTop] = BADGE_CORNERS[index].map((sign) => sign * badgeOffset);
       bodies.push([sprite(Math.round(size * scale), appearanceOf(agent)), x + left, row + top]);
       badges.push([numberBadge(badgeSize, agent.number), x + badgeLeft, row + badgeTop]);
     }
