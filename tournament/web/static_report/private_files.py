@@ -10,6 +10,7 @@ from typing import Any
 
 from pacman_engine.match_log import LogDoc, log_for_display
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
+from pacman_engine.teams.diagnosis.timeout_location import Location
 from tournament.core.database.transactions import snapshot
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document, plain_text
@@ -18,6 +19,7 @@ from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.results.exports.tables import as_csv
 from tournament.results.standings.selectors import StandingsLine
+from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.agents.check_progress import steps_of
 from tournament.web.common.templatetags.components import fault_title
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
@@ -117,13 +119,17 @@ def _add_log(files: Files, own: Entry, row: Row, pairing: Pairing, opponent: Ent
     ]
     title = f"{own.team.name} vs {opponent.team.name}, round {job.round}\n{verdict_of(job)}"
     row["log"] = path = f"logs/round-{job.round}-vs-{file_stem(opponent.team)}.txt"
-    build = partial(_log_file, title, headings, sha256)
-    files[path] = OutputFile(key_of(title, headings, sha256), build)
+    timeouts = [timeout_location(pairing.faults[match.pk], own) for match in pairing.matches]
+    inputs = title, headings, sha256, timeouts
+    files[path] = OutputFile(key_of(*inputs), partial(_log_file, *inputs))
 
 
-def _log_file(title: str, headings: list[str], sha256: str) -> bytes:
+def _log_file(
+    title: str, headings: list[str], sha256: str, timeouts: list[Location | None]
+) -> bytes:
     parts = [title]
-    for heading, log in zip(headings, json.loads(store.get(sha256)), strict=False):
+    logs = map(log_with_location, json.loads(store.get(sha256)), timeouts)
+    for heading, log in zip(headings, logs, strict=False):
         parts += [f"{heading}\n{'=' * len(heading)}", *_paragraphs(log_for_display(log))]
     return plain_text("\n\n".join(parts) + "\n").encode(errors="replace")
 

@@ -24,6 +24,7 @@ from tournament.domain.tournaments.models import Entry, Job, Match, Ruling
 from tournament.domain.tournaments.states import JobWinner
 from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.replays.models import Gif
+from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import current_access
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
@@ -215,9 +216,13 @@ def _read_logs(
 ) -> TeamLogs:
     """Load one team's debug logs. `shown` is the number of the match whose log starts expanded."""
     try:
-        logs = plain_document([log_for_display(log) for log in json.loads(store.get(sha256))])
+        stored = json.loads(store.get(sha256))
     except store.Missing:
         return TeamLogs(entry, side, [], missing=True)
+    timeouts = [timeout_location(match.faults.all(), entry) for match, _ in replays]
+    logs = plain_document(
+        [log_for_display(log) for log in map(log_with_location, stored, timeouts)]
+    )
     matches = [
         {
             **log,
