@@ -82,10 +82,10 @@ def plausible_ranks(
         return {}
     rated = TournamentRating.objects.filter(tournament=tournament)
     places = rated.values_list("places", flat=True).first() or {}
-    found = ((line, places.get(str(line.entry.pk))) for line in lines)
+    found = {line.entry.pk: (line, places.get(str(line.entry.pk))) for line in lines if line.rank}
     return {
-        line.entry.pk: (min(ends[0], line.rank), max(ends[1], line.rank))
-        for line, ends in found
+        line.entry.pk: (min(ends[0], line.rank), max(min(ends[1], len(found)), line.rank))
+        for line, ends in found.values()
         if ends and line.rank
     }
 

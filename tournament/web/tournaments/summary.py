@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.labels import (
@@ -25,11 +27,12 @@ def summary(tournament: Tournament) -> str:
 
 
 def _size_and_format(tournament: Tournament) -> list[str]:
-    teams = tournament.entries.count()
-    if teams and tournament.system == System.BASELINES:
-        baselines = tournament.entries.filter(team__is_baseline=True).count()
-        return [f"{counted(teams - baselines, 'team')} against {counted(baselines, 'baseline')}"]
+    entrants = Counter(tournament.entries.values_list("team__is_baseline", flat=True))
+    teams, baselines = counted(entrants[False], "team"), counted(entrants[True], "baseline")
+    if entrants and tournament.system == System.BASELINES:
+        return [f"{teams} against {baselines}"]
+    size = f"{teams} and {baselines}" if entrants[True] else teams
     return [
-        counted(teams, "team") if teams else "",
+        size if entrants else "",
         "" if tournament.system == System.ROUND_ROBIN else tournament.get_system_display(),
     ]
