@@ -99,6 +99,8 @@ function close(view) {
 export const completion = [
   cm.pythonLanguage.data.of({ autocomplete: complete }),
   extras.autocompletion({ defaultKeymap: false, interactionDelay: 0 }),
+  // The list scrolls, so it must be able to take the keyboard focus.
+  cm.EditorView.updateListener.of(({ view }) => document.getElementById(view.contentDOM.getAttribute("aria-controls"))?.setAttribute("tabindex", "0")),
   cm.Prec.highest(cm.keymap.of([
     { key: "Ctrl-Space", run: extras.startCompletion },
     { mac: "Alt-i", run: extras.startCompletion }, // macOS may use Ctrl+Space to switch the keyboard layout.

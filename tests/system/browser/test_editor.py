@@ -51,6 +51,7 @@ COMPLETIONS = [
     ("from game import (Actions,\n    Di|)", "Directions", "CaptureAgent"),
     ("from cap|", "captureAgents capture myTeam", "while"),
     ("import contest.|", "util", "myTeam"),
+    ("import myTeam as own\nown.|", "createTeam", "getFood"),
     ("def cr|", "createTeam", "chooseAction"),
     (CLASS + "    def ch|\n", "chooseAction final", "getFood createTeam"),
     (CLASS + "    def f(self):\n        super().|", "registerInitialState", "f"),
@@ -134,11 +135,16 @@ def test_help_is_shown_by_keyboard_and_by_pointer(open_page: OpenPage, width: in
     page = open_editor(open_page(width=width, scheme=scheme), SNAKE.format("").rstrip("\n"))
     page.keyboard.type("self.get_food(1")
     assert code(page).endswith("self.get_food(1)")
+    page.locator(".cm-announced").evaluate(
+        """(region) => new MutationObserver((changes) => {
+            window.spoken ??= changes.at(-1).addedNodes[0]?.textContent;
+        }).observe(region, { childList: true })"""
+    )
     page.keyboard.press("F1")
     tip = page.locator(".cm-tooltip-hover")
     expect(tip).to_contain_text("self.get_food(game_state).as_list()")
     expect(tip.get_by_role("link")).to_have_attribute("href", re.compile("/guide/api/#capture"))
-    expect(page.locator(".cm-announced")).to_contain_text("get_food(game_state)")
+    assert "get_food(game_state)" in page.evaluate("spoken")
     screenshot(page, f"editor-help-{width}")
     assert axe_violations(page) == []
     page.keyboard.press("Escape")
