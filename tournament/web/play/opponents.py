@@ -21,12 +21,17 @@ LADDER = {
     "sentinels": "Two defenders. You have to get past them.",
     "pathfinder": "Two attackers that plan paths around ghosts.",
     "homebound": "Takes a little food and runs straight home.",
-    "capsule_hunter": "Eats a capsule and raids while you are scared.",
     "tactician": "Plans raids and escapes, and guards its food.",
+    "capsule_hunter": "Eats a capsule and raids while you are scared.",
 }
-"""Descriptions of the built-in opponents, from the easiest to beat to the hardest."""
+"""Descriptions of the built-in opponents, from the easiest to beat to the hardest.
+
+The order follows the number of built-in layouts on which the starter wins, which "Run on all
+layouts" shows. Their results against each other break ties.
+"""
 FIRST_OPPONENT = "wanderer"
-FIRST_LAYOUT = "nightgarden"
+FIRST_LAYOUT = "meadow"
+"""A small, open layout, on which the starter scores and eats an invader within 100 moves."""
 
 
 @dataclass(frozen=True)

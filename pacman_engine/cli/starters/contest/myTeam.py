@@ -4,8 +4,8 @@ Both agents work the same way: `choose_target` picks a cell to go
 to, and `choose_action` takes one step along the shortest path to
 it. To try your own strategy, start by editing `choose_target`.
 
-Ideas: eat capsules, avoid dead ends, chase scared ghosts, or let
-the defender go to where food has just disappeared.
+Ideas: carry more food, guard the border, eat capsules, avoid dead
+ends, or find a way around a ghost that blocks the path.
 """
 
 import random
@@ -14,7 +14,7 @@ from contest.capture_agents import CaptureAgent
 from contest.game import Actions, Directions
 
 # The attacker heads home once it is carrying this much food.
-FULL_BAG = 4
+FULL_BAG = 2
 # A cell is unsafe if a ghost is fewer than this many steps away.
 DANGER = 2
 
@@ -38,7 +38,6 @@ class Walker(CaptureAgent):
         # The base class sets up get_maze_distance.
         CaptureAgent.register_initial_state(self, game_state)
         self.border = self.find_border(game_state)
-        self.waypoint = None
 
     def choose_action(self, game_state):
         """Called on every turn.
@@ -101,17 +100,13 @@ class Attacker(Walker):
         late = own_moves_left < self.get_maze_distance(here, home) + 5
         if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
             return home
-        # If a ghost is in the way, try to cross somewhere else.
-        if here == self.waypoint:
-            self.waypoint = None
-        nearby = Actions.get_legal_neighbors(here, game_state.get_walls())
-        if any(self.is_dangerous(game_state, cell) for cell in nearby):
-            self.waypoint = random.choice(self.border)
-        return self.waypoint or self.nearest(here, dots)
+        return self.nearest(here, dots)
 
 
 class Defender(Walker):
-    """Chases visible invaders, or else patrols the border."""
+    """Chases visible invaders, or else patrols our half."""
+
+    waypoint = None
 
     def choose_target(self, game_state, here):
         invaders = [
@@ -123,5 +118,6 @@ class Defender(Walker):
         if invaders and not scared:
             return self.nearest(here, invaders)
         if self.waypoint in (None, here):
-            self.waypoint = random.choice(self.border)
+            our_food = self.get_food_you_are_defending(game_state).as_list()
+            self.waypoint = random.choice(our_food or self.border)
         return self.waypoint
