@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.pacman_engine.timeout_teams import LOOP, marked_line, team
+from tests.pacman_engine.timeout_teams import marked_line, team
 from tests.system.browser.conftest import OpenPage, screenshot
 from tests.system.browser.test_play import press, visit, write
 
@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
 
 def test_an_infinite_loop_is_marked_at_its_line(open_page: OpenPage):
-    archive = team(act=LOOP)
+    archive = team(act="while True:  # here\n    time.sleep(0.1)")
     page = visit(open_page())
     write(page, archive.files["myTeam.py"].decode())
     press(page, "Run")
