@@ -94,7 +94,7 @@ export class Editor {
     const extensions = [
       isText && path.endsWith(".py") ? python : [], // First, so that its Enter binding has priority.
       this.baseExtensions,
-      cm.EditorView.contentAttributes.of({ "aria-label": `Code of ${path}`, "aria-describedby": "editor-keys" }),
+      cm.EditorView.contentAttributes.of({ "aria-label": `Code of ${path}`, "aria-describedby": "editor-keys", tabindex: "0" }),
       cm.EditorState.readOnly.of(!isText),
     ];
     const { state } = this.view;
