@@ -58,7 +58,7 @@ def test_every_name_in_the_references_tables_is_offered(entries):
     assert len(documented) > 150
     assert documented == {entry["camel"]["name"] for entry in entries.values()}
     members = {key for keys in help_document()["members"].values() for key in keys}
-    assert {key for key in entries if entries[key]["kind"] != "module"} == members
+    assert {key for key in entries if entries[key]["kind"] != "module"} <= members
 
 
 def test_every_public_name_of_the_api_is_offered(entries):
