@@ -206,7 +206,7 @@ def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
 def test_the_countdown_ignores_the_visitors_clock(fresh_page: Page):
     page = fresh_page
     page.clock.install(time=0)
-    visit(page, "/leaderboard/")
+    visit(page, "/tournaments/")
     page.clock.pause_at(3600)
     page.locator("main").evaluate("""main => {
         main.innerHTML = '<b role="timer" data-left="3725"></b>';
@@ -220,7 +220,7 @@ def test_the_countdown_ignores_the_visitors_clock(fresh_page: Page):
 def test_the_countdown_omits_a_unit_that_is_zero(fresh_page: Page):
     page = fresh_page
     page.clock.install(time=0)
-    visit(page, "/leaderboard/")
+    visit(page, "/tournaments/")
     page.clock.pause_at(3600)
     expected = {345_660: "in 4 days", 7205: "in 2 h", 120: "in 2 min", 45: "in 45 s"}
     page.locator("main").evaluate(

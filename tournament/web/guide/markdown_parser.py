@@ -133,7 +133,7 @@ def _code_sample(_: Any, tokens: Sequence[Token], index: int, *more: Any) -> str
 
 
 def _table_open(*_: Any) -> str:
-    return '<div class="table-frame"><table>\n'
+    return '<div class="table-frame" tabindex="0"><table>\n'
 
 
 def _table_close(*_: Any) -> str:
