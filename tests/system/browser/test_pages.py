@@ -25,6 +25,7 @@ PAGES = {
     "guide": ("", "/guide/"),
     "guide-text": ("", "/guide/api/"),
     "guide-search": ("", "/guide/search/?q=submitt+my+agent+qqqqqq"),
+    "get-started": ("", "/get-started/"),
     "runtime": ("", "/runtime/"),
     "sign-up": ("", "/accounts/sign-up/"),
     "sign-in": ("", "/accounts/sign-in/"),

@@ -21,10 +21,6 @@ class Trend(NamedTuple):
     def path(self) -> str:
         return "M" + " ".join(f"{x} {y}" for x, y in self.points)
 
-    @property
-    def end_y(self) -> int:
-        return self.points[-1][1]
-
 
 class Row(NamedTuple):
     line: LeaderboardLine

@@ -81,6 +81,7 @@ WALK = [
     *(Endpoint(GRADING + page, allow(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
     *(Endpoint(GRADING + act, allow(I), "post") for act in ("edit/", "publish/", "remove/")),
     Endpoint("/matches/{match}/notes-{side}.json", allow(M, T, I)),
+    Endpoint("/matches/{match}/debug/{side}/", allow(M, T, I)),
 ]
 
 
