@@ -5,8 +5,8 @@ import { fetchBytes } from "./engine-rpc.js";
 import { config, decodeFile } from "./game.js";
 
 // Download the files of a submission, and return them as { files, main }.
-export async function readSubmission({ source }, signal) {
-  const { files, main } = JSON.parse(new TextDecoder().decode(await fetchBytes(source, signal)));
+async function readSubmission({ source }) {
+  const { files, main } = JSON.parse(new TextDecoder().decode(await fetchBytes(source)));
   return { files: new Map(files.map(([path, data]) => [path, decodeFile(path, unlatin(atob(data)))])), main };
 }
 
