@@ -57,8 +57,9 @@ export class Comparison {
     for (const name of ["headline", "summary"]) part(name).textContent = result[name];
     part("lines").replaceChildren(...result.lines.map((line) => element("li", {}, line)));
     this.card.hidden = false;
-    this.card.querySelector("figure").hidden = !result.plot;
-    if (!result.plot) return;
+    const hasLine = result.plot?.line.includes(" "); // A line needs two points.
+    this.card.querySelector("figure").hidden = !hasLine;
+    if (!hasLine) return;
     part("axis").textContent = result.plot.matches;
     this.card.querySelector("polygon").setAttribute("points", result.plot.band);
     this.card.querySelector("polyline").setAttribute("points", result.plot.line);

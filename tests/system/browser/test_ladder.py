@@ -43,8 +43,9 @@ def load(page: Page, url: str) -> None:
 
 def expect_accessible(page: Page) -> None:
     for scheme in ("dark", "light"):
-        page.emulate_media(color_scheme=scheme)
+        page.emulate_media(color_scheme=scheme, reduced_motion="reduce")  # no colour transitions
         assert axe_violations(page) == []
+    page.emulate_media(reduced_motion="no-preference")
 
 
 def test_a_win_is_remembered_and_leads_to_the_next_opponent(page: Page):
@@ -54,7 +55,7 @@ def test_a_win_is_remembered_and_leads_to_the_next_opponent(page: Page):
     write(page, CRASHES_ON_SMALL_LAYOUTS)
     offer = page.get_by_role("button", name="Play next")
     offer.click()
-    expect_status(page, f"(?i)Lost by forfeit against {following}")
+    expect_status(page, f"Lost by forfeit against {following.capitalize()}")
     expect(offer).to_have_count(0)
     load(page, "/play/")
     page.locator("#opponent-menu summary").click()
@@ -116,6 +117,9 @@ def test_every_match_of_a_run_on_all_layouts_can_be_watched(page: Page):
     expect(table.get_by_role("row", name="glowworm")).to_contain_text("<i>low</i>")
     expect_accessible(page)
     screenshot(page, "play-all-layouts")
+    page.set_viewport_size({"width": 360, "height": 800})
+    assert table.evaluate("(section) => section.scrollWidth <= section.clientWidth")
+    screenshot(page, "play-all-layouts-phone")
     table.get_by_role("button", name="glowworm").click()
     expect(page.locator(".play-error")).to_contain_text("<i>low</i>")
     expect(page.locator("#panel-console")).to_contain_text("size 20 7")
