@@ -51,7 +51,7 @@ def assets_without(
 ) -> dict[str, list[str]]:
     """Return the paths of the shared style sheets and scripts, except for the named ones.
 
-    A page with a long table passes the result to `base.html` as `page_assets`, to stay small.
+    A long page passes the result to `base.html` as `page_assets`, to stay small.
     """
     return {
         "sheets": [f"css/{name}.css" for name in STYLESHEETS if name not in sheets],
