@@ -99,7 +99,7 @@ def describe_repetition(recorded: Replay, played: Replay, side: Side) -> str:
 
 
 def _is_over(replay: Replay) -> bool:
-    return replay["end"] != End.LENGTH or len(replay["moves"]) == replay["length"]
+    return bool(replay["end"] != End.LENGTH or len(replay["moves"]) == replay["length"])
 
 
 def _agent_at(replay: Replay, move: int) -> int:

@@ -14,6 +14,7 @@ import json
 from collections import defaultdict
 from collections.abc import Callable
 from functools import partial
+from typing import cast
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -132,7 +133,7 @@ def _inferred_location(group: list[Fault]) -> Location | None:
     found = [one for one in group if one.location and not one.location.get("is_inferred")]
     if not found:
         return None
-    location: Location = group_by_cause(found, cause_of_row)[0][0].location
+    location = cast("Location", group_by_cause(found, cause_of_row)[0][0].location)
     return {**location, "is_inferred": True}
 
 

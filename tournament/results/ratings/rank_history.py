@@ -70,7 +70,7 @@ def earlier_ranks(
 def _ranks(tournaments: Sequence[Tournament], ratings: Mapping[str, int]) -> dict[int, int]:
     """Rank the teams as the leaderboard would if only `tournaments` had been played."""
     totals = EntryTotals.objects.filter(entry__tournament__in=tournaments, rank__gt=0).order_by()
-    sums = totals.values_list("entry__team").annotate(*map(Sum, TALLY))
+    sums = totals.values_list("entry__team").annotate(*(Sum(name) for name in TALLY))
     places = [RankedTeam(team, Tally(*map(int, numbers))) for team, *numbers in sums]
     strengths = {int(team): points for team, points in ratings.items()}
     return {place.key: place.rank for place in rank(places, by_average=True, strengths=strengths)}

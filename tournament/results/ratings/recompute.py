@@ -52,11 +52,12 @@ def refresh(row: Refresh) -> None:
             changed.add(tournament.pk)
             _rate(tournament).save()
             work.renew_lease(row)
-    ranks = dict(TeamRating.objects.filter(course=course).values_list("team", "earlier_ranks"))
+    earlier = dict(TeamRating.objects.filter(course=course).values_list("team", "earlier_ranks"))
+    ranks = {team: found for team, found in earlier.items() if found is not None}
     # An earlier attempt may have stopped after saving the tournaments but before saving the
     # strengths.
     was_interrupted = sum(one.attempt for one in undone) > 1
-    refitted = bool(changed) or was_interrupted or None in ranks.values()
+    refitted = bool(changed) or was_interrupted or len(ranks) < len(earlier)
     ready = Agent.objects.filter(state=AgentState.READY)
     lineup: list[Agent] = list(active_versions(Team.objects.filter(course=course), ready))
     stored = VersionRating.objects.filter(course=course)
