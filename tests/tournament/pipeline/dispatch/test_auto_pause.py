@@ -15,7 +15,7 @@ from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.selectors import course_todos, tournament_todos
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
-from tournament.pipeline.dispatch import dispatcher, job_tasks
+from tournament.pipeline.dispatch import job_tasks
 
 pytestmark = pytest.mark.django_db(transaction=True)
 MISSING_RUNTIME = {"image": "ab" * 32, "wasmtime": WASMTIME_VERSION}
@@ -105,7 +105,7 @@ def test_a_missing_native_jail_pauses_only_native_tournaments(monkeypatch, setti
     teams = make_builtin_teams("baseline", "greedy", "wanderer")
     native = started_tournament(teams, name="Native", length=12, backend="native")
     sandboxed = started_tournament(teams, name="Sandboxed", length=12)
-    monkeypatch.setattr(dispatcher, "PLAY_JOB_TASK", NO_BACKEND)
+    monkeypatch.setattr(job_tasks, "PLAY_JOB_TASK", NO_BACKEND)
     run_master(workers=1)
     assert status_of(native)[:3] == PAUSED
     assert "lacks bubblewrap" in status_of(native)[3]

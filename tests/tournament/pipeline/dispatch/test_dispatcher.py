@@ -22,7 +22,7 @@ from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
-from tournament.pipeline.dispatch import claims
+from tournament.pipeline.dispatch import claims, job_tasks
 from tournament.pipeline.dispatch import dispatcher as dispatch
 from tournament.pipeline.dispatch.dispatcher import Dispatcher, MasterStopped
 from tournament.pipeline.dispatch.result_storage import assimilate
@@ -37,7 +37,7 @@ STEP_TIMEOUT = 60.0
 @pytest.fixture
 def machine(monkeypatch):
     """Return a function that makes the workers run the named function from `faulty_workers`."""
-    return lambda name: monkeypatch.setattr(dispatch, "PLAY_JOB_TASK", f"{FAULTY_WORKERS}:{name}")
+    return lambda name: monkeypatch.setattr(job_tasks, "PLAY_JOB_TASK", f"{FAULTY_WORKERS}:{name}")
 
 
 @pytest.fixture
