@@ -19,4 +19,6 @@ def timeout_location(faults: Iterable[Fault], entry: Entry) -> Location | None:
 
 def log_with_location(log: LogDoc, location: Location | None) -> LogDoc:
     """Return a team's match log with a fault that names `location`, if there is one."""
-    return {**log, "fault": log["fault"] and with_location(log["fault"], location)}
+    if not (location and log["fault"]):
+        return log
+    return {**log, "fault": with_location(log["fault"], location)}

@@ -46,7 +46,7 @@ def test_an_invitation_names_sender_course_and_team_and_works_once(
     )
     page = text_of(client.post(link, SIGN_UP_FORM, follow=True))
     assert INVITATION_TEXT in page
-    assert "Yan Li" in page
+    assert "Yan Li" in text_of(client.get("/my-team/members/"))
     assert roster_entry("zoe").user.memberships.get().is_lead
     assert User.objects.filter(is_placeholder=True).count() == 2
     assert (
