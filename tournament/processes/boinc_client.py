@@ -7,6 +7,7 @@ works without the pauses that protect a volunteer's computer.
 from __future__ import annotations
 
 import shutil
+import signal
 import subprocess
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -89,7 +90,8 @@ def configure(
 def start(program: str, folder: Path, *arguments: str) -> subprocess.Popen[bytes]:
     """Start the client `program` in a configured folder, with its output appended to `LOG_NAME`.
 
-    The client stops itself and its tasks when this process dies.
+    The client is killed when this process dies, and its tasks then stop on their own. SIGTERM is
+    not enough, because the client can hang after that signal.
     """
     delays = [word for name, value in _DELAYS.items() for word in (f"--{name}", value)]
     switches = [f"--{name}" for name in _SWITCHES]
@@ -99,6 +101,7 @@ def start(program: str, folder: Path, *arguments: str) -> subprocess.Popen[bytes
     with (folder / LOG_NAME).open("ab") as log:
         return subprocesses.start(
             [program, "--dir", str(folder), *switches, *delays, *arguments],
+            death_signal=signal.SIGKILL,
             cwd=folder,
             stdout=log,
             stderr=subprocess.STDOUT,

@@ -19,9 +19,13 @@ _prctl = ctypes.CDLL(None, use_errno=True).prctl
 
 
 def start(
-    argv: Sequence[str], *, environment: Mapping[str, str] | None = None, **options: Any
+    argv: Sequence[str],
+    *,
+    environment: Mapping[str, str] | None = None,
+    death_signal: int = signal.SIGTERM,
+    **options: Any,
 ) -> subprocess.Popen[bytes]:
-    """Start a child in a new session. The child gets SIGTERM when this process dies for any reason.
+    """Start a child in a new session. It gets `death_signal` when this process dies in any way.
 
     Call this from the main thread. Linux sends the signal as soon as the thread that started the
     child exits, even if the rest of this process is still running.
@@ -31,7 +35,7 @@ def start(
         env=dict(environment) if environment is not None else None,
         stdin=subprocess.DEVNULL,
         start_new_session=True,
-        preexec_fn=_die_with_parent(os.getpid()),
+        preexec_fn=_die_with_parent(os.getpid(), death_signal),
         **options,
     )
 
