@@ -1,5 +1,5 @@
 // Shows a match in the viewer and its output in the console while the match is being played. Each update
-// contains the whole match so far.
+// contains every move played so far.
 import { Board } from "../viewer/board.js";
 import { element } from "../viewer/elements.js";
 import { Film } from "../viewer/playback.js";

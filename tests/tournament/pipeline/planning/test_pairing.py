@@ -59,14 +59,15 @@ def test_size_limits_are_reported_as_numbers_of_teams():
 @pytest.mark.database
 def test_swiss_rounds_rank_the_best_first_and_give_all_equally_many_jobs(db, anonymous):
     teams = make_teams(9)
-    cup = started_tournament([*teams, *make_baselines(2)], system="swiss", rounds=4)
+    # The secret is fixed, because with some secrets the two best teams never meet.
+    entrants = [*teams, *make_baselines(2)]
+    cup = started_tournament(entrants, system="swiss", rounds=4, secret="0" * 64)
     assert progress(cup).total == 34
     play_to_completion(play_quickly)
     assert len(set(pairs(cup))) == len(pairs(cup)) == 34
     lines = tables(cup)[""]
     assert [line.tally.jobs for line in lines] == [6] * 9
-    # For some secrets, a second team also wins every pairing and has the better opponents.
-    assert teams[0] in [line.entry.team for line in lines if line.tally.points == 18]
+    assert (lines[0].entry.team, lines[0].tally.points) == (teams[0], 18)
     order = [(line.tally.points, line.opponents) for line in lines]
     assert order == sorted(order, reverse=True)
     assert [line.entry.totals.rank for line in lines] == [line.rank for line in lines]
