@@ -62,7 +62,10 @@ def queue(*, tournament: Tournament) -> None:
 
 
 def startable_searches(waiting: QuerySet[TimeoutSearch]) -> QuerySet[TimeoutSearch]:
-    """Return the `waiting` searches that may start now. None may while any other work is active."""
+    """Return the `waiting` searches that may start now.
+
+    No search starts while a tournament or another search is running, or other work is waiting.
+    """
     return waiting.none() if _has_other_work() or _running() else waiting
 
 
@@ -92,24 +95,42 @@ def _running() -> list[TimeoutSearch]:
 
 def _search_next(search: TimeoutSearch, release: Callable[[TimeoutSearch], None]) -> None:
     """Search one fault and call `release`, or finish the search if no fault is left."""
-    groups = _timeouts(search.entry)
+    groups = _possible_timeouts(search.entry)
     fault = next(filter(None, map(_next_fault, groups)), None)
-    location = _locate(fault) if fault else None
+    if fault is None:
+        _finish(search, groups)
+        return
+    location = _locate(fault)
     with transaction.atomic():
-        tournament = Tournament.objects.select_for_update().get(pk=search.entry.tournament_id)
-        if fault:
-            Fault.objects.filter(pk=fault.pk).update(is_searched=True)
+        _lock_tournament(search)
+        Fault.objects.filter(pk=fault.pk).update(is_searched=True)
+        if location:
             _store([fault], location)
-            release(search)
-            return
-        for group in groups:
-            _store([one for one in group if not one.location], _inferred_location(group))
+        release(search)
+
+
+def _finish(search: TimeoutSearch, groups: list[list[Fault]]) -> None:
+    """Give the remaining timeouts their group's most frequent line, and finish the search."""
+    # `_is_timeout` may read hundreds of logs, so it must run before the tournament is locked.
+    inferred = [
+        ([fault for fault in group if not fault.location and _is_timeout(fault)], location)
+        for group in groups
+        if (location := _inferred_location(group))
+    ]
+    with transaction.atomic():
+        tournament = _lock_tournament(search)
+        for faults, location in inferred:
+            _store(faults, location)
         work.finish(search)
         notify_ranks(tournament)  # The notification names the line of the most frequent error.
 
 
-def _timeouts(entry: Entry) -> list[list[Fault]]:
-    """Return the team's timeouts in groups of the same kind and visibility.
+def _lock_tournament(search: TimeoutSearch) -> Tournament:
+    return Tournament.objects.select_for_update().get(pk=search.entry.tournament_id)
+
+
+def _possible_timeouts(entry: Entry) -> list[list[Fault]]:
+    """Return the team's faults that may be timeouts, in groups of the same kind and visibility.
 
     Each group starts with the faults that have the fewest moves to repeat.
     """
@@ -137,14 +158,16 @@ def _inferred_location(group: list[Fault]) -> Location | None:
     return {**location, "is_inferred": True}
 
 
-def _store(faults: list[Fault], location: Location | None) -> None:
-    if location:
-        rows = Fault.objects.filter(pk__in=[one.pk for one in faults if _is_timeout(one)])
-        rows.update(location=plain_document(location), place=source_location(location))
+def _store(faults: list[Fault], location: Location) -> None:
+    rows = Fault.objects.filter(pk__in=[fault.pk for fault in faults])
+    rows.update(location=plain_document(location), place=source_location(location))
 
 
 def _is_timeout(fault: Fault) -> bool:
-    """Return True for a timeout. A crash during start-up or in `final` has the same kind."""
+    """Return True if the fault is a timeout.
+
+    During start-up and in `final`, a timeout has the same kind as a crash, so the log decides.
+    """
     try:
         return fault.kind in (FaultKind.MOVE_TIME, FaultKind.WARNINGS) or is_timeout(_log(fault))
     except store.Missing:

@@ -5,18 +5,21 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.db import connection
 from django.urls import reverse
 
 from pacman_engine.timeout_search import TeamTimeouts
 from tests.pacman_engine.timeout_teams import assert_names_line, marked_line, team
 from tournament.core.background import work
 from tournament.core.files import store
-from tournament.domain.agents.models import Trial
+from tournament.domain.agents.models import Membership, Trial
 from tournament.domain.tournaments.models import Fault, Job, Match, TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import timeout_searches
 from tournament.pipeline.submissions import trials
 from tournament.results.forfeits import _logged_fault
+from tournament.results.notices.models import Notice
+from tournament.results.notices.result_notifications import RANK_PREFIX
 from tournament.results.replays.models import Gif
 
 from .real_tournament import make_builtin_teams, run_master, started_tournament
@@ -28,10 +31,15 @@ PLACE = f"myTeam.py line {marked_line(ARCHIVE)}"
 
 
 @pytest.fixture
-def tournament():
-    """A finished tournament in which one team has timed out in each of its six matches."""
+def tournament(request, make_user):
+    """A finished tournament in which Bob's team has timed out in each of its matches.
+
+    The optional parameter is the team's archive.
+    """
+    archive = getattr(request, "param", ARCHIVE)
     teams = make_builtin_teams("sleeper", "baseline", "wanderer")
-    teams[0].agents.update(sha256=store.put(ARCHIVE.to_zip()))
+    teams[0].agents.update(sha256=store.put(archive.to_zip()))
+    Membership.objects.create(team=teams[0], user=make_user("bob", role="student"))
     started = started_tournament(teams, rounds=3)
     run_master(workers=1)
     Gif.objects.all().delete()
@@ -72,6 +80,27 @@ def test_every_timeout_gets_its_line_from_a_few_searches(tournament, searched, f
         shown = _logged_fault(fault, fault.entry)
         assert_names_line(shown, ARCHIVE)
         assert ("probably" in shown["message"]) != fault.is_searched
+
+
+def test_the_notification_of_the_rank_gets_the_line(tournament, finish_work):
+    notices = Notice.objects.filter(key__startswith=RANK_PREFIX)
+    assert PLACE not in notices.get().sentence
+    finish_searches(finish_work)
+    assert PLACE in notices.get().sentence
+
+
+@pytest.mark.parametrize("tournament", [team(start="time.sleep(60)  # here")], indirect=True)
+def test_no_log_is_read_while_the_tournament_is_locked(tournament, monkeypatch, finish_work):
+    in_transaction, get = [], store.get
+
+    def recording(sha256):
+        in_transaction.append(connection.in_atomic_block)
+        return get(sha256)
+
+    monkeypatch.setattr(store, "get", recording)
+    finish_searches(finish_work)
+    assert not Fault.objects.filter(place="").exists()
+    assert set(in_transaction) == {False}
 
 
 def test_only_the_team_and_the_staff_see_the_line(tournament, client, make_user, finish_work):

@@ -33,7 +33,7 @@ WAIT_FOR_CHECK = (
 
 
 class NewerSubmission(Refusal):
-    """An upload would replace `agent`, a teammate's submission that is newer than its origin."""
+    """An upload would replace `agent`, a teammate's submission that the user may not have seen."""
 
     def __init__(self, agent: Agent) -> None:
         note = f" with the note “{agent.note}”" if agent.note else ""
