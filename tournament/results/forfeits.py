@@ -114,6 +114,17 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
     )
 
 
+def trial_debug_url(agent: int, number: int, match: Mapping[str, Any]) -> str:
+    """Return the URL that opens a trial match in the editor, or "" if it has no replay.
+
+    A match of the team against itself opens on the side that forfeited.
+    """
+    if "replay" not in match:
+        return ""
+    side = Side.of(match["fault"]["agent"]) if match["fault"] else match["side"]
+    return reverse("agents:match_debug", args=[agent, number, side])
+
+
 def _trial_forfeit(agent: Agent, number: int, match: Mapping[str, Any]) -> _Forfeit:
     fault = match["fault"]
     if "replay" not in match:
@@ -121,7 +132,7 @@ def _trial_forfeit(agent: Agent, number: int, match: Mapping[str, Any]) -> _Forf
     return _Forfeit(
         fault,
         f"{reverse('agents:match', args=[agent.pk, number])}#move={fault['move']}",
-        reverse("agents:match_debug", args=[agent.pk, number, Side.of(fault["agent"])]),
+        trial_debug_url(agent.pk, number, match),
     )
 
 

@@ -8,7 +8,6 @@ from typing import Any
 
 from django.urls import reverse
 
-from pacman_engine.faults import Side
 from pacman_engine.trial_text import describe_outcome, match_title, ordinal, rerun_arguments
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent, Trial
@@ -17,6 +16,8 @@ from tournament.pipeline.submissions.trials import (
     is_superseded,
     running_tournament_name,
 )
+from tournament.results.fault_groups import LoggedFault, cause_of_log, group_by_cause
+from tournament.results.forfeits import trial_debug_url
 
 LOCAL_TEAM_FOLDER = "myteam"  # the name that the guide uses for a team's folder
 
@@ -26,7 +27,8 @@ class TrialProgress:
     """Template data for the trial matches that a submission plays after its upload.
 
     - `steps` has one item per match, for the template `components/report_steps.html`.
-    - `faults` lists the distinct agent errors.
+    - `faults` lists the agent errors, one for each cause.
+    - `warnings` has the warnings of all matches, including those about errors, without duplicates.
     - `waiting_for` describes any higher-priority work, such as a tournament, that keeps the matches
       queued. It is "" if they are not queued.
     - `live` is True if the page should poll for updates. It is False once the matches are over, and
@@ -35,6 +37,7 @@ class TrialProgress:
 
     steps: list[dict[str, Any]]
     faults: list[dict[str, Any]]
+    warnings: list[str]
     state: str
     over: bool
     played: int
@@ -46,11 +49,9 @@ class TrialProgress:
     def total(self) -> int:
         return len(self.steps)
 
-    @property
-    def warnings(self) -> list[str]:
-        """The warnings of all matches, without duplicates."""
-        found = [warning for step in self.steps for warning in step["warnings"]]
-        return list(dict.fromkeys(found))
+    def reports(self, fault: LoggedFault) -> bool:
+        """Return True if `faults` has an error with the same cause as `fault`."""
+        return cause_of_log(fault) in map(cause_of_log, self.faults)
 
 
 def trial_progress(agent: Agent) -> TrialProgress | None:
@@ -67,6 +68,7 @@ def trial_progress(agent: Agent) -> TrialProgress | None:
     return TrialProgress(
         steps=_steps(trial, matches),
         faults=_faults(trial, matches),
+        warnings=list(dict.fromkeys(text for match in matches for text in match["warnings"])),
         state=trial.state,
         over=trial.is_over,
         played=played,
@@ -86,7 +88,7 @@ def _steps(trial: Trial, matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
                 "skipped" if trial.is_over else "running" if n == running_index else "waiting",
             ),
             "url": _url(trial, n + 1) if "replay" in match else "",
-            "debug_url": _debug_url(trial, n + 1, match),
+            "debug_url": trial_debug_url(trial.agent_id, n + 1, match),
         }
         for n, match in enumerate(matches)
     ]
@@ -96,15 +98,6 @@ def _url(trial: Trial, number: int) -> str:
     return reverse("agents:match", args=[trial.agent_id, number])
 
 
-def _debug_url(trial: Trial, number: int, match: dict[str, Any]) -> str:
-    """Return the URL that opens a trial match in the editor, or "" if it has no replay."""
-    if "replay" not in match:
-        return ""
-    is_self_play_fault = match["fault"] and match["opponent"] == "self"
-    side = Side.of(match["fault"]["agent"]) if is_self_play_fault else match["side"]
-    return reverse("agents:match_debug", args=[trial.agent_id, number, side])
-
-
 def _step(match: dict[str, Any], unplayed: str) -> dict[str, Any]:
     played = match["state"] == "played"
     return {
@@ -112,24 +105,27 @@ def _step(match: dict[str, Any], unplayed: str) -> dict[str, Any]:
         "state": ("warned" if match["warnings"] else "passed") if played else unplayed,
         "seconds": match["seconds"],
         "detail": describe_outcome(match) if played else "",
-        "warnings": match["warnings"],
+        # The only warning of a forfeited match describes the error, which `_faults` reports.
+        "warnings": [] if match["fault"] else match["warnings"],
     }
 
 
 def _faults(trial: Trial, matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return the first occurrence of each distinct agent error, with a command that
-    reproduces it.
-    """
-    found: dict[str, dict[str, Any]] = {}
-    for number, match in enumerate(matches, 1):
-        if match["fault"] and match["warnings"][0] not in found:
-            fault = match["fault"]
-            command = shlex.join(["pacman-engine", *rerun_arguments(match, LOCAL_TEAM_FOLDER)])
-            move = ordinal(fault["own_move"]) if fault["own_move"] else ""
-            found[match["warnings"][0]] = {
-                **fault,
-                "own_move": move,
-                "again": command,
-                "debug_url": _debug_url(trial, number, match),
-            }
-    return list(found.values())
+    """Return one agent error per cause, the most frequent first."""
+    forfeited = [(number, match) for number, match in enumerate(matches, 1) if match["fault"]]
+    groups = group_by_cause(forfeited, lambda found: cause_of_log(found[1]["fault"]))
+    return [_fault(trial, group) for group in groups]
+
+
+def _fault(trial: Trial, group: list[tuple[int, dict[str, Any]]]) -> dict[str, Any]:
+    """Describe the first error in a group of numbered matches, and how to reproduce it."""
+    number, match = group[0]
+    fault = match["fault"]
+    return {
+        **fault,
+        "own_move": ordinal(fault["own_move"]) if fault["own_move"] else "",
+        "match_title": match_title(match),
+        "other_matches": len(group) - 1,
+        "again": shlex.join(["pacman-engine", *rerun_arguments(match, LOCAL_TEAM_FOLDER)]),
+        "debug_url": trial_debug_url(trial.agent_id, number, match),
+    }

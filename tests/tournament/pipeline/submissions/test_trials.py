@@ -108,7 +108,8 @@ def test_a_late_crash_is_reported_and_the_version_stays_ready(
     assert agent.state == "ready"
     work.run(KIND, agent.trial.pk)
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
-    assert WARNING in page
+    assert page.count(CRASH["message"]) == 1
+    assert "line 12" in page
     assert "This submission passed its check" in page
     assert "Trial matches run when the server is idle. 1 of 4 played" in page
     assert FAULT_HEADING.search(page)

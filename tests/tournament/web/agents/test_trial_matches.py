@@ -11,8 +11,15 @@ from django.test import Client
 from pacman_engine.faults import Side
 from pacman_engine.match_log import TeamLog
 from pacman_engine.trial_matches import new_trial
+from pacman_engine.trial_text import describe_fault
 from tests.pacman_engine.playback import scripted_replays
-from tests.tournament.pipeline.submissions.upload_factories import ready_agent
+from tests.tournament.pipeline.submissions.test_trials import CRASH
+from tests.tournament.pipeline.submissions.upload_factories import (
+    READY,
+    complete_check,
+    ready_agent,
+    upload_agent,
+)
 from tournament.domain.agents.models import Agent, Trial
 from tournament.pipeline.submissions.trials import _store_match_files
 
@@ -84,3 +91,31 @@ def test_a_match_can_be_shown_next_to_that_of_another_submission(
     assert page.index("data-compare") < positions[0] < positions[1]
     for invalid in ("99", "-1", "²", "x" * 5000):
         assert member.get(url, {"beside": invalid}).text.count("data-viewer=") == 1
+
+
+def with_faults(agent: Agent, *faults: dict[str, Any]) -> Agent:
+    """Make `agent` forfeit one trial match with each of `faults`, and return `agent`."""
+    report = new_trial()
+    for match, fault in zip(report["matches"], faults, strict=False):
+        match |= {"state": "played", "fault": fault, "warnings": [describe_fault(fault)]}
+    Trial.objects.create(agent=agent, report=report, state="done")
+    return agent
+
+
+def test_the_report_shows_each_cause_once(bobs_team: Any, bob: Any, member: Client):
+    later = {**CRASH, "own_move": 70, "message": "KeyError: 70"}
+    frame = {**CRASH["traceback"][0], "line": 99}
+    other = {**CRASH, "message": "IndexError: 3", "traceback": [frame]}
+    agent = with_faults(ready_agent(bobs_team, bob), CRASH, later, other, CRASH)
+    page = member.get(agent.get_absolute_url()).text
+    assert (page.count("KeyError"), page.count("IndexError")) == (1, 1)
+    assert "2 more trial matches" in page
+
+
+@pytest.mark.parametrize(("line", "times"), [(12, 1), (99, 2)])
+def test_the_checks_error_is_omitted_only_if_a_trial_match_repeats_it(
+    line: int, times: int, bobs_team: Any, bob: Any, member: Client
+):
+    fault = {**CRASH, "traceback": [{**CRASH["traceback"][0], "line": line}]}
+    agent = complete_check(upload_agent(bobs_team, bob), {**READY, "layout_fault": fault})
+    assert member.get(with_faults(agent, CRASH).get_absolute_url()).text.count("KeyError") == times

@@ -130,6 +130,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
     agent = _agent(request, pk, Resource.LOGS)
     check = agent.check_row
     trial = trial_progress(agent)
+    fault = check.report.get("layout_fault") or check.report.get("fault")
     context = {
         "agent": agent,
         "previous": agent.team.agents.filter(version__lt=agent.version).first(),
@@ -137,7 +138,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
         "report": check.report,
         "failing": failing_ids([agent]),
         "steps": steps_of(check),
-        "fault": check.report.get("fault"),
+        "fault": None if fault and trial and trial.reports(fault) else fault,
         "whole": trial,
         "queued": queue_position(check),
         "live": not check.is_over or (trial is not None and trial.live),
