@@ -50,13 +50,16 @@ def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> None:
     lock_rows(User.objects.filter(pk__in=[user.pk for user in moves]))
     moving = [user for user in moves if user in joins or not moves[user]]
     current.filter(user__in=moving).delete()
-    membership.renew_join_links({before[user.pk] for user in moving if user.pk in before})
+    leaving = [user for user in moving if user.pk in before]
+    membership.renew_join_links({before[user.pk] for user in leaving})
     Membership.objects.bulk_create(
         Membership(course=course, user=user, team=team) for user, team in joins.items()
     )
     membership.require_members(joins.values())
     _check_team_sizes(touched)
     membership.assign_missing_leads(touched)
+    registered = [user.pk for user in leaving if not user.is_placeholder]
+    membership.revoke_known_invitations(teams={before[pk] for pk in registered}, users=registered)
 
 
 def move(*, course: Course, user: User, to: Team | str | None) -> None:

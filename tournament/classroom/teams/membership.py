@@ -145,10 +145,7 @@ def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
 
 @transaction.atomic
 def remove(*, member: Membership, by: User) -> None:
-    """Remove a member from a team. Raises Refusal unless `by` is the team lead or staff.
-
-    The team's open invitations by email are revoked, because every member can copy their links.
-    """
+    """Remove a member from a team. Raises Refusal unless `by` is the team lead or staff."""
     is_staff = allowed(by, Resource.TEAMS, member.team)
     (enrolment.lock if is_staff else lock_for_students)(member.course_id)
     lock_team(member.team_id)
@@ -156,7 +153,16 @@ def remove(*, member: Membership, by: User) -> None:
     if not (leads or is_staff):
         raise Refusal("Only the team lead can remove members.")
     _delete_membership(member)
-    _open_invitations(member.team).filter(Q(invitee=None) | Q(invitee=member.user_id)).update(
+    revoke_known_invitations(teams=[member.team_id], users=[member.user_id])
+
+
+def revoke_known_invitations(*, teams: Collection[int], users: Collection[int]) -> None:
+    """Revoke the open invitations with which `users` could return to the teams they were in.
+
+    These include all invitations by email, because every member can copy their links.
+    """
+    known = Q(invitee=None) | Q(invitee__in=users)
+    _open_invitations(teams).filter(known).update(
         state=InvitationState.REVOKED, answered_at=timezone.now()
     )
 
@@ -200,13 +206,13 @@ def renew_join_links(teams: Collection[int]) -> None:
 
 def close_invitations(team: Team, user: User) -> None:
     """Mark the team's open invitations to `user`, who has joined in another way, as accepted."""
-    _open_invitations(team).filter(invitee=user).update(
+    _open_invitations([team.pk]).filter(invitee=user).update(
         state=InvitationState.ACCEPTED, answered_at=timezone.now()
     )
 
 
-def _open_invitations(team: Team) -> QuerySet[Invitation]:
-    return Invitation.objects.filter(team=team, state=InvitationState.OPEN)
+def _open_invitations(teams: Collection[int]) -> QuerySet[Invitation]:
+    return Invitation.objects.filter(team__in=teams, state=InvitationState.OPEN)
 
 
 def _check_and_enrol(user: User, course: Course) -> None:

@@ -97,11 +97,17 @@ def test_a_former_member_cannot_return_with_the_old_link(how, team, link, client
     assert client_of(vic).get(link_of(team)).status_code == 200
 
 
-def test_a_removed_member_cannot_return_with_an_invitation(team, link, client_of, bob, vic, eve):
+@pytest.mark.parametrize("how", ["removed", "moved by staff"])
+def test_a_removed_member_cannot_return_with_an_invitation(
+    how, team, link, client_of, bob, vic, eve
+):
     known = [invitations.invite(team=team, by=bob, who=who) for who in ("vic", "x@uni.example")]
     unrelated = invitations.invite(team=team, by=bob, who="eve")
     client_of(vic).post(link)
-    membership.remove(member=Membership.objects.get(user=vic), by=bob)
+    if how == "removed":
+        membership.remove(member=Membership.objects.get(user=vic), by=bob)
+    else:
+        assignment.move(course=team.course, user=vic, to=None)
     for invitation in known:
         client_of(vic).post(path_of(invitation), {"answer": "accept"})
     assert team_of(vic) is None
