@@ -29,12 +29,16 @@ class MatchResult:
 
 @dataclass(frozen=True)
 class PairingResult:
-    """A pairing and its matches. `result` is "won", "drawn", "lost" or "void"."""
+    """A pairing and its matches. `result` is "won", "drawn", "lost" or "void".
+
+    `counts` is False if the pairing is not part of the team's standings.
+    """
 
     job: Job
     opponent: Team
     result: str
     matches: list[MatchResult]
+    counts: bool
 
     @property
     def is_decided_by_score(self) -> bool:
@@ -64,7 +68,8 @@ def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
 
 def match_counts(entry: Entry) -> Counter[str]:
     """Count a team's matches in one tournament by `MatchResult.result`. One query."""
-    jobs = Job.objects.filter(COUNTED, public_jobs(), Q(first=entry) | Q(second=entry))
+    own = Q(first=entry) | Q(second=entry, one_sided=False)
+    jobs = Job.objects.filter(COUNTED, public_jobs(), own)
     rows = jobs.order_by().values_list(
         "first", "matches__red_is_first", "matches__winner", "matches__ruling", "matches__end"
     )
@@ -90,7 +95,8 @@ def _pairing(job: Job, team: Team, matches: list[MatchResult]) -> PairingResult:
     is_first = job.first.team_id == team.pk
     results = {"first" if is_first else "second": "won", "draw": "drawn", "void": "void"}
     opponent = job.second if is_first else job.first
-    return PairingResult(job, opponent.team, results.get(job.outcome, "lost"), matches)
+    counts = job.counts and (is_first or not job.one_sided)
+    return PairingResult(job, opponent.team, results.get(job.outcome, "lost"), matches, counts)
 
 
 def _side(red_is_first: bool, is_first: bool) -> str:

@@ -16,7 +16,7 @@ from tests.tournament.web.agents.html_checker import HtmlChecker
 from tests.tournament.web.agents.test_pages import FAULTY
 from tests.tournament.web.agents.test_result_summary import agent, at_line, plain_text, play
 from tournament.domain.agents.models import Agent, Trial
-from tournament.domain.tournaments.models import Match
+from tournament.domain.tournaments.models import Job, Match
 from tournament.pipeline.submissions.trials import queue
 from tournament.results.notices.result_notifications import notify_ranks
 from tournament.results.notices.services import Notification, notify_users
@@ -98,6 +98,17 @@ def test_pairings_and_matches_are_counted_separately(play, member):
     assert "Pairings 0 0 2 Matches 0 4 2" in text
     Match.objects.filter(number=2).update(ruling="annulled")
     assert "Pairings 0 0 2 0 Matches 0 2 2 2" in plain_text(member.get("/my-team/").text)
+
+
+def test_another_teams_catch_up_pairing_is_not_counted(play, member, bobs_team):
+    play([None, None])
+    job = Job.objects.filter(second__team=bobs_team).first() or Job.objects.first()
+    if job.first.team == bobs_team:
+        job.first, job.second = job.second, job.first
+    Job.objects.filter(pk=job.pk).update(first=job.first, second=job.second, one_sided=True)
+    text = plain_text(member.get("/my-team/").text)
+    assert "Matches 0 2 1" in text
+    assert text.count("Not counted") == 1
 
 
 def test_each_recent_match_links_to_the_teams_own_side(play, member, bobs_team, anonymous):
