@@ -176,7 +176,7 @@ def _is_timeout(fault: Fault) -> bool:
 
 def _log(fault: Fault) -> LogDoc:
     job = fault.match.job
-    sha256 = job.first_logs if job.first_id == fault.entry_id else job.second_logs
+    sha256 = job.logs_of(fault.entry_id)
     log: LogDoc = json.loads(store.get(sha256))[fault.match.number - 1]
     return log
 

@@ -142,7 +142,7 @@ def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
     If the logs are missing, only the kind of error is filled in.
     """
     job = fault.match.job
-    logs = job.first_logs if job.first_id == entry.pk else job.second_logs
+    logs = job.logs_of(entry.pk)
     try:
         known = _faults(logs)[fault.match.number - 1]
     except (store.Missing, IndexError):

@@ -103,7 +103,7 @@ def _check(check: Check | None) -> dict[str, Any]:
 def _add_log(files: Files, own: Entry, row: Row, pairing: Pairing, opponent: Entry) -> None:
     """Add the team's own log of a pairing to `files`, and link to the log from `row`."""
     job = pairing.job
-    sha256 = job.first_logs if job.first_id == own.pk else job.second_logs
+    sha256 = job.logs_of(own.pk)
     if job.annulled:
         row["note"] += f" Reason: {job.annulled}"
     for cell, match in zip(row["matches"], pairing.matches, strict=True):

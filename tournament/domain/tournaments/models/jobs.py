@@ -128,6 +128,10 @@ class Job(models.Model):
         """
         return not self.annulled and self.first.is_active and self.second.is_active
 
+    def logs_of(self, entry: int) -> str:
+        """Return the hash of the stored logs of the entry with this ID, or "" if it has none."""
+        return self.first_logs if self.first_id == entry else self.second_logs
+
 
 class Failure(models.Model):
     """An attempt to compute a job that failed for a reason other than an agent's fault."""
