@@ -24,7 +24,8 @@ TEAMS = ("baseline", "greedy", "homebound", "sentinels", "pathfinder", "capsule_
 def rating() -> Measurements:
     """Measure the CPU time to rate the first and the last tournament of a term.
 
-    During the term, a third of the teams submit a new version every day.
+    During the term, a third of the teams submit a new version every day. The earlier tournaments
+    have no cached ranks, as after an upgrade or a correction, so the trends are rebuilt afterwards.
     """
     from benchmarks.load.tournament_history import create_teams_and_users
     from tests.tournament import factories, simulated_term
@@ -36,7 +37,7 @@ def rating() -> Measurements:
         started_tournament(teams, name=name)
         simulated_term.play_to_completion()
         begun = process_time()
-        simulated_term.update_ratings()
+        simulated_term.run_queued_rating_updates()
         spent = process_time() - begun
         return {"name": f"rating the {name}", "value": spent, "unit": "s of CPU", "at_most": 10}
 
@@ -53,6 +54,13 @@ def rating() -> Measurements:
         past = factories.make_tournament(f"Night {number}", state="finished")
         TournamentRating.objects.create(tournament=past, pairs=pairs, faults={}, places={})
     yield night("62nd night")
+    begun = process_time()
+    simulated_term.update_ratings()
+    yield {
+        "name": "then rebuilding all trends",
+        "value": process_time() - begun,
+        "unit": "s of CPU",
+    }
 
 
 def practice() -> Measurements:

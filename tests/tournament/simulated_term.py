@@ -25,6 +25,7 @@ from tournament.pipeline.planning.start import start_ready_tournaments
 from tournament.processes.periodic_tasks import run_due_actions
 from tournament.results.ratings import queue
 from tournament.results.ratings.models import Refresh
+from tournament.results.ratings.rank_history import MAX_TREND
 
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 FORM = {
@@ -110,10 +111,16 @@ def play_to_completion(play=play_jobs, **how):
         finish_if_complete(tournament=tournament)
 
 
-def update_ratings():
-    """Run the queued rating updates, as a background worker would."""
+def run_queued_rating_updates():
+    """Run the rating updates that are queued now, but not those that they queue for the trends."""
     for key in Refresh.objects.filter(state="queued").values_list("pk", flat=True):
         work.run(queue.KIND, key)
+
+
+def update_ratings():
+    """Run the queued rating updates and those that follow them, as a background worker would."""
+    for _ in range(1 + MAX_TREND):
+        run_queued_rating_updates()
     assert not Refresh.objects.exclude(state="done").values_list("error")
 
 

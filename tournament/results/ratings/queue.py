@@ -25,6 +25,11 @@ def enqueue_for_version(agent: Agent) -> None:
         _enqueue(course_id=agent.team.course_id)
 
 
+def enqueue_for_trends(course: int) -> None:
+    """Queue a rating update that computes one of the earlier ranks that a course's trends lack."""
+    _enqueue(course_id=course)
+
+
 def enqueue_missing() -> None:
     """Queue a rating update for each course with a finished, public tournament that lacks a rating.
 

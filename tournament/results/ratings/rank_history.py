@@ -2,13 +2,17 @@
 
 The ranks are derived from the results that are public now, not recorded as they were shown. A
 tournament that is hidden or corrected later therefore leaves no trace in them.
+
+Each earlier rank needs its own fit, which is slow. The ratings after each tournament are therefore
+cached until one of the tournaments that they were fitted to changes.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from hashlib import sha256
 
 from django.db.models import Sum
@@ -33,38 +37,57 @@ class RatedTournaments:
     def first(self, count: int) -> RatedTournaments:
         return RatedTournaments(self.tournaments[:count], self.outcomes)
 
+    @cached_property
+    def cache_keys(self) -> list[str]:
+        """For each tournament, a digest of its outcomes and those of all earlier tournaments."""
+        digest, keys = sha256(), []
+        for tournament in self.tournaments:
+            row = self.outcomes[tournament.pk]
+            digest.update(json.dumps([row.pk, row.pairs]).encode())
+            keys.append(digest.hexdigest())
+        return keys
+
+    def outdated(self) -> RatedTournaments | None:
+        """Return the tournaments for the next fit that the trends lack, if there is one."""
+        for count, tournament in self.in_trend:
+            if self.outcomes[tournament.pk].ratings_key != self.cache_keys[count - 1]:
+                return self.first(count)
+        return None
+
+    @property
+    def in_trend(self) -> list[tuple[int, Tournament]]:
+        """The tournaments that a trend covers, each with its position counted from 1."""
+        return list(enumerate(self.tournaments, start=1))[-MAX_TREND:]
+
 
 def latest_by_team(versions: Iterable[VersionRating]) -> dict[int, VersionRating]:
     """Return the rating of each team's most recently played submission, keyed by team ID."""
     return {one.agent.team_id: one for one in sorted(versions, key=lambda one: one.last)}
 
 
-def earlier_ranks(
-    rated: RatedTournaments,
-    current: list[VersionRating],
-    fit: Callable[[RatedTournaments], list[VersionRating]],
-) -> dict[int, list[int]]:
+def cache_ratings(rated: RatedTournaments, versions: Iterable[VersionRating]) -> None:
+    """Store `versions`, which were fitted to `rated`, as the ratings after its last tournament."""
+    if not rated.tournaments:
+        return
+    row = rated.outcomes[rated.tournaments[-1].pk]
+    row.ratings = {str(key): one.points for key, one in latest_by_team(versions).items()}
+    row.ratings_key = rated.cache_keys[-1]
+    row.save(update_fields=["ratings", "ratings_key"])
+
+
+def earlier_ranks(rated: RatedTournaments, teams: Iterable[int]) -> dict[int, list[int]] | None:
     """Return each team's ranks after the tournaments before the latest, keyed by team ID.
 
-    Each list is ordered oldest first, and has 0 where the team had no rank. `fit` rates the
-    submissions from the given tournaments, and `current` is its result for all of them. Fitting is
-    slow, so each result is cached until one of its tournaments changes.
+    Each list is ordered oldest first, and has 0 where the team had no rank. Returns None while any
+    of the cached ratings is outdated.
     """
-    total, digest = len(rated.tournaments), sha256()
-    ranks = []
-    for count, tournament in enumerate(rated.tournaments, start=1):
-        row = rated.outcomes[tournament.pk]
-        digest.update(json.dumps([row.pk, row.pairs]).encode())
-        if count <= total - MAX_TREND:
-            continue
-        if row.ratings_key != digest.hexdigest():
-            versions = current if count == total else fit(rated.first(count))
-            row.ratings = {str(key): one.points for key, one in latest_by_team(versions).items()}
-            row.ratings_key = digest.hexdigest()
-            row.save(update_fields=["ratings", "ratings_key"])
-        if count < total:
-            ranks.append(_ranks(rated.tournaments[:count], row.ratings or {}))
-    return {team: [one.get(team, 0) for one in ranks] for team in latest_by_team(current)}
+    if rated.outdated():
+        return None
+    ranks = [
+        _ranks(rated.tournaments[:count], rated.outcomes[tournament.pk].ratings or {})
+        for count, tournament in rated.in_trend[:-1]
+    ]
+    return {team: [one.get(team, 0) for one in ranks] for team in teams}
 
 
 def _ranks(tournaments: Sequence[Tournament], ratings: Mapping[str, int]) -> dict[int, int]:

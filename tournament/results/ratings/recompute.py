@@ -22,10 +22,10 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.visibility import SETTLED
 from tournament.results.standings.aggregates import fault_counts
 
-from . import pair_counts, rank_ranges, scale
+from . import pair_counts, queue, rank_ranges, scale
 from .bradley_terry import Strength
 from .models import Refresh, TeamRating, TournamentRating, VersionRating
-from .rank_history import RatedTournaments, earlier_ranks, latest_by_team
+from .rank_history import RatedTournaments, cache_ratings, earlier_ranks, latest_by_team
 
 BATCH_SIZE = 200
 
@@ -35,6 +35,9 @@ def refresh(row: Refresh) -> None:
 
     This also fulfils all earlier requests for that course. The request is postponed if an earlier
     one is still running.
+
+    A request fits the course's results at most once, so that new ratings never wait for the trends.
+    If the trends need more fits, a further request is queued.
     """
     course = row.course_id
     others = list(Refresh.objects.filter(course=course).exclude(pk=row.pk))
@@ -52,18 +55,22 @@ def refresh(row: Refresh) -> None:
             changed.add(tournament.pk)
             _rate(tournament).save()
             work.renew_lease(row)
-    earlier = dict(TeamRating.objects.filter(course=course).values_list("team", "earlier_ranks"))
-    ranks = {team: found for team, found in earlier.items() if found is not None}
     # An earlier attempt may have stopped after saving the tournaments but before saving the
     # strengths.
-    was_interrupted = sum(one.attempt for one in undone) > 1
-    refitted = bool(changed) or was_interrupted or len(ranks) < len(earlier)
+    refitted = bool(changed) or sum(one.attempt for one in undone) > 1
     ready = Agent.objects.filter(state=AgentState.READY)
     lineup: list[Agent] = list(active_versions(Team.objects.filter(course=course), ready))
     stored = VersionRating.objects.filter(course=course)
     versions = list(stored.select_related("agent"))
-    if refitted:
-        versions, ranks = _refit(row, [one for one in tournaments if one.counts], lineup, versions)
+    ranks = None if refitted else _stored_ranks(course)
+    if ranks is None:
+        counted = [one for one in tournaments if one.counts]
+        rated = RatedTournaments(counted, _ratings_of(counted).defer("places").in_bulk())
+        if to_fit := rated if refitted else rated.outdated():
+            fitted = _version_ratings(course, to_fit, lineup, versions)
+            cache_ratings(to_fit, fitted)
+            versions = fitted if refitted else versions
+        ranks = earlier_ranks(rated, latest_by_team(versions))
     teams = _team_ratings(lineup, versions, ranks)
     with transaction.atomic():
         work.finish(row)
@@ -77,6 +84,8 @@ def refresh(row: Refresh) -> None:
             VersionRating.objects.bulk_create(versions, batch_size=BATCH_SIZE)
         TeamRating.objects.filter(course=course).delete()
         TeamRating.objects.bulk_create(teams, batch_size=BATCH_SIZE)
+        if ranks is None and teams:
+            queue.enqueue_for_trends(course)
 
 
 def _ratings_of(tournaments: Collection[Tournament]) -> QuerySet[TournamentRating]:
@@ -97,18 +106,10 @@ def _rate(tournament: Tournament) -> TournamentRating:
     )
 
 
-def _refit(
-    row: Refresh, tournaments: list[Tournament], lineup: list[Agent], before: list[VersionRating]
-) -> tuple[list[VersionRating], dict[int, list[int]]]:
-    """Return the submissions' new ratings, and each team's earlier ranks by team ID."""
-
-    def fit(rated: RatedTournaments) -> list[VersionRating]:
-        work.renew_lease(row)
-        return _version_ratings(row.course_id, rated, lineup, before)
-
-    rated = RatedTournaments(tournaments, _ratings_of(tournaments).defer("places").in_bulk())
-    versions = fit(rated)
-    return versions, earlier_ranks(rated, versions, fit)
+def _stored_ranks(course: int) -> dict[int, list[int]] | None:
+    """Return each team's stored earlier ranks by team ID, or None if they are still missing."""
+    ranks = dict(TeamRating.objects.filter(course=course).values_list("team", "earlier_ranks"))
+    return None if None in ranks.values() else ranks
 
 
 def _version_ratings(
@@ -169,7 +170,7 @@ def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]
 
 
 def _team_ratings(
-    lineup: list[Agent], versions: list[VersionRating], ranks: Mapping[int, list[int]]
+    lineup: list[Agent], versions: list[VersionRating], ranks: Mapping[int, list[int]] | None
 ) -> list[TeamRating]:
     by_key = {one.pk: one for one in versions}
     latest = latest_by_team(versions)
@@ -179,7 +180,7 @@ def _team_ratings(
         if agent.team_id in latest
     }
     for key, row in rows.items():
-        row.earlier_ranks = ranks.get(key, [])
+        row.earlier_ranks = None if ranks is None else ranks.get(key, [])
     _assign_rank_ranges({key: row for key, row in rows.items() if not row.team.is_baseline})
     return list(rows.values())
 

@@ -4,7 +4,11 @@ import pytest
 
 from tests.tournament.factories import make_played_tournament, make_teams
 from tests.tournament.results.ratings.test_recompute import play_and_rate, upload
-from tests.tournament.simulated_term import make_baselines, update_ratings
+from tests.tournament.simulated_term import (
+    make_baselines,
+    run_queued_rating_updates,
+    update_ratings,
+)
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
 from tournament.results.ratings import queue, rank_history, scale
@@ -83,6 +87,22 @@ def test_a_trend_is_limited_and_earlier_tournaments_are_not_fitted_again(rivals,
     monkeypatch.setattr(scale, "fit_to_scale", lambda *args: fits.append(args) or fit(*args))
     play_and_rate(rivals)
     assert len(fits) == 2  # the new tournament alone, and the whole course
+    assert trends(rivals) == [[1, 1, 1], [2, 2, 2]]
+
+
+def test_corrected_ratings_do_not_wait_for_the_trends(rivals, monkeypatch):
+    first = play_and_rate(rivals, upset=True, rounds=5)
+    for _ in range(3):
+        play_and_rate(rivals)
+    assert trends(rivals) == [[2, 2, 2, 2], [1, 1, 1, 1]]
+    fits, fit = [], scale.fit_to_scale
+    monkeypatch.setattr(scale, "fit_to_scale", lambda *args: fits.append(args) or fit(*args))
+    controls.set_visibility(tournament=first, actor=None, shown_until=HIDDEN)
+    run_queued_rating_updates()
+    assert len(fits) == 1
+    assert trends(rivals) == [[1], [2]]
+    update_ratings()
+    assert len(fits) == 3
     assert trends(rivals) == [[1, 1, 1], [2, 2, 2]]
 
 
