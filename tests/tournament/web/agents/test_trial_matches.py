@@ -119,3 +119,11 @@ def test_the_checks_error_is_omitted_only_if_a_trial_match_repeats_it(
     fault = {**CRASH, "traceback": [{**CRASH["traceback"][0], "line": line}]}
     agent = complete_check(upload_agent(bobs_team, bob), {**READY, "layout_fault": fault})
     assert member.get(with_faults(agent, CRASH).get_absolute_url()).text.count("KeyError") == times
+
+
+def test_the_header_never_debugs_the_other_submission(versions: list[Agent], member: Client):
+    older, newer = versions
+    url = f"/agents/{newer.pk}/matches/1/"
+    assert f'href="{url}debug/red/"' in member.get(url).text
+    page = member.get(url, {"beside": older.version}).text
+    assert f'href="/agents/{older.pk}/matches/1/debug/' not in page

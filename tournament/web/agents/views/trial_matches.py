@@ -14,6 +14,7 @@ from pacman_engine.trial_text import describe_outcome, match_title
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.agents.models import Agent
 from tournament.domain.permissions import Resource, require
+from tournament.results.forfeits import trial_debug_url
 from tournament.web.common.access import sign_in_reason
 from tournament.web.common.match_viewer import StoredLog, Viewer, WatchableMatch, viewer_for
 
@@ -37,7 +38,8 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
         "agent": agent,
         "title": match_title(found),
         "outcome": describe_outcome(found),
-        "warnings": found["warnings"],
+        "warnings": [] if found["fault"] else found["warnings"],  # the viewer shows the error
+        "debug_url": trial_debug_url(agent.pk, number, found),
         "number": number,
         "others": others,
         "beside": beside,
