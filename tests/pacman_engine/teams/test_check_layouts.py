@@ -1,0 +1,69 @@
+"""Tests for the check of a team that fails on some layouts or on all of them."""
+
+from __future__ import annotations
+
+import pytest
+
+from pacman_engine.layout import Layout
+
+from .check_helpers import checked
+from .conftest import PREAMBLE, archive_of, attacker
+
+pytestmark = pytest.mark.usefixtures("light_isolation")
+
+
+OWN_BOARD = """\
+%%%%%%%%%%%%%%%%%%%%
+%1.   .  . .  .  .4%
+%  %%  o    o  %%  %
+%3. .            .2%
+%%%%%%%%%%%%%%%%%%%%
+"""
+
+
+# Agent code that assumes the cells in `gates` are floor. The tests choose cells so that every
+# built-in layout has a wall on one of them.
+TO_A_GATE = """
+def attack(agent, state):
+    here = state.getAgentPosition(agent.index)
+    return min(
+        state.getLegalActions(agent.index),
+        key=lambda way: sum(agent.getMazeDistance(here, gate) for gate in {gates}),
+    )
+"""
+
+
+def test_a_layout_specific_agent_is_checked_on_its_layout():
+    gates = [(8, 3), (9, 2), (10, 1), (17, 3)]
+    team = archive_of(PREAMBLE + TO_A_GATE.format(gates=gates))
+    own = Layout.parse(OWN_BOARD, "own")
+    report, _ = checked(team, layouts=[own])
+    assert (report["verdict"], report["board"], report["warnings"]) == ("ready", "own", [])
+
+
+@pytest.mark.slow
+def test_an_agent_that_fails_on_all_real_layouts_gets_a_warning():
+    gates = [(x, y) for x in (15, 16) for y in range(1, 15)]
+    report, _ = checked(archive_of(PREAMBLE + TO_A_GATE.format(gates=gates)))
+    assert (report["verdict"], report["fault"]) == ("ready", None)
+    (warning,) = report["warnings"]
+    assert "every real layout" in warning
+    assert "nightgarden, glowworm and citadel" in warning
+    assert "Positions not in grid" in report["layout_fault"]["message"]
+    assert report["layout_fault"]["hint"]
+
+
+def test_a_failure_on_one_layout_names_that_layout():
+    own = Layout.parse(OWN_BOARD, "tiny")
+    team = attacker("return 'Stop' if state.getWalls().width > 20 else 1 / 0")
+    report, _ = checked(team, layouts=[own])
+    assert (report["verdict"], report["layout_fault"]) == ("ready", None)
+    (warning,) = report["warnings"]
+    assert "tiny" in warning
+    assert "ZeroDivisionError" in warning
+
+
+def test_a_team_that_fails_everywhere_gets_the_first_layouts_fault():
+    report, _ = checked(attacker("return 'Stop' if state.getWalls().width < 5 else 1 / 0"))
+    assert (report["verdict"], report["board"]) == ("rejected", "nightgarden")
+    assert report["warnings"] == []
