@@ -17,7 +17,7 @@ export function preloadWorker() {
   if (!idle.length) idle.push(new WorkerClient("worker.js"));
 }
 
-const rejectOnAbort = (signal) => new Promise((resolve, reject) => { signal?.addEventListener("abort", () => reject(signal.reason)); });
+export const rejectOnAbort = (signal) => new Promise((resolve, reject) => { signal?.addEventListener("abort", () => reject(signal.reason)); });
 
 // Run a program and return its reply as { word, rest }, which are the status line and the remaining text.
 //

@@ -11,9 +11,12 @@ import { byId } from "./page.js";
 import { showPanel } from "./panels.js";
 import { showProblems } from "./problems.js";
 import { button, ownFrames } from "./report.js";
+import { shrinkPane } from "./splitter.js";
 import { showStatus } from "./status.js";
-import { isRunning, runTask } from "./tasks.js";
+import { isRunning } from "./tasks.js";
 import { workspace } from "./workspace.js";
+
+const EDITOR_PERCENT = 32; // The editor's share of the height while the user reads the table.
 
 const section = byId("all-layouts");
 const signed = (number) => (number < 0 ? `−${-number}` : `${number ? "+" : ""}${number}`);
@@ -50,6 +53,8 @@ class ResultsTable {
     section.hidden = false;
     byId("results").prepend(section);
     showPanel("results");
+    byId("panel-results").scrollTop = 0;
+    shrinkPane(byId("split-rows"), EDITOR_PERCENT, byId("editor"));
   }
 
   showTotals() {
@@ -86,7 +91,8 @@ class ResultsTable {
   }
 }
 
-export const runAllLayouts = () => runTask("Playing on all layouts…", async (options) => {
+// `options` comes from `runTask`. `runAgain()` starts another run, against the next opponent after a win.
+export async function playAllLayouts(options, runAgain) {
   const team = workspace.versions.seal(), settings = matchSettings(), boards = Object.keys(game.config.boards);
   const table = new ResultsTable(team, settings, boards);
   try {
@@ -102,6 +108,6 @@ export const runAllLayouts = () => runTask("Playing on all layouts…", async (o
     table.markUnplayed("Not played");
   }
   const lead = table.count("good") - table.count("bad"), summary = `${table.totals} ${against(settings.opponent)}`;
-  showStatus(`${summary}.`, lead > 0 ? "good" : lead < 0 ? "bad" : "warn", lead > 0 ? recordWin(settings.opponent, runAllLayouts) : undefined);
+  showStatus(`${summary}.`, lead > 0 ? "good" : lead < 0 ? "bad" : "warn", lead > 0 ? recordWin(settings.opponent, runAgain) : undefined);
   workspace.versions.note(team, summary);
-});
+}

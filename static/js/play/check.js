@@ -7,15 +7,14 @@ import { button, lacksNumpy } from "./report.js";
 import { forfeited } from "./run-match.js";
 import { showStatus } from "./status.js";
 import { SubmitDialog } from "./submit.js";
-import { runTask } from "./tasks.js";
 import { workspace } from "./workspace.js";
 
 const { versions } = workspace;
 const submitDialog = new SubmitDialog(byId("hand-in-dialog"));
 
 // Check the open draft, then offer to submit it. The server repeats the check and makes the final decision,
-// so the user can submit even if the check fails or cannot run in this browser.
-export const checkAndSubmit = () => runTask("Checking…", async (options) => {
+// so the user can submit even if the check fails or cannot run in this browser. `options` comes from `runTask`.
+export async function checkAndSubmit(options) {
   const team = versions.seal(), { steps } = game.config;
   const onSubmitted = async (url, submission) => {
     await versions.markSubmitted(team, submission);
@@ -41,4 +40,4 @@ export const checkAndSubmit = () => runTask("Checking…", async (options) => {
   }
   showStatus("Your code passed the check.", "good");
   submitDialog.open(team, `Your code passed the check${team === forfeited ? ", but it forfeited its last match because of an error" : ""}.`, onSubmitted);
-});
+}

@@ -53,6 +53,8 @@ export class OutputConsole {
     this.list = new VirtualList(byId("console"), (line) => this.renderLine(line), ({ call }) => jump(call.move));
     byId("console-search").addEventListener("input", ({ target }) => this.search(target.value));
     byId("console-copy").addEventListener("click", () => this.copy());
+    // The user may have typed a query before this module was loaded.
+    if (byId("console-search").value) this.search(byId("console-search").value);
   }
 
   clear() {

@@ -25,7 +25,7 @@ function nameMatch({ red, blue, layout_name: layout }) {
 
 // Show the recorded match. Its error is marked in the editor only if the submission that played is open.
 export const showRecordedMatch = () => runTask("Loading the match…", async ({ signal }) => {
-  const recorded = await fetchMatch(signal), { current } = workspace.versions;
+  const [recorded] = await Promise.all([fetchMatch(signal), viewer.prepare(signal)]), { current } = workspace.versions;
   const limitation = recorded.limitation && `${recorded.limitation} Your code may therefore choose other moves here.`;
   nameMatch(recorded.film);
   viewer.showRecording(recorded, side);

@@ -3,8 +3,7 @@
 import { Board } from "../viewer/board.js";
 import { element } from "../viewer/elements.js";
 import { Film } from "../viewer/playback.js";
-import { Player } from "../viewer/player.js";
-import { OutputConsole } from "./console.js";
+import { loadModule } from "./lazy-modules.js";
 import { byId, isSideBySide } from "./page.js";
 import { isPanelOpen } from "./panels.js";
 
@@ -17,8 +16,18 @@ class LiveViewer {
 
   constructor(container) {
     this.container = container;
-    this.console = new OutputConsole((move) => this.jumpFromConsole(move));
     new ResizeObserver(() => requestAnimationFrame(() => this.fit())).observe(container);
+  }
+
+  get isReady() {
+    return Boolean(this.Player);
+  }
+
+  // Load the player and the console. Until then, the viewer can only preview a layout.
+  async prepare(signal) {
+    const [{ Player }, { OutputConsole }] = await Promise.all([loadModule("../viewer/player.js", signal), loadModule("./console.js", signal)]);
+    this.Player = Player;
+    this.console ??= new OutputConsole((move) => this.jumpFromConsole(move));
   }
 
   // Show the layout without agents. Does nothing once a match has been shown.
@@ -90,7 +99,7 @@ class LiveViewer {
     const above = () => (isSideBySide() ? container.getBoundingClientRect().top + window.scrollY + SUMMARY_HEIGHT : STATUS_HEIGHT);
     const onFrame = (frame) => this.console.showFrame(frame, !this.player?.clock.playing && frame < this.update.film.moves);
     container.replaceChildren(element("div"));
-    this.player = new Player(container.firstChild, this.update.film, { own: [this.side], logLoaders, above, onFrame });
+    this.player = new this.Player(container.firstChild, this.update.film, { own: [this.side], logLoaders, above, onFrame });
     this.player.panel.open(this.side);
     this.player.clock.setSpeed(this.speed);
     performance.mark("match-shown");

@@ -3,10 +3,10 @@ import { pickFiles, uploadLimits, buildUpload, handleDrops } from "../file-picke
 import { element } from "../viewer/elements.js";
 import * as game from "./game.js";
 import { nameOf } from "./labels.js";
+import { withModule } from "./lazy-modules.js";
 import { byId, queryParameter } from "./page.js";
 import { addToProblems, showProblems } from "./problems.js";
 import { button } from "./report.js";
-import { openComparisonDialog } from "./run-comparison.js";
 import { showStatus } from "./status.js";
 import { submissions } from "./submissions.js";
 import { runTask } from "./tasks.js";
@@ -29,7 +29,7 @@ const open = (picked, main = "") => runTask("Opening…", async (options) => {
 function followLink(submission) {
   showStatus(`Opened ${nameOf(submission)}. Your changes stay in this browser until you submit them.`);
   workspace.mark({ file: queryParameter("file"), line: parseInt(queryParameter("line"), 10) || 1 });
-  if (queryParameter("old")) openComparisonDialog(queryParameter("old"));
+  if (queryParameter("old")) withModule("./run-comparison.js", (module) => module.openComparisonDialog(queryParameter("old")));
   const other = submissions.find(queryParameter("diff"));
   if (other) workspace.showDiff(other, submission);
 }

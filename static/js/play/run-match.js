@@ -1,6 +1,7 @@
 // Plays a match with the open draft and the selected settings.
 import * as game from "./game.js";
 import { recordWin, setUpLadder } from "./ladder.js";
+import { loadModule } from "./lazy-modules.js";
 import { viewer } from "./live-viewer.js";
 import { matchSettings, setUpSettings } from "./match-settings.js";
 import { against, outcomeOf } from "./outcome.js";
@@ -17,14 +18,20 @@ export let forfeited;
 export async function watchMatch(side, opponent, options, start, onWin) {
   const team = workspace.versions.seal();
   // The viewer keeps the previous match until this one has started, because it may never start.
-  let hasStarted = false;
+  let hasStarted = false, pending;
   const show = (update, isOver) => {
     if (!hasStarted) viewer.clear(side);
     hasStarted = true;
     viewer.show(update, isOver);
   };
-  const onUpdate = (update) => { show(update, false); options.progress(update.film.moves / update.film.length); };
-  const played = await start(team, { ...options, onUpdate }).catch((error) => {
+  const onUpdate = (update) => {
+    pending = viewer.isReady ? null : update;
+    if (!pending) show(update, false);
+    options.progress(update.film.moves / update.film.length);
+  };
+  // The viewer is loaded while the match starts, and then catches up with the latest update.
+  const viewerReady = viewer.prepare(options.signal).then(() => pending && show(pending, false));
+  const [played] = await Promise.all([start(team, { ...options, onUpdate }), viewerReady]).catch((error) => {
     if (hasStarted) viewer.markStopped();
     throw error;
   });
@@ -42,10 +49,10 @@ export const runMatch = () => runTask("Playing…", (options) => {
   return watchMatch(side, against(opponent), options, (team, live) => game.play(team, settings, live), () => recordWin(opponent, runMatch));
 });
 
-async function runAllLayouts() {
-  const module = await import("./all-layouts.js").catch(() => showStatus("Cannot reach the site. Check your connection and reload the page.", "bad"));
-  module?.runAllLayouts();
-}
+const runAllLayouts = () => runTask("Playing on all layouts…", async (options) => {
+  const [module] = await Promise.all([loadModule("./all-layouts.js", options.signal), viewer.prepare(options.signal)]);
+  await module.playAllLayouts(options, runAllLayouts);
+});
 
 // Connect the match settings, and show the selected layout. Not called while a recorded match is debugged.
 export function setUpMatchSettings() {

@@ -6,16 +6,28 @@ import { Remembered } from "./remembered.js";
 
 const KEY_STEP = 2; // Percentage points.
 
+const positionOf = (splitter) => Number(splitter.getAttribute("aria-valuenow"));
+
+function setPosition(splitter, percent) {
+  splitter.setAttribute("aria-valuenow", percent);
+  splitter.parentElement.style.setProperty(`--${splitter.id}`, `${percent}%`);
+}
+
+// Shrink the first pane to `percent` until `content`, an element in that pane, gets the focus. Does nothing
+// while the user is working in `content`. If the user moves the splitter in the meantime, it stays there.
+export function shrinkPane(splitter, percent, content) {
+  const previous = positionOf(splitter);
+  if (previous <= percent || content.contains(document.activeElement)) return;
+  setPosition(splitter, percent);
+  content.addEventListener("focusin", () => positionOf(splitter) === percent && setPosition(splitter, previous), { once: true });
+}
+
 export function setUpSplitter(splitter) {
   const parent = splitter.parentElement, remembered = new Remembered(`play-${splitter.id}`);
   const read = (name) => Number(splitter.getAttribute(`aria-value${name}`));
   const [minimum, maximum, initial] = ["min", "max", "now"].map(read);
   const isVertical = splitter.getAttribute("aria-orientation") === "vertical";
-  const place = (percent) => {
-    const position = Math.min(maximum, Math.max(minimum, percent)).toFixed(1);
-    splitter.setAttribute("aria-valuenow", Number(position));
-    parent.style.setProperty(`--${splitter.id}`, `${position}%`);
-  };
+  const place = (percent) => setPosition(splitter, Number(Math.min(maximum, Math.max(minimum, percent)).toFixed(1)));
   const move = (percent) => {
     place(percent);
     remembered.set(read("now"));

@@ -38,6 +38,7 @@ export async function runTask(message, action) {
   } catch (error) {
     if (running === controller && error.fault) showProblems(workspace.versions.current, { fault: error.fault });
     if (running === controller) showStatus(...(controller.signal.aborted ? ["Stopped."] : [error.message, "bad"]));
+    controller.abort(); // Stop anything that the action started in parallel.
   }
   if (running === controller) setBusy(null);
 }

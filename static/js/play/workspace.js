@@ -5,7 +5,8 @@ import { DraftNotices } from "./draft-notices.js";
 import { Editor } from "./editor.js";
 import { config, zipOf } from "./game.js";
 import { initialCode } from "./initial-code.js";
-import { nameOf, optionGroups } from "./labels.js";
+import { nameOf, optionGroups, summaryOf } from "./labels.js";
+import { withModule } from "./lazy-modules.js";
 import { byId, queryParameter, setQuery } from "./page.js";
 import { showStatus } from "./status.js";
 import { submissions, withFiles } from "./submissions.js";
@@ -22,6 +23,8 @@ class Workspace {
     submissions.onChange = () => this.renderVersions();
     byId("file").addEventListener("change", ({ target }) => this.showFile(target.value));
     byId("version").addEventListener("change", ({ target }) => this.open(this.listed[target.selectedIndex]));
+    for (const type of ["pointerdown", "keydown"]) byId("version").addEventListener(type, ({ currentTarget }) => currentTarget.selectedOptions[0]?.removeAttribute("label"));
+    byId("version").addEventListener("blur", () => this.shortenVersionLabel());
     // Keep the focus in the editor, so that the on-screen keyboard stays open.
     byId("thumb").addEventListener("mousedown", (event) => event.preventDefault());
     byId("thumb").addEventListener("click", ({ target }) => this.editor.command(target.value));
@@ -93,14 +96,22 @@ class Workspace {
     this.listed = listed;
     byId("version").replaceChildren(...groups);
     byId("version").selectedIndex = listed.indexOf(current);
+    this.shortenVersionLabel();
     this.notices.render();
     if (this.isLoaded) setQuery({ draft: current.key ?? null, submission: config.submission ? null : current.id ?? null });
   }
 
+  // The closed selector has no space for a result or a note, so only its tooltip and its list show them.
+  shortenVersionLabel() {
+    const select = byId("version"), [option] = select.selectedOptions;
+    if (!option) return;
+    option.label = summaryOf(this.listed[option.index]);
+    select.title = option.text;
+  }
+
   // Show the changes between two drafts or submissions. By default, compare the open code with its predecessor.
-  async showDiff(from, to = this.versions.current) {
-    const module = await import("./diff-dialog.js").catch(() => showStatus("Cannot reach the site. Reload the page to see the changes.", "bad"));
-    module?.showDiff([STARTER, ...this.versions.all], from, to);
+  showDiff(from, to = this.versions.current) {
+    return withModule("./diff-dialog.js", (module) => module.showDiff([STARTER, ...this.versions.all], from, to));
   }
 
   setUpMenu(menu) {

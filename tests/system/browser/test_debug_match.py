@@ -63,6 +63,12 @@ def test_two_clicks_from_a_notification_reproduce_the_crash(browser: Browser, tm
         (opponent,) = site.rows("SELECT id, sha256 FROM agents_agent WHERE filename LIKE 'theirs%'")
         assert not [url for url in loaded if opponent[1] in url or f"/agents/{opponent[0]}/" in url]
 
+        write(page, AGENT.format("pass pass"))
+        press(page, "Run")
+        expect(error).to_contain_text("SyntaxError")
+        expect(page.locator(".play-faulty")).to_contain_text("pass pass")
+        expect(page.locator("#status")).not_to_contain_text(re.compile("recorded|forfeit"))
+
         write(page, AGENT.format("pass"))
         press(page, "Run")
         expect_status(page, r"differs from the recorded one at move 59\d")

@@ -115,6 +115,7 @@ def test_every_match_of_a_run_on_all_layouts_can_be_watched(page: Page):
     expect(table).to_contain_text(totals)
     expect(table.get_by_role("rowheader")).to_have_text(layout_names())
     expect(table.get_by_role("row", name="glowworm")).to_contain_text("<i>low</i>")
+    expect(table.get_by_role("rowheader").nth(9)).to_be_in_viewport(ratio=1)
     expect_accessible(page)
     screenshot(page, "play-all-layouts")
     page.set_viewport_size({"width": 360, "height": 800})
@@ -129,6 +130,29 @@ def test_every_match_of_a_run_on_all_layouts_can_be_watched(page: Page):
     press(page, "Run on all layouts")
     expect(page.locator(".play-error")).to_contain_text("SyntaxError")
     expect(table).to_contain_text(totals)
+
+
+def test_the_editor_regains_its_height_after_a_run_on_all_layouts(page: Page):
+    write(page, CRASHES_ON_SMALL_LAYOUTS)
+    splitter = page.get_by_role("separator", name="Editor height")
+    height = str(splitter.get_attribute("aria-valuenow"))
+    page.locator("#layout-menu summary").click()
+    press(page, "Run on all layouts")
+    expect(splitter).not_to_have_attribute("aria-valuenow", height)
+    page.locator(".cm-line").last.click()
+    expect(splitter).to_have_attribute("aria-valuenow", height)
+
+
+def test_the_closed_draft_selector_leaves_the_result_to_its_tooltip(page: Page):
+    write(page, CRASHES_ON_SMALL_LAYOUTS)
+    press(page, "Run")
+    selector = page.locator("#version")
+    expect(selector).to_have_attribute("title", re.compile("forfeit"))
+    shown = "(select) => select.selectedOptions[0].label"
+    assert "forfeit" not in selector.evaluate(shown)
+    selector.click()
+    assert "forfeit" in selector.evaluate(shown)
+    page.keyboard.press("Escape")
 
 
 def test_a_stopped_run_on_all_layouts_keeps_its_finished_matches(page: Page):

@@ -77,7 +77,7 @@ PAGES = {
 }
 MAX_PAGE_BYTES = 150_000
 """Maximum bytes for a page, including its styles and scripts but not its GIFs."""
-MAX_EDITOR_PAGE_BYTES = 850_000  # includes the scripts of both Web Workers, which may have started
+MAX_EDITOR_PAGE_BYTES = 750_000  # includes the scripts of both Web Workers, which may have started
 
 INSPECT_PAGE = """() => ({
     headings: [...document.querySelectorAll('h1,h2,h3,h4')].map(h => Number(h.tagName[1])),
