@@ -76,7 +76,7 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
     """
     faults = Fault.objects.filter(
         COUNTED_FAULTS, public_jobs("match__job__"), entry=participation.entry
-    )
+    ).exclude(match__job__one_sided=True, match__job__second=participation.entry)
     jobs = faults.order_by("-pk").select_related("match__job")
     found = list(jobs.defer("match__job__spec", "match__job__former", "match__fuel"))
     latest = [

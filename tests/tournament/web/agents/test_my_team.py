@@ -18,8 +18,10 @@ from tests.tournament.web.agents.test_result_summary import agent, at_line, plai
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.tournaments.models import Job, Match
 from tournament.pipeline.submissions.trials import queue
+from tournament.results import forfeits
 from tournament.results.notices.result_notifications import notify_ranks
 from tournament.results.notices.services import Notification, notify_users
+from tournament.results.standings.selectors import history
 
 __all__ = ["agent", "play"]
 pytestmark = pytest.mark.django_db
@@ -100,12 +102,24 @@ def test_pairings_and_matches_are_counted_separately(play, member):
     assert "Pairings 0 0 2 0 Matches 0 2 2 2" in plain_text(member.get("/my-team/").text)
 
 
-def test_another_teams_catch_up_pairing_is_not_counted(play, member, bobs_team):
-    play([None, None])
-    job = Job.objects.filter(second__team=bobs_team).first() or Job.objects.first()
-    if job.first.team == bobs_team:
+def make_opponents_catch_up_pairing(team):
+    """Turn one of the team's pairings into one that counts only for the opponent."""
+    job = Job.objects.filter(second__team=team).first() or Job.objects.first()
+    if job.first.team == team:
         job.first, job.second = job.second, job.first
     Job.objects.filter(pk=job.pk).update(first=job.first, second=job.second, one_sided=True)
+
+
+def test_forfeits_in_another_teams_catch_up_pairing_are_not_counted(play, bobs_team):
+    play([at_line(7), at_line(7)])
+    before = forfeits.in_tournament(history(bobs_team.entries.all())[0]).matches
+    make_opponents_catch_up_pairing(bobs_team)
+    assert forfeits.in_tournament(history(bobs_team.entries.all())[0]).matches == before // 2 > 0
+
+
+def test_another_teams_catch_up_pairing_is_not_counted(play, member, bobs_team):
+    play([None, None])
+    make_opponents_catch_up_pairing(bobs_team)
     text = plain_text(member.get("/my-team/").text)
     assert "Matches 0 2 1" in text
     assert text.count("Not counted") == 1
