@@ -108,8 +108,9 @@ def _rate(tournament: Tournament) -> TournamentRating:
 
 def _stored_ranks(course: int) -> dict[int, list[int]] | None:
     """Return each team's stored earlier ranks by team ID, or None if they are still missing."""
-    ranks = dict(TeamRating.objects.filter(course=course).values_list("team", "earlier_ranks"))
-    return None if None in ranks.values() else ranks
+    stored = TeamRating.objects.filter(course=course).values_list("team", "earlier_ranks")
+    ranks = {team: found for team, found in stored if found is not None}
+    return ranks if len(ranks) == len(stored) else None
 
 
 def _version_ratings(
