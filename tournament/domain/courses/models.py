@@ -17,6 +17,8 @@ FIRST = 1
 """Primary key of the course that every site has. It is the default if a caller names no course."""
 MAX_NAME = 60
 MAX_TEXT = 150
+TEAM_SIZE = 5
+"""The default for the maximum number of members in a team."""
 ACCESS_RULES = ("anyone_joins", "students_choose_teams")
 """Access settings that a new course inherits, so that it is no more open than the previous one."""
 
@@ -52,6 +54,13 @@ class Course(models.Model):
     practice_matches = models.PositiveIntegerField(default=48, db_default=48)
     comparisons = models.PositiveIntegerField(default=0, db_default=0)
     comparison_matches = models.PositiveIntegerField(default=300, db_default=300)
+    # A private course is visible only to the people who are enrolled in it.
+    is_private = models.BooleanField(default=False, db_default=False)
+    # If set, only a team's own members and the staff see who is in the team.
+    hides_names = models.BooleanField(default=False, db_default=False)
+    max_team_size = models.PositiveSmallIntegerField(default=TEAM_SIZE, db_default=TEAM_SIZE)
+    teams_lock_at = models.DateTimeField(null=True, blank=True)
+    rules = models.TextField(null=True, blank=True)  # noqa: DJ001 (Markdown; MySQL has no default)
     archived_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:

@@ -31,7 +31,7 @@ _MODELS_BY_SEGMENT = {
     "layouts": ("layouts.CourseLayout", "course"),
     "tournaments": ("tournaments.Tournament", "course"),
     "series": ("series.Series", "course"),
-    "gradings": ("grades.Grading", "tournament__course"),
+    "gradings": ("grades.Grading", "course"),
     "practice": ("practice.Practice", "team__course"),
     "jobs": ("tournaments.Job", "tournament__course"),
     "matches": ("tournaments.Match", "job__tournament__course"),

@@ -306,6 +306,8 @@ class Extension(models.Model):
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="extensions")
     until = models.DateTimeField()
     reason = models.CharField(max_length=MAX_REASON)
+    # If set, a grading scheme's late penalty applies to the extra time that the team uses.
+    is_penalised = models.BooleanField(default=False, db_default=False)
     # A message about the result. Empty until the extension has ended and the tournament has
     # started.
     outcome = models.CharField(max_length=500, blank=True, default="")
