@@ -10,8 +10,8 @@ from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
 from .calculation import ABSENT
-from .gradebook import Sheet
-from .gradebook_cells import raw_cell
+from .platform_export.cells import raw_cell
+from .platform_export.sheet import Sheet
 
 
 class Feedback(models.TextChoices):

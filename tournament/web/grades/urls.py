@@ -1,6 +1,6 @@
 from django.urls import path
 
-from . import views
+from . import export_views, student_views, views
 
 app_name = "grades"
 urlpatterns = [
@@ -10,8 +10,10 @@ urlpatterns = [
     path("gradings/<int:pk>/edit/", views.edit, name="edit"),
     path("gradings/<int:pk>/publish/", views.publish, name="publish"),
     path("gradings/<int:pk>/remove/", views.remove, name="remove"),
-    path("gradings/<int:pk>/fill/", views.fill, name="fill"),
-    path("gradings/<int:pk>/grades.csv", views.download_table, {"form": "csv"}, name="csv"),
-    path("gradings/<int:pk>/grades.xlsx", views.download_table, {"form": "xlsx"}, name="xlsx"),
-    path("my-team/grades/", views.own_grades, name="own"),
+    path("gradings/<int:pk>/fill/", export_views.fill, name="fill"),
+    path("gradings/<int:pk>/grades.csv", export_views.download_table, {"form": "csv"}, name="csv"),
+    path(
+        "gradings/<int:pk>/grades.xlsx", export_views.download_table, {"form": "xlsx"}, name="xlsx"
+    ),
+    path("my-team/grades/", student_views.own_grades, name="own"),
 ]

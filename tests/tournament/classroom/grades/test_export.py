@@ -12,8 +12,8 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import ABSENT, calculate_grades
 from tournament.classroom.grades.feedback import teachers_comment
-from tournament.classroom.grades.gradebook import NEW
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.platform_export.sheet import NEW
 from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 
 CANVAS = "Student,ID,SIS Login ID,Section,{} (7)\n  Points Possible,,,,{}\nBob,1,bob,A,{}\n"

@@ -10,8 +10,8 @@ from tournament.classroom.rosters.headings import Meaning, normalise
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
-from .gradebook import NEW, Sheet
 from .platforms import MOODLE, WORKSHEET
+from .sheet import NEW, Sheet
 
 _SPREADSHEET_NUMBER = re.compile(r"'?(\d+|\d{1,3}(?:[.,' ]\d{3})+)(?:[.,]00?)?")
 

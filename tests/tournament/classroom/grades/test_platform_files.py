@@ -10,13 +10,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.tournament.classroom.rosters.import_helpers import SAMPLES
-from tournament.classroom.grades.gradebook import Sheet
-from tournament.classroom.grades.gradebook_fill import fill
 from tournament.classroom.grades.models import Grade
+from tournament.classroom.grades.platform_export.fill import fill
+from tournament.classroom.grades.platform_export.sheet import Sheet
 from tournament.classroom.rosters.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Enrolment
-from tournament.web.grades.forms import FillForm
+from tournament.web.grades.export_forms import FillForm
 
 IMPORTABLE_FILES = SAMPLES.parent / "grade_files"
 HUNDRED = Decimal("100.00")

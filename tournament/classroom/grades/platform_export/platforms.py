@@ -10,7 +10,7 @@ from tournament.classroom.rosters.headings import Meaning, meaning_of, normalise
 from tournament.classroom.rosters.table_reader import Rows, Unreadable
 
 from . import moodle
-from .gradebook_cells import column_of, is_email_column, values_in
+from .cells import column_of, is_email_column, values_in
 
 
 @dataclass(frozen=True)

@@ -10,19 +10,19 @@ from decimal import Decimal
 
 from django.utils.text import Truncator
 
+from tournament.classroom.grades.calculation import rounded
+from tournament.classroom.grades.feedback import Feedback, combine, teachers_comment
+from tournament.classroom.grades.models import Grade
 from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
-from .calculation import rounded
-from .feedback import Feedback, combine, teachers_comment
-from .gradebook import NEW, Sheet
-from .gradebook_cells import NO_GRADE, raw_cell
-from .gradebook_matching import PersonIndex
-from .models import Grade
+from .cells import NO_GRADE, raw_cell
+from .matching import PersonIndex
 from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
+from .sheet import NEW, Sheet
 
 PERCENT = Decimal(100)
 _SCIENTIFIC_NOTATION = re.compile(r"\d([.,]\d+)?E\+\d+", re.IGNORECASE)

@@ -9,20 +9,21 @@ from decimal import Decimal
 from functools import cached_property
 from typing import Any
 
+from tournament.classroom.grades import selectors
+from tournament.classroom.grades.calculation import rounded
+from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments
+from tournament.classroom.grades.models import Grading
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import Enrolment
 from tournament.results.exports.people import enrolled
 
-from . import moodle, selectors
-from .calculation import rounded
-from .feedback import Feedback, cannot_keep_comments
-from .gradebook import NEW, Sheet
-from .gradebook_cells import is_text_column
-from .gradebook_fill import PERCENT, Row, fill
-from .gradebook_matching import has_title, may_be_total
-from .models import Grading
+from . import moodle
+from .cells import is_text_column
+from .fill import PERCENT, Row, fill
+from .matching import has_title, may_be_total
 from .platforms import MOODLE
+from .sheet import NEW, Sheet
 
 _STATUSES = ("ex", "needs grading", "in progress")
 """Status texts that learning platforms write in an otherwise numeric grade column."""

@@ -17,7 +17,7 @@ from tournament.classroom.rosters.headings import normalise
 from tournament.classroom.rosters.table_reader import Rows, cell_text
 from tournament.core.number_parsing import parse_number
 
-from .gradebook_cells import (
+from .cells import (
     column_of,
     is_number,
     is_text_column,

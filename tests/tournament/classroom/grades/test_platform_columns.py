@@ -4,17 +4,17 @@ from decimal import Decimal
 
 import pytest
 
-from tournament.classroom.grades.export import Export
 from tournament.classroom.grades.feedback import Feedback
-from tournament.classroom.grades.gradebook import NEW, Sheet
-from tournament.classroom.grades.gradebook_fill import fill
-from tournament.classroom.grades.gradebook_matching import suggest_column
 from tournament.classroom.grades.models import Grade
-from tournament.classroom.grades.platforms import BLACKBOARD, MOODLE, WORKSHEET
+from tournament.classroom.grades.platform_export.export import Export
+from tournament.classroom.grades.platform_export.fill import fill
+from tournament.classroom.grades.platform_export.matching import suggest_column
+from tournament.classroom.grades.platform_export.platforms import BLACKBOARD, MOODLE, WORKSHEET
+from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
 from tournament.classroom.rosters.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Enrolment
-from tournament.web.grades.forms import FillForm
+from tournament.web.grades.export_forms import FillForm
 
 TEN = Decimal(10)
 ANA = Enrolment(pk=1, user=User(username="ana"), email="a@uni.example", login="007", number="00123")

@@ -25,7 +25,7 @@ from tournament.core.number_parsing import as_thousands, format_number, parse_nu
 from tournament.results.exports.tables import escape_formula
 
 from . import moodle
-from .gradebook_cells import column_of, is_email_column, is_number, values_in
+from .cells import column_of, is_email_column, is_number, values_in
 from .platforms import (
     BLACKBOARD,
     BLACKBOARD_USERNAME,

@@ -1,0 +1,169 @@
+"""Forms for filling grades into a file from a learning platform."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import astuple
+from decimal import Decimal
+
+from django import forms
+from django.core import signing
+from django.http import QueryDict
+
+from tournament.classroom.grades.feedback import Feedback
+from tournament.classroom.grades.platform_export import moodle
+from tournament.classroom.grades.platform_export.cells import is_text_column
+from tournament.classroom.grades.platform_export.fill import PERCENT
+from tournament.classroom.grades.platform_export.matching import suggest_column
+from tournament.classroom.grades.platform_export.platforms import CANVAS, MOODLE, SAKAI
+from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
+from tournament.classroom.rosters.table_reader import MAX_BYTES, Unreadable
+from tournament.web.common.number_fields import DecimalField
+
+_SALT = "tournament.grades"
+
+
+class UploadForm(forms.Form):
+    file = forms.FileField(
+        label="Gradebook file",
+        help_text="Export the gradebook from Canvas, Moodle, Blackboard, Brightspace or Sakai and"
+        " upload it unchanged. You will get it back with the grades filled in.",
+        error_messages={"required": f"Choose a file of at most {MAX_BYTES // 10**6} MB."},
+    )
+
+    def clean_file(self) -> Sheet:
+        try:
+            return Sheet.read(self.cleaned_data["file"].read(MAX_BYTES + 1))
+        except Unreadable as error:
+            raise forms.ValidationError(str(error)) from error
+
+
+class FillForm(forms.Form):
+    """Options for filling grades into an uploaded gradebook, such as the column to fill and the
+    maximum points.
+
+    The form carries the gradebook's contents between requests in a signed, hidden field. The
+    constructor raises BadSignature if that field is missing.
+    """
+
+    # The required fields depend on the chosen column, so only the server checks them.
+    use_required_attribute = False
+
+    sheet = forms.CharField(widget=forms.HiddenInput)
+    most = DecimalField(
+        label="Maximum points",
+        help_text="Grades are scaled to this number. Leave blank to use the maximum in the file.",
+        min_value=Decimal("0.01"),
+        max_value=10_000,
+        decimal_places=2,
+        required=False,
+    )
+    unit = forms.ChoiceField(
+        label="Points or percent?",
+        choices={"points": "Points", "percent": "Percentages"},
+        required=False,
+        widget=forms.RadioSelect,
+    )
+    feedback = forms.ChoiceField(choices=Feedback.choices, required=False, widget=forms.RadioSelect)
+
+    def __init__(self, data: QueryDict, title: str) -> None:
+        super().__init__(data)
+        self.title = title
+        self.export = sheet = Sheet(*signing.loads(data.get("sheet", ""), salt=_SALT))
+        self.needs_confirmation = False
+        new = [(NEW, f"New column: {title}")] if sheet.platform.new else []
+        self.fields["column"] = forms.TypedChoiceField(
+            label="Column to fill",
+            choices=[
+                ("", "Choose a column"),
+                *((at, sheet.header[at]) for at in sheet.items),
+                *new,
+            ],
+            coerce=int,
+            error_messages={"required": f"Choose the column for the “{title}” grades."},
+        )
+        if sheet.platform is MOODLE:
+            self.fields["most"].label = "What is the item's maximum grade in Moodle?"
+            self.fields["most"].required = True
+            self.fields["most"].error_messages["required"] = "Enter the item's maximum grade."
+            self.fields["most"].help_text = (
+                "Moodle's export does not include the maximum. You can find it in Moodle under"
+                " Grades → Gradebook setup. A new item created by the import has a maximum of"
+                f" {moodle.DEFAULT_MAXIMUM}."
+            )
+        if sheet.platform is SAKAI:
+            self.fields["unit"].help_text = "See Gradebook → Settings → Grade Entry in Sakai."
+        if not any(map(sheet.may_be_percent, [*sheet.items, NEW])):
+            del self.fields["unit"]
+        if not sheet.takes_feedback():
+            del self.fields["feedback"]
+
+    @classmethod
+    def of(cls, sheet: Sheet, title: str) -> FillForm:
+        """Return the form for a newly uploaded gradebook, prefilled with suggested values.
+
+        `title` is the assignment name, which is used to suggest the column that receives the
+        grades.
+        """
+        column = suggest_column(sheet, title)
+        data = QueryDict(mutable=True)
+        data["sheet"] = signing.dumps(astuple(sheet), salt=_SALT, compress=True)
+        data["column"] = "" if column is None else str(column)
+        data["feedback"] = Feedback.ADD
+        if sheet.platform is MOODLE:
+            data["most"] = str(moodle.DEFAULT_MAXIMUM)
+        form = cls(data, title)
+        # No file is offered until the user has confirmed or changed the suggested maximum.
+        form.needs_confirmation = "most" in data
+        return form
+
+    def needs_unit(self) -> bool:
+        """Return True if the user must choose between points and percentages.
+
+        No choice is needed if both would produce the same file. Call this after validation.
+        """
+        column = self.cleaned_data.get("column")
+        if "unit" not in self.fields or column is None:
+            return "unit" in self.fields
+        most = self.cleaned_data.get("most") or self.export.most(column)
+        return self.export.may_be_percent(column) and most != PERCENT
+
+    def clean_column(self) -> int:
+        column: int = self.cleaned_data["column"]
+        sheet, platform = self.export, self.export.platform
+        misread = {CANVAS: f"{CANVAS.computed}|{CANVAS.item}", SAKAI: r"^[*#]|[\[\]]"}
+        if column == NEW:
+            if found := re.search(misread.get(platform, "[<>]"), self.title):
+                raise forms.ValidationError(
+                    f"{platform.name} would misread a column title that contains “{found[0]}”."
+                    " Rename the grading scheme."
+                )
+        elif platform is CANVAS and (found := re.search(CANVAS.computed, sheet.header[column])):
+            raise forms.ValidationError(
+                f"Canvas does not import a column with “{found[0]}” in its title. Rename the"
+                " assignment in Canvas and export again."
+            )
+        elif platform is MOODLE and is_text_column(existing := sheet.existing(column)):
+            raise forms.ValidationError(
+                f"This item is graded with a scale (“{existing[0]}”), so it cannot take points."
+                " Choose another column, or set its grade type to Value in Moodle."
+            )
+        return column
+
+    def clean(self) -> None:
+        data, sheet = self.cleaned_data, self.export
+        if (column := data.get("column")) is None or "most" in self.errors:
+            return
+        if not self.needs_unit():
+            data["unit"] = ""
+        elif not data.get("unit"):
+            self.add_error(
+                "unit", f"Choose whether {sheet.platform.name} expects points or percentages."
+            )
+        if not (sheet.has_maximum(column) or data["most"] or data.get("unit") == "percent"):
+            self.fields["most"].required = True
+            self.add_error(
+                "most",
+                "The file does not clearly state this column's maximum. Enter the maximum that"
+                f" it has in {sheet.platform.name}.",
+            )

@@ -1,0 +1,19 @@
+"""View of a student's own grades."""
+
+from __future__ import annotations
+
+from django.http import HttpResponse
+from django.shortcuts import render
+from django.views.decorators.http import require_safe
+
+from tournament.classroom.grades import selectors
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+
+
+@require_safe
+@requires(Resource.ACCOUNT)
+def own_grades(request: SignedInRequest) -> HttpResponse:
+    grades = selectors.own_grades(request.user.pk, course_of(request))
+    return render(request, "grades/my_grades.html", {"grades": grades})
