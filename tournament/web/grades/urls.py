@@ -1,6 +1,6 @@
 from django.urls import path
 
-from . import export_views, student_views, views
+from . import export_views, override_views, student_views, views
 
 app_name = "grades"
 urlpatterns = [
@@ -9,6 +9,7 @@ urlpatterns = [
     path("gradings/<int:pk>/", views.detail, name="detail"),
     path("gradings/<int:pk>/edit/", views.edit, name="edit"),
     path("gradings/<int:pk>/publish/", views.publish, name="publish"),
+    path("gradings/<int:pk>/students/<int:person>/", override_views.student, name="override"),
     path("gradings/<int:pk>/remove/", views.remove, name="remove"),
     path("gradings/<int:pk>/fill/", export_views.fill, name="fill"),
     path("gradings/<int:pk>/grades.csv", export_views.download_table, {"form": "csv"}, name="csv"),
