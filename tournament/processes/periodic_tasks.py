@@ -13,6 +13,7 @@ from typing import Any
 
 from django.utils import timezone
 
+from tournament.classroom.grades import calculated
 from tournament.classroom.series import services as series
 from tournament.classroom.submission_import import staging
 from tournament.domain.tournaments.models import Tournament
@@ -28,6 +29,7 @@ _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...
     (series.due, series.create_due_tournaments),
     (start.drafts_due_to_start, start.request_auto_start),
     (extensions.unsettled_extensions, extensions.settle),
+    (calculated.schemes_to_check, calculated.enqueue_if_outdated),
     (deadline_reminders.due, deadline_reminders.remind),
     (deadline_reminders.due_extensions, deadline_reminders.remind_of_extension),
     (

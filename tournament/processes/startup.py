@@ -15,6 +15,8 @@ from django.db.models.signals import post_migrate, post_save
 
 from tournament.classroom import password_reset
 from tournament.classroom.courses import invitations as course_invitations
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.models import Recalculation
 from tournament.classroom.teams import invitations as team_invitations
 from tournament.core.background import mail, work
 from tournament.domain.accounts.models import PasswordResetMail
@@ -59,6 +61,7 @@ def register_work() -> None:
         label="team invitation emails",
     )
     work.register(queue.KIND, Refresh, recompute.refresh)
+    work.register(calculated.KIND, Recalculation, calculated.run, label="grade calculations")
     work.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
     work.register(
         timeout_searches.KIND,

@@ -1,209 +1,147 @@
-"""Calculation of grades, each with an explanation, from a grading scheme and current results."""
+"""Calculation of grades, each with an explanation, from a grading scheme and current results.
+
+`feedback.py` must recognise every sentence of an explanation.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from decimal import ROUND_HALF_UP, Decimal
-from functools import partial
+from collections import defaultdict
+from decimal import Decimal
 
 from django.template.defaultfilters import pluralize
 
-from pacman_engine.job_documents import MATCHES_PER_JOB
-from pacman_engine.trial_text import ordinal
-from tournament.core.cache import cached
-from tournament.domain.courses.models import CourseRole
-from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.models import Entry, Tournament
-from tournament.domain.tournaments.progress import cache_version
-from tournament.domain.tournaments.states import STARTED_STATES, EntryState
-from tournament.results.exports.people import enrolled, participants
-from tournament.results.ratings import direct_comparison, pair_counts
-from tournament.results.ratings.bradley_terry import Fit, Strength
-from tournament.results.standings.points import WIN_POINTS, Tally
-from tournament.results.standings.selectors import StandingsLine, group_tallies, standings
+from tournament.domain.courses.models import CourseRole, Enrolment
+from tournament.domain.tournaments.models import Participant, Tournament
+from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from .models import Grade, Grading
+from .team_marks import TeamMarks, plain, rounded, score, team_marks
 
 ABSENT = "Not a member of any team that played in this tournament."
-Component = tuple[str, Decimal, Decimal, str]  # label, maximum, fraction earned, explanation
-Comparison = Callable[[int, int], int]
-"""The confidence, in percent, that one submission is stronger than another, given their IDs.
-
-The percentage is rounded down, so the displayed value agrees with the threshold test.
-"""
-
-
-def rounded(value: Decimal) -> Decimal:
-    return value.quantize(Decimal("0.01"), ROUND_HALF_UP)
+ABSENT_FROM_SERIES = "Not a member of any team that played in these runs."
+MarksByUser = dict[int, TeamMarks]
 
 
 def source_tournaments(grading: Grading) -> list[Tournament]:
-    """Return the tournaments whose results a grading scheme uses.
+    """Return the tournaments whose results a grading scheme uses, newest first.
 
-    The first is `grading.tournament`. If the scheme awards marks for beating baseline teams
-    (reference opponents), earlier tournaments of the same series follow, newest first.
-    `grading.nights` is the maximum length of the list.
+    - For a tournament, the list starts with that tournament, even if it is a draft. If the scheme
+      compares teams with baselines, up to `grading.nights - 1` earlier runs of its series follow.
+    - For a series, the list has the started runs between the scheme's first and last day.
+    - For a scheme with neither, the list is empty.
     """
-    last = grading.tournament
-    if not (last.night and grading.for_baselines):
-        return [last]
-    earlier = Tournament.objects.filter(
-        series=last.series_id, night__lt=last.night, state__in=STARTED_STATES
-    )
-    return [last, *earlier.order_by("-night")[: grading.nights - 1]]
+    runs = Tournament.objects.filter(state__in=STARTED_STATES).order_by("-night")
+    if last := grading.tournament:
+        if not (last.night and grading.compares_with_baselines):
+            return [last]
+        earlier = runs.filter(series=last.series_id, night__lt=last.night)
+        return [last, *earlier[: grading.nights - 1]]
+    if grading.series_id is None:
+        return []
+    if grading.first_day:
+        runs = runs.filter(night__gte=grading.first_day)
+    if grading.last_day:
+        runs = runs.filter(night__lte=grading.last_day)
+    return list(runs.filter(series=grading.series_id))
 
 
 def calculate_grades(grading: Grading) -> list[Grade]:
-    """Calculate the students' grades from the current results, without saving them.
+    """Calculate the students' grades from the current results, without overrides or saving.
 
-    Students are graded with the team they were in during the tournament. The list starts with the
-    best team.
+    Students are graded with the team they were in during each tournament. The list starts with the
+    best team, and is empty until there are results to grade.
+
+    This may fit ratings, so pages must use `calculated.load` instead.
     """
-    tournament = grading.tournament.in_full()
-    lines, people = standings(tournament), participants(tournament)
-    students = {
-        user: one for user, one in enrolled(tournament).items() if one.role == CourseRole.STUDENT
+    sources = source_tournaments(grading)
+    if not grading.tournament:
+        sources = [run for run in sources if run.state == TournamentState.FINISHED]
+    if not (sources and sources[0].started_at):
+        return []
+    enrolled = Enrolment.objects.filter(course=sources[0].course_id, role=CourseRole.STUDENT)
+    students = {one.user_id: one for one in enrolled.select_related("user")}
+    late = days_late(sources) if grading.late_penalty else {}
+    if grading.tournament:
+        absent, found = ABSENT, _marks_by_user(grading, sources, late)
+    else:
+        absent, found = ABSENT_FROM_SERIES, _best_runs_by_user(grading, sources, late)
+    common = {"grading": grading, "most": rounded(grading.most)}
+    grades = [
+        Grade(person=students[user], entry=one.entry, value=one.value, reason=one.reason, **common)
+        for user, one in found.items()
+        if user in students
+    ]
+    return grades + [
+        Grade(person=one, value=Decimal("0.00"), reason=absent, **common)
+        for user, one in students.items()
+        if grading.absent_get_zero and user not in found and not one.has_left
+    ]
+
+
+def _marks_by_user(
+    grading: Grading, sources: list[Tournament], late: dict[int, int]
+) -> MarksByUser:
+    """Return the marks of each participant of the first tournament in `sources`."""
+    members = defaultdict(list)
+    entered = Participant.objects.filter(entry__tournament=sources[0]).order_by("joined_at", "pk")
+    for entry, user in entered.values_list("entry", "user"):
+        members[entry].append(user)
+    found: MarksByUser = {}
+    for team in team_marks(grading, sources, late):
+        for user in members[team.entry.pk]:
+            found.setdefault(user, team)
+    return {
+        user: team
+        for user, team in found.items()
+        if grading.absent_get_zero or not team.is_withdrawn
     }
-    teams = sum(bool(line.rank) for line in lines)
-    to_beat = [
-        one.entry for one in lines if one.rank == 0 and one.entry.team_id in grading.baselines
-    ]
-    comparisons = _comparisons(grading) if grading.for_baselines else []
-    in_groups = group_tallies(tournament, [line.entry for line in lines])
-    with_removals = {line.entry.group for line in lines if line.rank is None}
-    common_fields = {"grading": grading, "most": rounded(grading.most)}
-    found = []
-    for line in lines:
-        entry = line.entry
-        own = [students.pop(p.user_id) for p in people.get(entry.pk, []) if p.user_id in students]
-        if not own or (entry.state == EntryState.WITHDRAWN and not grading.absent_get_zero):
-            continue
-        value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
-        if line.rank:
-            parts = [*_components(grading, line, teams, to_beat, comparisons)]
-            in_group, has_walkovers = in_groups.get(entry.pk), entry.group in with_removals
-            value, reason = _sum_components(
-                [*parts, _points_component(grading, line.tally, in_group, has_walkovers)]
-            )
-        found += [
-            Grade(person=one, entry=entry, value=value, reason=reason, **common_fields)
-            for one in own
-        ]
-    absent = [one for one in students.values() if grading.absent_get_zero and not one.has_left]
-    return found + [
-        Grade(person=one, value=Decimal("0.00"), reason=ABSENT, **common_fields) for one in absent
-    ]
 
 
-def _sum_components(parts: list[Component]) -> tuple[Decimal, str]:
-    """Return the total of a grade's components, and an explanation with one line for each.
+def _best_runs_by_user(
+    grading: Grading, runs: list[Tournament], late: dict[int, int]
+) -> MarksByUser:
+    """Return the marks of everyone who took part in one of the `runs`, highest first."""
+    played: defaultdict[int, dict[Tournament, TeamMarks]] = defaultdict(dict)
+    for run in runs:
+        for user, team in _marks_by_user(grading, [run], late).items():
+            if not team.is_withdrawn:
+                played[user][run] = team
+    days = {run: f"{run.night:%-d %b %Y}" for run in runs}
+    found = {user: _average_of_best(grading, days, own) for user, own in played.items()}
+    return dict(sorted(found.items(), key=lambda item: -item[1].value))
 
-    Each component is rounded first, so that the numbers in the explanation add up to the total.
+
+def _average_of_best(
+    grading: Grading, days: dict[Tournament, str], played: dict[Tournament, TeamMarks]
+) -> TeamMarks:
+    """Return one student's average over their best runs, with the entry of their latest run.
+
+    `days` has the date of every run, and `played` has the runs that the student took part in. Both
+    start with the newest run. A missed run is worth 0.
     """
-    total, lines = Decimal(), []
-    for label, worth, share, explanation in parts:
-        if worth:
-            value = rounded(worth * share)
-            total += value
-            score = f"{value.normalize():f} of {Decimal(worth).normalize():f}"
-            lines.append(f"{label}: {score} mark{pluralize(worth)}. {explanation}")
-    return total, "\n".join(lines)
-
-
-def _components(
-    grading: Grading,
-    line: StandingsLine,
-    teams: int,
-    baselines: Sequence[Entry],
-    comparisons: Sequence[Comparison],
-) -> Iterator[Component]:
-    # `feedback.py` must recognise every sentence of an explanation.
-    explanation = f"The team played with submission v{line.entry.agent.version}."
-    yield "Participation", grading.for_playing, Decimal(1), explanation
-    comparisons = comparisons if line.entry.in_final_since else comparisons[:1]
-    percents = [
-        max((compare(line.entry.agent_id, baseline.agent_id) for compare in comparisons), default=0)
-        for baseline in baselines
-    ]
-    beaten = sum(percent >= grading.confidence for percent in percents)
-    each = ", ".join(
-        f"{one.team}: {percent}%" for one, percent in zip(baselines, percents, strict=True)
+    by_marks = sorted(played, key=lambda run: -played[run].value)
+    best = set([*by_marks, *(run for run in days if run not in played)][: grading.best_runs])
+    value = rounded(
+        sum((played[run].value for run in best if run in played), Decimal()) / len(best)
     )
-    explanation = (
-        f"The team beat {beaten} of {len(percents)} baseline{pluralize(percents)} with at least"
-        f" {grading.confidence}% confidence on the layouts played{f' ({each})' if each else ''}."
-    )
-    yield "Baselines beaten", grading.for_baselines, _share(beaten, len(percents)), explanation
-    rank = line.rank or teams
-    explanation = f"The team ranked {ordinal(rank)} of {teams}."
-    yield "Rank", grading.for_place, 1 - _share(rank - 1, teams - 1), explanation
+    lines = [
+        f"Best runs: {score(value, grading.most)}. The grade is the average of the best"
+        f" {len(best)} of {len(days)} run{pluralize(len(days))}."
+    ]
+    others = []
+    for run, day in reversed(days.items()):
+        team = played.get(run)
+        if run not in best:
+            others.append(f"{day} ({plain(team.value) if team else 'missed'})")
+        elif team:
+            title = f"Run of {day} (counts): {score(team.value, grading.most)}."
+            lines += [f"{title} Played for “{team.entry.team}”.", team.reason]
+        else:
+            lines.append(f"Run of {day} (counts): {score(Decimal(), grading.most)}. Missed.")
+    if others:
+        lines.append(f"Runs that do not count: {', '.join(others)}.")
+    return TeamMarks(next(iter(played.values())).entry, value, "\n".join(lines))
 
 
-def _compare_ratings(strengths: dict[int, Strength], agent: int, baseline: int) -> int:
-    own, other = strengths.get(agent), strengths.get(baseline)
-    return own.percent_stronger_than(other) if own and other else 0
-
-
-def _points_component(
-    grading: Grading, overall: Tally, in_group: Tally | None, has_walkovers: bool
-) -> Component:
-    """Return the part of a team's grade that is awarded for tournament points.
-
-    `overall` has the team's results in the whole tournament, and `in_group` those in the group
-    stage. `in_group` is used if it has the higher average of points per pairing. Meeting stronger
-    opponents in a final therefore never lowers a grade.
-    """
-    tally, stage = overall, ""
-    if in_group and in_group.average > overall.average:
-        tally, stage = in_group, " in the group stage"
-        stage += ", counting removed opponents as wins" if has_walkovers else ""
-    possible = WIN_POINTS * tally.jobs
-    explanation = f"The team won {tally.points} of {possible} possible points{stage}."
-    return "Tournament points", grading.for_points, _share(tally.points, possible), explanation
-
-
-def _share(part: int, whole: int) -> Decimal:
-    return Decimal(part) / whole if whole else Decimal()
-
-
-def _comparisons(grading: Grading) -> list[Comparison]:
-    """Return one or two ways to compare the submissions being graded with the baselines.
-
-    The first uses ratings from all matches. If the tournament had a final stage, a second leaves
-    out that stage's matches. A finalist is graded on the better of the two, so that reaching the
-    final never lowers a grade.
-
-    The baselines-only format uses no ratings, because a baseline's rating depends on its matches
-    against the team's classmates.
-    """
-    tournaments = [one.in_full() for one in source_tournaments(grading)]
-    version = [cache_version(one) for one in tournaments]
-    return cached(f"grade-ratings-{grading.pk}", version, lambda: _fit(tournaments))
-
-
-def _fit(tournaments: list[Tournament]) -> list[Comparison]:
-    last, *earlier = map(pair_counts.pairs_of, tournaments)
-    if tournaments[0].system == System.BASELINES:
-        results = pair_counts.count_outcomes([last, *earlier])
-        return [partial(direct_comparison.percent_stronger, results)]
-    before_final = _without_final(tournaments[0], last)
-    stages = [last] if before_final == last else [last, before_final]
-    fits = (Fit(pair_counts.count_outcomes([pairs, *earlier])) for pairs in stages)
-    return [partial(_compare_ratings, fit.strengths) for fit in fits]
-
-
-def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_counts.Pairs:
-    """Return the head-to-head results without the matches of the tournament's final stage.
-
-    Two finalists from the same group have met in both stages. Their group matches were played
-    first, so the earliest of their results are kept.
-    """
-    finalists = tournament.entries.exclude(in_final_since=None)
-    groups = dict(finalists.values_list("agent", "group"))
-    found = []
-    for one, other, marks in pairs:
-        if one not in groups or other not in groups:
-            found.append((one, other, marks))
-        elif groups[one] == groups[other]:
-            found.append((one, other, marks[: MATCHES_PER_JOB * tournament.rounds]))
-    return found
+def days_late(tournaments: list[Tournament]) -> dict[int, int]:
+    return {}

@@ -10,7 +10,23 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
+from tournament.core.background.work import Work
+
 MAX_COMMENT = 300
+PARTS = ("for_baselines", "for_place", "for_points", "for_playing")
+RULES = (
+    *PARTS,
+    "baselines",
+    "thresholds",
+    "confidence",
+    "nights",
+    "best_runs",
+    "late_penalty",
+    "absent_get_zero",
+)
+"""The fields of a grading scheme that define how results are converted into grades."""
+SOURCE = ("tournament_id", "series_id", "first_day", "last_day")
+"""The fields of a grading scheme that define which results it uses."""
 
 
 class Grading(models.Model):
@@ -23,7 +39,7 @@ class Grading(models.Model):
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="gradings")
     tournament = models.ForeignKey(
-        "tournaments.Tournament", on_delete=models.PROTECT, null=True, related_name="gradings"
+        "tournaments.Tournament", on_delete=models.SET_NULL, null=True, related_name="gradings"
     )
     series = models.ForeignKey(
         "series.Series", on_delete=models.PROTECT, null=True, related_name="gradings"
@@ -49,6 +65,10 @@ class Grading(models.Model):
     weight = models.DecimalField(max_digits=5, decimal_places=2, null=True)
     is_shown_to_students = models.BooleanField(default=False, db_default=False)
     published_at = models.DateTimeField(null=True)
+    # Set by an override, and by publishing only some of the grades.
+    has_unpublished_changes = models.BooleanField(default=False, db_default=False)
+    # A digest of the data from which the scheme's `CalculatedGrade` rows were calculated.
+    calculated_from = models.CharField(max_length=64, default="", db_default="")
 
     class Meta:
         ordering = ["pk"]
@@ -67,7 +87,27 @@ class Grading(models.Model):
     @property
     def most(self) -> Decimal:
         """The maximum total number of marks."""
-        return Decimal(self.for_playing + self.for_baselines + self.for_place + self.for_points)
+        parts = self.for_playing + self.for_baselines + self.for_place + self.for_points
+        return parts + self.for_thresholds
+
+    @property
+    def threshold_marks(self) -> dict[int, Decimal]:
+        """The marks for beating each baseline team, by its primary key, lowest marks first."""
+        pairs = ((team, Decimal(marks)) for team, marks in self.thresholds or [])
+        return dict(sorted(pairs, key=lambda pair: pair[1]))
+
+    @property
+    def for_thresholds(self) -> Decimal:
+        return max(self.threshold_marks.values(), default=Decimal())
+
+    @property
+    def compares_with_baselines(self) -> bool:
+        return bool(self.for_baselines or self.thresholds)
+
+    @property
+    def source_name(self) -> str:
+        """The name of the tournament or series that is graded, or "" if there is none yet."""
+        return str(self.tournament or self.series or "")
 
 
 class Grade(models.Model):
@@ -85,6 +125,13 @@ class Grade(models.Model):
     value = models.DecimalField(max_digits=7, decimal_places=2)
     most = models.DecimalField(max_digits=7, decimal_places=2)
     reason = models.TextField()
+    # The team whose override applies. Grades of earlier releases have only `entry`.
+    team = models.ForeignKey("agents.Team", on_delete=models.SET_NULL, null=True, related_name="+")
+    # The grade before overrides. Both fields are None if it equals `value` and `reason`. If the
+    # grade comes from overrides alone, `base_value` is None and `base_reason` is empty.
+    base_value = models.DecimalField(max_digits=7, decimal_places=2, null=True)
+    base_reason = models.TextField(null=True)  # noqa: DJ001
+    published_at = models.DateTimeField(null=True)  # None for grades of earlier releases
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["grading", "person"], name="graded_once")]
@@ -113,6 +160,17 @@ class CalculatedGrade(models.Model):
         return str(self.value)
 
 
+class Recalculation(Work):
+    """A request to bring the calculated grades of a grading scheme up to date."""
+
+    grading = models.ForeignKey(
+        Grading, on_delete=models.DO_NOTHING, db_constraint=False, related_name="+"
+    )
+
+    def __str__(self) -> str:
+        return f"grades of scheme {self.grading_id}"
+
+
 class Override(models.Model):
     """A change that staff made to the grade of either one person or one team."""
 
@@ -127,6 +185,9 @@ class Override(models.Model):
     team = models.ForeignKey("agents.Team", on_delete=models.CASCADE, null=True, related_name="+")
     kind = models.CharField(max_length=6, choices=Kind)
     value = models.DecimalField(max_digits=7, decimal_places=2)
+    # The scheme's maximum when `value` was entered. `value` is scaled if the maximum changes.
+    maximum = models.DecimalField(max_digits=7, decimal_places=2, null=True)
+    is_extra_credit = models.BooleanField(default=False)  # the grade may exceed the maximum
     comment = models.CharField(max_length=MAX_COMMENT)
     actor = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
@@ -141,3 +202,19 @@ class Override(models.Model):
 
     def __str__(self) -> str:
         return f"override of {self.person or self.team}"
+
+
+class OverrideEvent(models.Model):
+    """Links an entry in the course's activity log to the grade that it is about."""
+
+    event = models.OneToOneField(
+        "agents.CourseEvent", on_delete=models.CASCADE, related_name="override"
+    )
+    grading = models.ForeignKey(Grading, on_delete=models.SET_NULL, null=True, related_name="+")
+    person = models.ForeignKey(
+        "courses.Enrolment", on_delete=models.SET_NULL, null=True, related_name="override_events"
+    )
+    team = models.ForeignKey("agents.Team", on_delete=models.SET_NULL, null=True, related_name="+")
+
+    def __str__(self) -> str:
+        return str(self.event)

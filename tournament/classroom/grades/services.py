@@ -1,4 +1,4 @@
-"""Saving and deleting grading schemes, and publishing their grades.
+"""Publishing the grades of a grading scheme.
 
 Every function raises Refusal if the course is archived.
 """
@@ -18,15 +18,6 @@ from tournament.results.notices.services import Notification, notify_users
 
 from .models import Grade, Grading
 from .selectors import preview_of, publication_blocker
-
-
-@transaction.atomic
-def save(*, grading: Grading, **fields: object) -> None:
-    """Create or update a grading scheme. Grades that were already published do not change."""
-    lock(grading.tournament.course_id)
-    for name, value in fields.items():
-        setattr(grading, name, value)
-    grading.save(update_fields=fields if grading.pk else None)
 
 
 @transaction.atomic
@@ -63,12 +54,3 @@ def publish(*, grading: Grading, seen: str, actor: User) -> int:
         )
     notify_users(course.pk, notifications)
     return len(preview.changes)
-
-
-@transaction.atomic
-def remove(*, grading: Grading, actor: User) -> None:
-    """Delete a grading scheme and its published grades."""
-    lock(grading.tournament.course_id)
-    message = f"Deleted the grading scheme “{grading}” and its grades."
-    record(tournament=grading.tournament, actor=actor, action="grade", sentence=message)
-    grading.delete()

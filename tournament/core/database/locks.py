@@ -67,6 +67,7 @@ ORDER = (
     "ratings.TournamentRating",
     "ratings.VersionRating",
     "ratings.TeamRating",
+    "grades.Recalculation",
 )
 """Labels of the models whose rows get locked, in the required locking order."""
 
@@ -77,6 +78,7 @@ GUARDED = {
     "series.Series": "courses.Course",
     "grades.Grading": "courses.Course",
     "grades.Grade": "courses.Course",
+    "grades.CalculatedGrade": "courses.Course",
     "tournaments.Extension": "tournaments.Tournament",
     "tournaments.Entry": "tournaments.Tournament",
     "tournaments.Participant": "tournaments.Tournament",

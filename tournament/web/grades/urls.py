@@ -1,16 +1,17 @@
 from django.urls import path
 
-from . import export_views, override_views, student_views, views
+from . import export_views, override_views, scheme_views, student_views, views
 
 app_name = "grades"
 urlpatterns = [
-    path("instructor/grades/", views.index, name="list"),
-    path("tournaments/<slug:slug>/grades/", views.create, name="create"),
+    path("instructor/grades/", scheme_views.index, name="list"),
+    path("instructor/grades/new/", scheme_views.new, name="new"),
+    path("tournaments/<slug:slug>/grades/", scheme_views.create, name="create"),
     path("gradings/<int:pk>/", views.detail, name="detail"),
-    path("gradings/<int:pk>/edit/", views.edit, name="edit"),
+    path("gradings/<int:pk>/edit/", scheme_views.edit, name="edit"),
     path("gradings/<int:pk>/publish/", views.publish, name="publish"),
     path("gradings/<int:pk>/students/<int:person>/", override_views.student, name="override"),
-    path("gradings/<int:pk>/remove/", views.remove, name="remove"),
+    path("gradings/<int:pk>/remove/", scheme_views.remove, name="remove"),
     path("gradings/<int:pk>/fill/", export_views.fill, name="fill"),
     path("gradings/<int:pk>/grades.csv", export_views.download_table, {"form": "csv"}, name="csv"),
     path(

@@ -1,0 +1,184 @@
+"""The stored grades of the current results, and the background work that keeps them current.
+
+A scheme stores a digest of the data from which its grades were calculated. The grades are outdated
+when that digest no longer matches. The master process checks the digests regularly, so code that
+changes results or people does not have to report its changes.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from datetime import timedelta
+from functools import partial
+
+from django.db import transaction
+from django.db.models import Count, F, Q, QuerySet, Sum
+from django.utils import timezone
+
+from tournament.core.background import work
+from tournament.core.background.work import WorkState
+from tournament.core.database.locks import lock_rows
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.models import AuditEvent, Participant, Tournament
+from tournament.domain.tournaments.progress import cache_version
+from tournament.domain.tournaments.states import LIVE_STATES
+
+from .calculation import calculate_grades, days_late, source_tournaments
+from .models import RULES, SOURCE, CalculatedGrade, Grade, Grading, Recalculation
+from .team_marks import rounded
+
+KIND = "grades"
+CALCULATION_VERSION = 1
+"""Increase this when a release changes grades or explanations, so that they are recalculated."""
+RETRY_AFTER = timedelta(minutes=10)
+"""Time after which a calculation that has failed is queued again."""
+
+
+@dataclass(frozen=True)
+class Calculation:
+    """A scheme's grades before overrides. If `is_pending`, the grades are outdated or missing."""
+
+    grades: list[Grade]
+    is_pending: bool
+
+
+def load(grading: Grading) -> Calculation:
+    """Return a scheme's grades as unsaved rows, best team first, without fitting a rating.
+
+    If the stored grades are outdated, their recalculation is queued. The grades of a single
+    tournament that need no ratings are then calculated at once, because that is cheap.
+    """
+    is_outdated = not is_current(grading)
+    if is_outdated:
+        _enqueue_once(grading.pk)
+        if not (grading.series_id or grading.compares_with_baselines):
+            return Calculation(calculate_grades(grading), is_pending=False)
+    rows = grading.calculated.select_related("person__user", "entry__team").order_by("pk")
+    common = {"grading": grading, "most": rounded(grading.most)}
+    grades = [
+        Grade(person=row.person, entry=row.entry, value=row.value, reason=row.reason, **common)
+        for row in rows
+    ]
+    return Calculation(grades, is_outdated)
+
+
+def is_current(grading: Grading) -> bool:
+    """Return True if the stored grades match the scheme, its results and the participants."""
+    return grading.calculated_from == _digest(grading)
+
+
+def pending_schemes(course_id: int) -> set[int]:
+    """Return the primary keys of a course's schemes that are waiting to be calculated.
+
+    This takes one query. Unlike `is_current`, it notices a change only after a few seconds.
+    """
+    waiting = Recalculation.objects.exclude(state=WorkState.DONE).values("grading")
+    schemes = Grading.objects.filter(Q(pk__in=waiting) | Q(calculated_from=""), course=course_id)
+    return set(schemes.values_list("pk", flat=True))
+
+
+@transaction.atomic
+def refresh(grading: Grading) -> list[Grade]:
+    """Calculate a scheme's grades now, store them and return them. This may fit ratings."""
+    lock(grading.course_id, even_archived=True)
+    lock_rows(Tournament.objects.filter(pk__in=[one.pk for one in source_tournaments(grading)]))
+    current = Grading.objects.get(pk=grading.pk)
+    grading.calculated_from = _digest(current)
+    grades = calculate_grades(current)
+    _store(current, grades, grading.calculated_from)
+    return grades
+
+
+def enqueue(course_id: int) -> None:
+    """Queue the recalculation of a course's grades, for example after changing participants."""
+    for pk in Grading.objects.filter(course=course_id).values_list("pk", flat=True):
+        enqueue_scheme(pk)
+
+
+def enqueue_scheme(pk: int) -> None:
+    # Add a row even if another is waiting, because that row may start before this transaction
+    # commits.
+    row = Recalculation.objects.create(grading_id=pk)
+    transaction.on_commit(partial(work.wake, KIND, row.pk))
+
+
+def schemes_to_check() -> QuerySet[Grading]:
+    """Return the schemes whose grades the master process keeps current.
+
+    The grades of a running tournament or an archived course are recalculated only when somebody
+    opens the scheme.
+    """
+    in_use = Q(course__archived_at=None) & ~Q(tournament__state__in=LIVE_STATES)
+    return Grading.objects.filter(in_use | Q(calculated_from="")).select_related("tournament")
+
+
+def enqueue_if_outdated(grading: Grading) -> None:
+    if not is_current(grading):
+        _enqueue_once(grading.pk)
+
+
+def run(row: Recalculation) -> None:
+    """Bring a scheme's stored grades up to date. No row is locked during the calculation."""
+    grading = Grading.objects.filter(pk=row.grading_id).first()
+    # The digest is read first, so a change during the calculation leaves the grades outdated.
+    digest = _digest(grading) if grading else ""
+    grades = calculate_grades(grading) if grading and grading.calculated_from != digest else None
+    with transaction.atomic():
+        if grading and grades is not None:
+            lock(grading.course_id, even_archived=True)
+            lock_rows(Tournament.objects.filter(pk__in=[t.pk for t in source_tournaments(grading)]))
+            # In the meantime, the scheme may have been deleted or have received newer grades.
+            same = Grading.objects.filter(pk=grading.pk, calculated_from=grading.calculated_from)
+            if same.exists():
+                _store(grading, grades, digest)
+        ended = (WorkState.DONE, WorkState.FAILED)
+        Recalculation.objects.filter(grading=row.grading_id, state__in=ended).delete()
+        work.finish(row)
+
+
+def _enqueue_once(pk: int) -> None:
+    retry_time = timezone.now() - RETRY_AFTER
+    rows = Recalculation.objects.filter(grading=pk).exclude(state=WorkState.DONE)
+    if not rows.filter(Q(finished_at=None) | Q(finished_at__gt=retry_time)).exists():
+        enqueue_scheme(pk)
+
+
+def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
+    enrolled = set(Enrolment.objects.filter(course=grading.course_id).values_list("pk", flat=True))
+    rows = [
+        CalculatedGrade(
+            grading=grading, person=one.person, entry=one.entry, value=one.value, reason=one.reason
+        )
+        for one in grades
+        if one.person_id in enrolled
+    ]
+    grading.calculated.all().delete()
+    CalculatedGrade.objects.bulk_create(rows, batch_size=200)
+    Grading.objects.filter(pk=grading.pk).update(calculated_from=digest)
+
+
+def _digest(grading: Grading) -> str:
+    """Return a digest of everything that a scheme's grades and explanations depend on.
+
+    Every change to the results of a finished tournament logs an event, so the jobs are not read.
+    """
+    sources, course = source_tournaments(grading), grading.course_id
+    graded = grading.tournament
+    people = Enrolment.objects.filter(course=course).order_by("pk")
+    inputs = (
+        CALCULATION_VERSION,
+        [getattr(grading, name) for name in (*RULES, *SOURCE)],
+        [(one.pk, str(one.state)) for one in sources],
+        cache_version(graded) if graded and graded.is_live else "",
+        AuditEvent.objects.filter(tournament__in=sources).count(),
+        Participant.objects.filter(entry__tournament__in=sources).aggregate(
+            rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
+        ),
+        list(people.values_list("pk", "user", "role", "has_left")),
+        list(Team.objects.filter(course=course).order_by("pk").values_list("pk", "name")),
+        sorted(days_late(sources).items()) if grading.late_penalty else [],
+    )
+    return hashlib.sha256(repr(inputs).encode()).hexdigest()

@@ -1,0 +1,107 @@
+"""Saving, copying and deleting grading schemes.
+
+Every function that writes raises Refusal if the course is archived.
+"""
+
+from __future__ import annotations
+
+import hashlib
+
+from django.db import transaction
+from django.db.models import QuerySet
+
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import CourseEvent, Team
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import TEACHING, Course, Enrolment
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.models import Tournament
+
+from . import calculated
+from .models import RULES, SOURCE, Grading
+
+
+class EditConflict(Refusal):
+    """Raised when somebody else has saved a scheme since its form was opened."""
+
+
+def version_of(grading: Grading) -> str:
+    """Return a digest of the settings that the scheme's form can change."""
+    names = ("name", "is_shown_to_students", *RULES, *SOURCE)
+    return hashlib.sha256(repr([getattr(grading, name) for name in names]).encode()).hexdigest()
+
+
+@transaction.atomic
+def save(*, grading: Grading, seen: str = "", **fields: object) -> None:
+    """Create or update a grading scheme. Grades that were already published do not change.
+
+    `seen` is the scheme's `version_of` when its form was opened. Raises EditConflict if it is given
+    and the scheme has changed since.
+    """
+    lock(grading.course_id)
+    if grading.pk:
+        _check_unchanged(grading, seen, fields)
+    for name, value in fields.items():
+        setattr(grading, name, value)
+    if grading.tournament_id:
+        attached = Tournament.objects.select_for_update().filter(pk=grading.tournament_id)
+        if not attached.first():
+            raise Refusal("The tournament has been deleted. Choose another one.")
+    grading.save(update_fields=fields if grading.pk else None)
+    if grading.series_id:
+        calculated.enqueue_scheme(grading.pk)
+    else:  # One tournament is quick to grade, so the preview need not wait for a worker.
+        calculated.refresh(grading)
+
+
+@transaction.atomic
+def remove(*, grading: Grading, actor: User) -> None:
+    """Delete a grading scheme and its published grades."""
+    course = lock(grading.course_id)
+    message = f"Deleted the grading scheme “{grading}” and its grades."
+    if grading.tournament:
+        record(tournament=grading.tournament, actor=actor, action="grade", sentence=message)
+    else:
+        CourseEvent.objects.create(course=course, actor=actor, sentence=message)
+    grading.delete()
+
+
+def copyable(user: User) -> QuerySet[Grading]:
+    """Return the schemes of all courses that `user` teaches, including archived courses."""
+    taught = Enrolment.objects.filter(user=user, role__in=TEACHING, has_left=False)
+    schemes = Grading.objects.filter(course__in=taught.values("course"))
+    return schemes.select_related("course").order_by("-course_id", "pk")
+
+
+def copy_of(original: Grading, course: Course) -> tuple[Grading, list[str]]:
+    """Return an unsaved scheme for `course` with the rules of `original`, and no tournament.
+
+    Baselines are matched by name. The names of those that `course` lacks are returned too.
+    """
+    copy = Grading(course=course, **{name: getattr(original, name) for name in RULES})
+    copy.name = f"Copy of {original}"[:60] if original.course_id == course.pk else original.name
+    used = Team.objects.filter(pk__in=[*original.baselines, *original.threshold_marks])
+    own = dict(course.teams.filter(is_baseline=True).values_list("name_key", "pk"))
+    keys = {team.pk: own[team.name_key] for team in used if team.name_key in own}
+    copy.baselines = [keys[team] for team in original.baselines if team in keys]
+    thresholds = original.thresholds or []
+    copy.thresholds = [[keys[team], marks] for team, marks in thresholds if team in keys]
+    return copy, [team.name for team in used if team.pk not in keys]
+
+
+def _check_unchanged(grading: Grading, seen: str, fields: dict[str, object]) -> None:
+    stored = Grading.objects.filter(pk=grading.pk).first()
+    if stored is None:
+        raise Refusal("Someone else has deleted this grading scheme.")
+    if seen and seen != version_of(stored):
+        raise EditConflict(
+            "Someone else changed this grading scheme while you were editing it, so nothing was"
+            " saved. Compare their version with yours. Saving again replaces their changes."
+        )
+    source = {"tournament": stored.tournament, "series": stored.series}
+    if stored.published_at and any(fields.get(name, old) != old for name, old in source.items()):
+        raise Refusal(
+            "These grades have been published, so the scheme cannot move to another tournament or"
+            " series. Copy the scheme instead."
+        )

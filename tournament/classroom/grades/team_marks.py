@@ -1,0 +1,175 @@
+"""The marks that each team earned in one tournament, with explanations.
+
+`feedback.py` must recognise every sentence of an explanation.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from decimal import ROUND_HALF_UP, Decimal
+
+from django.template.defaultfilters import pluralize
+
+from pacman_engine.trial_text import ordinal
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import EntryState
+from tournament.results.standings.points import WIN_POINTS, Tally
+from tournament.results.standings.selectors import StandingsLine, group_tallies, standings
+
+from .baseline_comparison import Comparison, comparisons
+from .models import Grading
+
+Component = tuple[str, Decimal, Decimal, str]  # label, maximum, fraction earned, explanation
+
+
+@dataclass(frozen=True)
+class TeamMarks:
+    entry: Entry
+    value: Decimal
+    reason: str
+
+    @property
+    def is_withdrawn(self) -> bool:
+        return self.entry.state == EntryState.WITHDRAWN
+
+
+def rounded(value: Decimal) -> Decimal:
+    return value.quantize(Decimal("0.01"), ROUND_HALF_UP)
+
+
+def plain(number: Decimal) -> str:
+    """Format a number without trailing zeros."""
+    return f"{Decimal(number).normalize():f}"
+
+
+def marks(number: Decimal) -> str:
+    return f"{plain(number)} mark{pluralize(number)}"
+
+
+def score(value: Decimal, maximum: Decimal) -> str:
+    return f"{plain(value)} of {marks(maximum)}"
+
+
+def team_marks(
+    grading: Grading, sources: list[Tournament], days_late: dict[int, int]
+) -> list[TeamMarks]:
+    """Return the marks of every entry of the first tournament in `sources`, best team first.
+
+    The other tournaments only add matches to the comparison with the baselines. `days_late` is
+    keyed by the primary key of an entry.
+    """
+    tournament = sources[0].in_full()
+    lines = standings(tournament)
+    teams = sum(bool(line.rank) for line in lines)
+    baselines = [line.entry for line in lines if line.rank == 0]
+    ways = comparisons(sources) if grading.compares_with_baselines else []
+    in_groups = group_tallies(tournament, [line.entry for line in lines])
+    with_removals = {line.entry.group for line in lines if line.rank is None}
+    found = []
+    for line in lines:
+        entry = line.entry
+        value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
+        if line.rank:
+            parts = [*_components(grading, line, teams, _confidences(entry, baselines, ways))]
+            in_group, has_walkovers = in_groups.get(entry.pk), entry.group in with_removals
+            value, reason = _sum_components(
+                [*parts, _points_component(grading, line.tally, in_group, has_walkovers)]
+            )
+            if grading.late_penalty and (days := days_late.get(entry.pk)):
+                deducted, sentence = _late_penalty(grading, value, days)
+                value, reason = value - deducted, f"{reason}\n{sentence}"
+        found.append(TeamMarks(entry, value, reason))
+    return found
+
+
+def _sum_components(parts: list[Component]) -> tuple[Decimal, str]:
+    """Return the total of a grade's components, and an explanation with one line for each.
+
+    Each component is rounded first, so that the numbers in the explanation add up to the total.
+    """
+    total, lines = Decimal(), []
+    for label, worth, share, explanation in parts:
+        if worth:
+            value = rounded(worth * share)
+            total += value
+            lines.append(f"{label}: {score(value, worth)}. {explanation}")
+    return total, "\n".join(lines)
+
+
+def _late_penalty(grading: Grading, value: Decimal, days: int) -> tuple[Decimal, str]:
+    """Return the marks to deduct from `value`, and the explanation."""
+    full = rounded(grading.most * grading.late_penalty * days / 100)
+    deducted = min(full, value)
+    return deducted, (
+        f"Late penalty: {marks(deducted)} deducted. The submission was {days} day{pluralize(days)}"
+        f" late, at {plain(grading.late_penalty)}% of the maximum per day."
+        + (" A grade cannot go below 0." if full > value else "")
+    )
+
+
+def _confidences(entry: Entry, baselines: list[Entry], ways: list[Comparison]) -> dict[Entry, int]:
+    """Return the confidence, in percent, that `entry` is stronger than each baseline."""
+    ways = ways if entry.in_final_since else ways[:1]
+    return {
+        one: max((compare(entry.agent_id, one.agent_id) for compare in ways), default=0)
+        for one in baselines
+    }
+
+
+def _components(
+    grading: Grading, line: StandingsLine, teams: int, confidences: dict[Entry, int]
+) -> Iterator[Component]:
+    explanation = f"The team played with submission v{line.entry.agent.version}."
+    yield "Participation", grading.for_playing, Decimal(1), explanation
+    chosen = {one: sure for one, sure in confidences.items() if one.team_id in grading.baselines}
+    beaten = sum(percent >= grading.confidence for percent in chosen.values())
+    explanation = (
+        f"The team beat {beaten} of {len(chosen)} baseline{pluralize(len(chosen))}"
+        f" {_evidence(grading, chosen)}."
+    )
+    yield "Baselines beaten", grading.for_baselines, _share(beaten, len(chosen)), explanation
+    if grading.for_thresholds:
+        yield _threshold_component(grading, confidences)
+    rank = line.rank or teams
+    explanation = f"The team ranked {ordinal(rank)} of {teams}."
+    yield "Rank", grading.for_place, 1 - _share(rank - 1, teams - 1), explanation
+
+
+def _threshold_component(grading: Grading, confidences: dict[Entry, int]) -> Component:
+    """Return the part of a grade that is awarded for the highest threshold reached."""
+    worth, by_team = grading.threshold_marks, {one.team_id: one for one in confidences}
+    chosen = {by_team[team]: confidences[by_team[team]] for team in worth if team in by_team}
+    beaten = [one for one, percent in chosen.items() if percent >= grading.confidence]
+    earned = worth[beaten[-1].team_id] if beaten else Decimal()
+    outcome = f"beat “{beaten[-1].team}”" if beaten else "beat no baseline"
+    explanation = f"The team {outcome} {_evidence(grading, chosen)}."
+    return "Threshold reached", grading.for_thresholds, earned / grading.for_thresholds, explanation
+
+
+def _evidence(grading: Grading, confidences: dict[Entry, int]) -> str:
+    each = ", ".join(f"{one.team}: {percent}%" for one, percent in confidences.items())
+    rule = f"with at least {grading.confidence}% confidence on the layouts played"
+    return f"{rule} ({each})" if each else rule
+
+
+def _points_component(
+    grading: Grading, overall: Tally, in_group: Tally | None, has_walkovers: bool
+) -> Component:
+    """Return the part of a team's grade that is awarded for tournament points.
+
+    `overall` has the team's results in the whole tournament, and `in_group` those in the group
+    stage. `in_group` is used if it has the higher average of points per pairing. Meeting stronger
+    opponents in a final therefore never lowers a grade.
+    """
+    tally, stage = overall, ""
+    if in_group and in_group.average > overall.average:
+        tally, stage = in_group, " in the group stage"
+        stage += ", counting removed opponents as wins" if has_walkovers else ""
+    possible = WIN_POINTS * tally.jobs
+    explanation = f"The team won {tally.points} of {possible} possible points{stage}."
+    return "Tournament points", grading.for_points, _share(tally.points, possible), explanation
+
+
+def _share(part: int, whole: int) -> Decimal:
+    return Decimal(part) / whole if whole else Decimal()
