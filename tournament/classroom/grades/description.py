@@ -50,8 +50,6 @@ def _parts(grading: Grading, names: dict[int, str]) -> Iterator[str]:
         chosen = ", ".join(f"“{names[team]}”" for team in grading.baselines if team in names)
         is_one = len(grading.baselines) == 1
         share = "for beating" if is_one else "an equal share for beating each of"
-            "an equal share for beating each of" if len(grading.baselines) > 1 else "for beating"
-        )
         yield f"Baselines beaten: {marks(grading.for_baselines)}, {share} {chosen}."
     if thresholds := grading.threshold_marks:
         steps = ", ".join(
