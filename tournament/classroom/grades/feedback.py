@@ -9,7 +9,7 @@ from django.db import models
 from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
-from .calculation import ABSENT
+from .calculation import ABSENT, ABSENT_FROM_SERIES
 from .platform_export.cells import raw_cell
 from .platform_export.sheet import Sheet
 
@@ -23,11 +23,22 @@ class Feedback(models.TextChoices):
 _SCORE = r"[\d.]{1,12} of [\d.]{1,12}"
 _RANK = r"\d{1,4}(st|nd|rd|th) of \d+"
 _STAGE = "( in the group stage(, counting removed opponents as wins)?)?"
+_NUMBER = r"[\d.]{1,12}"
+_DAY = r"\d\d? \w{3} \d{4}"
+_OTHER_RUN = rf"{_DAY} \(({_NUMBER}|missed)\)"
+_CONFIDENCE = r"with at least \d+% confidence on the layouts played( \(.{0,2000}?%\))?"
 _CURRENT_WORDING = (
     rf"(Participation|Baselines beaten|Rank|Tournament points): {_SCORE} marks?\. The team"
     rf" (played with submission v\d+|ranked {_RANK}|won {_SCORE} possible points{_STAGE}"
-    rf"|beat {_SCORE} baselines? with at least \d+% confidence on the layouts played"
-    r"( \(.{0,2000}?%\))?)\. ?"
+    rf"|beat {_SCORE} baselines? {_CONFIDENCE})\. ?"
+    rf"|Threshold reached: {_SCORE} marks?\. The team beat (no baseline|“.{{1,100}}?”)"
+    rf" {_CONFIDENCE}\. ?"
+    rf"|Late penalty: {_NUMBER} marks? deducted\. The submission was \d+ days? late, at {_NUMBER}%"
+    r" of the maximum per day\.( A grade cannot go below 0\.)? ?"
+    rf"|Best runs: {_SCORE} marks?\. The grade is the average of the best {_SCORE} runs?\. ?"
+    rf"|Run of {_DAY} \(counts\): {_SCORE} marks?\. (Missed|Played for “.{{1,100}}?”)\. ?"
+    rf"|Runs that do not count: {_OTHER_RUN}(, {_OTHER_RUN})*\. ?"
+    rf"|{re.escape(ABSENT_FROM_SERIES)}"
     rf"|Total: {_SCORE}, scaled to {_SCORE}\."
     rf"|The team was (withdrawn|disqualified)\.|{re.escape(ABSENT)}"
 )
