@@ -69,6 +69,7 @@ PAGES = {
     "new-series": ("ada", "/series/new/"),
     "extensions": ("ada", f"{CUP}extensions/"),
     "rule-for-grades": ("ada", f"{CUP}grades/"),
+    "new-scheme": ("ada", "/instructor/grades/new/"),
     "notices": ("bob", "/my-team/notices/"),
     "layouts": ("ada", "/layouts/"),
     "new-layout": ("ada", "/layouts/new/"),

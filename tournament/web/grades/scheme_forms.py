@@ -167,7 +167,7 @@ class GradingForm(forms.Form):
             offered |= Q(retired=False)
         teams = Team.objects.filter(offered, course=grading.course_id, is_baseline=True)
         self.baseline_names = dict(teams.order_by("pk").values_list("pk", "name"))
-        if not (self.baseline_names and tournament and tournament.night):
+        if not (self.baseline_names and (grading.nights > 1 or (tournament and tournament.night))):
             del self.fields["nights"]
         if not self.baseline_names:
             del self.fields["for_baselines"], self.fields["confidence"]

@@ -78,6 +78,7 @@ WALK = [
     Endpoint("/matches/{match}/contest/live/", allow(S, M, I)),
     Endpoint("/matches/{match}/ruling/", allow(I), "post"),
     Endpoint("/instructor/grades/", allow(T, I)),
+    Endpoint("/instructor/grades/new/", allow(I)),
     *(Endpoint(GRADING + page, allow(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
     *(Endpoint(GRADING + act, allow(I), "post") for act in ("edit/", "publish/", "remove/")),
     Endpoint("/matches/{match}/notes-{side}.json", allow(M, T, I)),

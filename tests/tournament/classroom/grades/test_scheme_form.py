@@ -1,0 +1,155 @@
+"""Tests for creating, editing and copying grading schemes."""
+
+import pytest
+from django.utils import timezone
+
+from tests.tournament.factories import make_tournament
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import FORM, make_baselines, play_to_completion
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.enrolment import appoint
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline import controls
+
+NEW = "/instructor/grades/new/"
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+def fields_of(page):
+    """Return the data that a browser would post for the page's unchanged form."""
+    values = {field.name: field.value() for field in page.context["form"]}
+    return {name: value for name, value in values.items() if value not in (None, False)}
+
+
+def submit(client, url, **changes):
+    return client.post(url, fields_of(client.get(url, follow=True)) | changes)
+
+
+def edit_url(grading):
+    return f"/gradings/{grading.pk}/edit/"
+
+
+def test_a_scheme_is_made_first_and_gets_its_tournament_later(staff, rivals):
+    assert submit(staff, NEW, name="Final").status_code == 302
+    grading = Grading.objects.get()
+    assert staff.get(grading.get_absolute_url()).status_code == 200
+    cup = started_tournament(rivals)
+    play_to_completion()
+    submit(staff, edit_url(grading), source=f"tournament-{cup.pk}")
+    assert sorted(grading.calculated.values_list("value", flat=True)) == [0, 100]
+
+
+def test_a_scheme_outlives_its_draft(staff):
+    draft = make_tournament()
+    submit(staff, f"{draft.get_absolute_url()}grades/")
+    grading = draft.gradings.get()
+    assert staff.get(grading.get_absolute_url()).status_code == 200
+    controls.cancel(tournament=draft, actor=None)
+    assert submit(staff, edit_url(grading), name="Kept").status_code == 302
+    draft.delete()
+    assert (Grading.objects.get().name, Grading.objects.get().tournament) == ("Kept", None)
+
+
+def test_a_series_can_change_and_end_while_it_and_its_draft_have_schemes(clock, staff, rivals):
+    form = FORM | {"last_day": "2026-10-28"}
+    staff.post("/series/new/", form)
+    series, draft = Series.objects.get(), Tournament.objects.get()
+    submit(staff, f"{draft.get_absolute_url()}grades/")
+    submit(staff, NEW, name="Term", source=f"series-{series.pk}", best_runs=3)
+    for action, data in (("edit", form | {"at": "03:00"}), ("end", {})):
+        assert staff.post(f"/series/{series.pk}/{action}/", data).status_code == 302
+    assert [(one.tournament, one.series) for one in Grading.objects.all()] == [
+        (draft, None),
+        (None, series),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("field", "changes"),
+    [
+        ("best_runs", {"best_runs": 3}),
+        ("best_runs", {"best_runs": 0}),
+        ("last_day", {"first_day": "2026-10-02", "last_day": "2026-10-01"}),
+        ("late_penalty", {"late_penalty": 101}),
+        ("source", {"source": "tournament-999"}),
+        ("for_points", {"for_points": ""}),
+    ],
+)
+def test_bad_input_is_reported_at_its_field(staff, course, field, changes):
+    series = Series.objects.create(course=course, at="02:00", also=["2026-10-01", "2026-10-02"])
+    page = submit(staff, NEW, **{"name": "Term", "source": f"series-{series.pk}", **changes})
+    assert list(page.context["form"].errors) == [field]
+    assert not Grading.objects.exists()
+
+
+def test_a_threshold_for_a_baseline_that_did_not_play_is_refused(staff, rivals):
+    cup, (baseline,) = started_tournament(rivals), make_baselines(1)
+    field = f"threshold_{baseline.pk}"
+    page = submit(staff, NEW, name="A", source=f"tournament-{cup.pk}", **{field: 70})
+    assert set(page.context["form"].errors) == {field, "baselines"}
+
+
+def test_the_second_of_two_editors_sees_the_first_version_before_replacing_it(staff, course):
+    grading = Grading.objects.create(course=course, name="Final", for_points=10)
+    second = fields_of(staff.get(edit_url(grading))) | {"for_points": 30}
+    submit(staff, edit_url(grading), for_points="21,75")
+    page = staff.post(edit_url(grading), second)
+    assert (page.status_code, Grading.objects.get().most) == (409, 21.75)
+    assert "21.75" in page.text
+    staff.post(edit_url(grading), fields_of(page))
+    assert Grading.objects.get().most == 30
+
+
+def test_a_post_of_the_released_fields_keeps_the_newer_settings(staff):
+    (baseline,) = make_baselines(1)
+    newer = {"thresholds": [[baseline.pk, "70"]], "late_penalty": 5, "weight": 40}
+    newer |= {"is_shown_to_students": True, "tournament": make_tournament()}
+    grading = Grading.objects.create(name="Final", **newer)
+    released = {"name": "Cup", "for_baselines": 0, "for_place": 30, "for_points": 0}
+    staff.post(edit_url(grading), released | {"for_playing": 0, "confidence": 90})
+    grading.refresh_from_db()
+    assert (grading.name, grading.most) == ("Cup", 100)
+    assert {name: getattr(grading, name) for name in newer} == newer
+
+
+def test_published_grades_keep_their_tournament(staff):
+    cup, other = make_tournament(), make_tournament("Other cup")
+    grading = Grading.objects.create(
+        tournament=cup, name="Final", for_points=1, published_at=timezone.now()
+    )
+    submit(staff, edit_url(grading), source=f"tournament-{other.pk}")
+    assert Grading.objects.get().tournament == cup
+
+
+def test_an_archived_course_refuses_a_new_scheme(staff):
+    data = fields_of(staff.get(NEW)) | {"name": "Final"}
+    Course.objects.update(archived_at=timezone.now())
+    staff.post(NEW, data)
+    assert not Grading.objects.exists()
+
+
+def test_a_scheme_is_copied_only_from_a_course_that_the_user_teaches(staff, ada, robotics):
+    (own,) = make_baselines(1)
+    same, lacking = (
+        Team.objects.create(course=robotics, is_baseline=True, name=name, name_key=key, slug=slug)
+        for name, key, slug in ((own.name, own.name_key, "same"), ("Expert", "expert", "expert"))
+    )
+    thresholds = [[same.pk, "50"], [lacking.pk, "90"]]
+    original = Grading.objects.create(
+        course=robotics, name="Final", thresholds=thresholds, late_penalty=5, weight=40
+    )
+    url = f"{NEW}?copy={original.pk}"
+    assert staff.get(url, follow=True).status_code == 404
+    appoint(course=robotics, user=ada, role="instructor")
+    page = staff.get(f"/c/{own.course.slug}{url}", follow=True)
+    assert lacking.name in page.text
+    staff.post(f"/c/{own.course.slug}{url}", fields_of(page))
+    copy = own.course.gradings.get()
+    assert (copy.thresholds, copy.late_penalty, copy.weight) == ([[own.pk, "50"]], 5, None)
