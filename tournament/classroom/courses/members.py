@@ -60,6 +60,11 @@ def _claim(entry: Enrolment, user: User) -> None:
         played = list(own.grades.exclude(entry=None).values_list("grading", flat=True))
         person.grades.filter(grading__in=played).delete()
         own.grades.filter(grading__in=played).update(person=person)
+        overridden = list(own.overrides.values_list("grading", flat=True))
+        person.overrides.filter(grading__in=overridden).delete()
+        own.overrides.update(person=person)
+        own.override_events.update(person=person)
+        own.merges.update(person=person)
         own.delete()
     person.user = user
     person.save(update_fields=["user", "role"])

@@ -27,6 +27,7 @@ _GRADE_CHANGING_ACTIONS = (
     "requeue",
     "enter",
     "reinstate",
+    "participants",
     *EntryState.values,
 )
 

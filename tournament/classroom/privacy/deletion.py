@@ -26,6 +26,7 @@ from tournament.domain.agents.models import Agent, ImportedSubmitter, Invitation
 from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.enrolment import check_role_change
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.tournaments.audit import PARTICIPANTS
 from tournament.domain.tournaments.models import AuditEvent, Extension, Participant, Tournament
 from tournament.results.notices.models import Notice
 from tournament.volunteers.models import ProjectEvent, Result, Volunteer
@@ -72,6 +73,7 @@ def _delete(pk: int) -> str:
     for person in user.enrolments.filter(course__archived_at=None):
         check_role_change(person, CourseRole.STUDENT, None)
     _anonymise_hosts(user)
+    _anonymise_corrections(user)
     teams = list(user.memberships.values_list("team", flat=True))
     renamed = _anonymise_teams(user)
     theirs = [agent.pk for agent in (*authored_by(user), *_baseline_copies(user))]
@@ -85,6 +87,7 @@ def _delete(pk: int) -> str:
     Invitation.objects.filter(
         Q(invitee=user) | Q(email__in=addresses) | Q(team__in=renamed)
     ).delete()
+    user.merges.update(user=None)
     user.enrolments.all().delete()
     user.notices.all().delete()
     for team, old in renamed.items():
@@ -127,6 +130,20 @@ def _anonymise_hosts(user: User) -> None:
     lock_rows(Tournament.objects.filter(pk__in=extended))
     computed = {f"{old} had computed": f"{new} had computed" for old, new in hosts.items()}
     _replace_names(AuditEvent.objects.filter(action="requeue"), computed)
+
+
+def _anonymise_corrections(user: User) -> None:
+    """Erase the user's names from the log entries about corrected participants and merges."""
+    for person in user.enrolments.all():
+        known_by = [str(person), user.username, person.email, person.login, person.number]
+        for merge in person.merges.all():
+            known_by += [str(merge), merge.email, merge.login, merge.number]
+        names = dict.fromkeys(sorted(filter(None, known_by), key=len, reverse=True), DELETED_PERSON)
+        corrections = AuditEvent.objects.filter(
+            tournament__course=person.course_id, action=PARTICIPANTS
+        )
+        _replace_names(corrections, names)
+        _replace_names(person.course.events.filter(sentence__startswith="Merged the "), names)
 
 
 def _anonymise_teams(user: User) -> dict[Team, str]:

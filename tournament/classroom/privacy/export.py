@@ -13,7 +13,7 @@ from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.selectors import own_grades
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Choice, CourseEvent, Invitation
+from tournament.domain.agents.models import Choice, CourseEvent, Invitation, MergedAccount
 from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import AuditEvent, Extension, Tournament
@@ -41,6 +41,10 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         "courses": (
             user.enrolments.all(),
             "course__name role has_left first_name last_name email login number roster_team",
+        ),
+        "merged_accounts": (
+            MergedAccount.objects.filter(person__user=user),
+            "person__course__name user__username email login number roster_team merged_at",
         ),
         "teams": (user.memberships.all(), "course__name team__name is_lead joined_at"),
         "invitations": (

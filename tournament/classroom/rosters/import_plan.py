@@ -5,15 +5,17 @@ from __future__ import annotations
 import hashlib
 from collections import defaultdict
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
 from .headings import Meaning
 from .import_questions import Question, Questions
 from .matching import CourseState, TeamMatcher, match_people
+from .merged_accounts import match_merged, without_old_details
 from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
 from .team_grouping import team_names
 
@@ -124,14 +126,23 @@ def plan_import(
 
     `assistants` has the IDs of the lines that the instructor has confirmed as staff.
     """
-    state = _state_of(course)
+    merged = list(merges(course))
+    state = _state_of(course, {one.user_id for one in merged})
     known = match_people(
         [line for line in lines if line.action == LineAction.IMPORT], state.people, questions
     )
+    duplicates = match_merged(lines, known, merged)
+    known |= {line: merge.person for line, merge in duplicates.items()}
     taken = [line for line in lines if line.action == LineAction.IMPORT]
     matcher = TeamMatcher(state, known, questions)
     teams = matcher.match(taken, team_names(taken, meanings, questions, matcher.previous))
     steps = [_step(line, known.get(line), teams.get(line, "")) for line in taken]
+    steps = [
+        replace(step, changes=without_old_details(step.changes, duplicates[step.line]))
+        if step.line in duplicates
+        else step
+        for step in steps
+    ]
     for step in steps:
         if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
             step.line.notes.append(f"{team} already exists and keeps its members and submissions")
@@ -148,8 +159,9 @@ def plan_import(
     )
 
 
-def _state_of(course: Course) -> CourseState:
-    people = list(course.enrolments.select_related("user").order_by("on_roster", "-has_left", "pk"))
+def _state_of(course: Course, merged_users: Collection[int | None]) -> CourseState:
+    enrolled = course.enrolments.select_related("user").order_by("on_roster", "-has_left", "pk")
+    people = [one for one in enrolled if one.user_id not in merged_users]
     teams = list(course.teams.filter(is_baseline=False))
     by_key = {team.former_key: team for team in teams if team.former_key}
     members = defaultdict(set)

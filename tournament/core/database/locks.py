@@ -75,6 +75,7 @@ GUARDED = {
     "courses.Enrolment": "courses.Course",
     "agents.CourseEvent": "courses.Course",
     "agents.ImportedSubmitter": "courses.Course",
+    "agents.MergedAccount": "courses.Course",
     "series.Series": "courses.Course",
     "grades.Grading": "courses.Course",
     "grades.Grade": "courses.Course",

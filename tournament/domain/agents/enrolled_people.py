@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from django.db.models import Case, OuterRef, Q, QuerySet, Subquery, When
+from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, When
 
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Membership, Team
+from tournament.domain.agents.models import Membership, MergedAccount, Team
 from tournament.domain.courses.models import AnyCourse, CourseRole, Enrolment, role_with_article
 
 _STUDENT = Q(role=CourseRole.STUDENT)
@@ -59,6 +59,19 @@ def unclaimed_entries_for(user: User) -> QuerySet[Enrolment]:
 
 def team_of(person: Enrolment) -> Team | None:
     return Team.objects.filter(course=person.course_id, members=person.user_id).first()
+
+
+def merges(course: AnyCourse) -> QuerySet[MergedAccount]:
+    """Return the course's merged accounts, except those that were added to the course again."""
+    enrolled = Enrolment.objects.filter(course=course, user=OuterRef("user"), has_left=False)
+    found = MergedAccount.objects.filter(~Exists(enrolled), person__course=course)
+    return found.select_related("user", "person__user")
+
+
+def merged_into(person: Enrolment) -> Enrolment | None:
+    """Return the enrolment into which this person's account was merged, or None."""
+    merge = merges(person.course_id).filter(user=person.user_id).last()
+    return merge.person if merge else None
 
 
 def invitation_text(person: Enrolment) -> str:

@@ -16,7 +16,7 @@ from tournament.core.background.work import Work
 from tournament.core.database.fields import ExactField
 from tournament.core.http.arrival_time import arrival_time
 from tournament.domain.accounts.names import same_name_key
-from tournament.domain.courses.models import FIRST, Course
+from tournament.domain.courses.models import FIRST, MAX_TEXT, Course, Enrolment
 
 from .states import AgentState, InvitationState
 
@@ -278,6 +278,38 @@ class ImportedSubmitter(models.Model):
 
     def __str__(self) -> str:
         return f"submitter {self.key[:8]}"
+
+
+class MergedAccount(models.Model):
+    """A duplicate account or roster entry that was merged into `person`.
+
+    The row keeps the roster details that the merge replaced, so that files which still contain them
+    are matched to `person`.
+    """
+
+    person = models.ForeignKey(Enrolment, on_delete=models.CASCADE, related_name="merges")
+    # None if the duplicate was a roster entry without an account, or if the account was deleted.
+    user = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="merges"
+    )
+    email = models.CharField(max_length=254, blank=True)
+    login = models.CharField(max_length=MAX_TEXT, blank=True)
+    number = models.CharField(max_length=MAX_TEXT, blank=True)
+    roster_team = models.CharField(max_length=MAX_TEXT, blank=True)
+    merged_at = models.DateTimeField(default=timezone.now)
+
+    class Meta:
+        ordering = ["pk"]
+
+    def __str__(self) -> str:
+        return self.user.username if self.user else self.email or self.login or self.number
+
+    @property
+    def identifiers(self) -> list[tuple[str, str]]:
+        """The duplicate's identifiers, each with the name of the matching enrolment field."""
+        pairs = [("email", self.email), ("login", self.login), ("number", self.number)]
+        pairs.append(("email", self.user.address if self.user else ""))
+        return [(name, value) for name, value in pairs if value]
 
 
 class CourseEvent(models.Model):

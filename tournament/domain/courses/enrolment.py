@@ -42,9 +42,14 @@ def enrol_in_only_course(*, instance: User, created: bool, raw: bool, **_: Any) 
 
 
 def exclusion_reason(course: Course, user: User) -> str:
-    """Return the reason why `user` cannot take part in `course`, or "" if they can. One query."""
+    """Return the reason why `user` cannot take part in `course`, or "" if they can."""
     known = course.enrolments.filter(user=user).first()
     if known and known.has_left:
+        if merge := user.merges.filter(person__course=course).last():
+            return (
+                f"In {course}, this account was merged into {merge.person.user.username}."
+                " Sign in with that account instead."
+            )
         return f"You are no longer in {course}. Ask an instructor to add you back."
     if not known and not course.anyone_joins:
         return (

@@ -8,6 +8,8 @@ from tournament.domain.tournaments.models import AuditEvent, Job, Tournament
 MAX_MESSAGE_LENGTH = 500
 # The action that is logged when the site could not start a tournament.
 START_FAILED = "no_start"
+# The action that is logged when staff correct who took part for a team.
+PARTICIPANTS = "participants"
 
 
 def record(

@@ -15,12 +15,14 @@ from .unsubscribe import Subscription
 KIND = "notices"
 DEADLINE_PREFIX = "deadline"
 """The prefix of `Notice.key` that marks a notification as a deadline reminder."""
+MERGE_PREFIX = "merge"
+"""The prefix of a notification about merged accounts, which is emailed without a subscription."""
 
 
 def is_subscribed(user: User, key: str) -> bool:
     """Return True if the user has an email address and subscribes to this type of notification."""
     subscribed = user.mails_deadlines if key.startswith(DEADLINE_PREFIX) else user.mails_notices
-    return subscribed and bool(user.address)
+    return (subscribed or key.startswith(MERGE_PREFIX)) and bool(user.address)
 
 
 def compose(mail: NoticeMail) -> EmailMessage | None:
@@ -38,8 +40,12 @@ def compose(mail: NoticeMail) -> EmailMessage | None:
     topic = "deadlines" if notice.key.startswith(DEADLINE_PREFIX) else "notices"
     subscription = Subscription(notice.user_id, topic)
     first = " ".join(notice.sentence.partition(". ")[0].split())
+    subject = f"{notice.title}: {first.removesuffix('.')[:100]}"
+    if notice.key.startswith(MERGE_PREFIX):
+        body = render_to_string("notices/mail.txt", {"notice": notice})
+        return EmailMessage(subject, body, to=[notice.user.address])
     return EmailMessage(
-        f"{notice.title}: {first.removesuffix('.')[:100]}",
+        subject,
         render_to_string("notices/mail.txt", {"notice": notice, "subscription": subscription}),
         to=[notice.user.address],
         headers={

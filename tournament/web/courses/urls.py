@@ -3,7 +3,7 @@ from __future__ import annotations
 from django.urls import path
 from django.views.generic import RedirectView
 
-from .views import courses, joining, people
+from .views import courses, joining, merging, people
 
 app_name = "courses"
 urlpatterns = [
@@ -22,7 +22,9 @@ course_urlpatterns = [
     path("people/<int:pk>/remind/", people.remind, name="remind"),
     path("people/<int:pk>/team/", people.change_team, name="move"),
     path("people/<int:pk>/role/", people.change_role, name="role"),
-    path("people/<int:pk>/account/", people.link_account, name="give_place"),
+    path("people/<int:pk>/account/", merging.link_account, name="give_place"),
+    path("people/<int:pk>/merge/", merging.find_duplicate, name="find_duplicate"),
+    path("people/<int:pk>/merge/<int:other>/", merging.merge, name="merge"),
     path("people/<int:pk>/remove/", people.remove, name="remove"),
     path("people/<int:pk>/delete/", people.delete, name="delete"),
 ]

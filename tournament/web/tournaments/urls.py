@@ -2,7 +2,7 @@ from __future__ import annotations
 
 from django.urls import path, re_path
 
-from tournament.web.tournaments.views import extensions
+from tournament.web.tournaments.views import extensions, participants
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
 from tournament.web.tournaments.views import pages as views
@@ -44,6 +44,7 @@ urlpatterns = [
     ),
     path(f"{_SLUG}entries/<int:number>/out/", manage_views.remove_entry, name="take_out"),
     path(f"{_SLUG}entries/<int:number>/in/", manage_views.reinstate, name="reinstate"),
+    path(f"{_SLUG}entries/<int:number>/participants/", participants.edit, name="participants"),
     path("jobs/<int:pk>/", job_views.job, name="job"),
     path("jobs/<int:pk>/live/", job_views.job, {"template": _JOB}, name="live_job"),
     path("jobs/<int:pk>/film/", job_views.gif_fragment, name="film"),

@@ -68,6 +68,8 @@ WALK = [
     ),
     *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}", "{series}/edit")),
     Endpoint("/series/{series}/end/", allow(I), "post"),
+    Endpoint(f"{TOURNAMENT}entries/1/participants/", allow(I)),
+    Endpoint(f"{TOURNAMENT}entries/1/participants/", allow(I), "post"),
     Endpoint("/calendar.ics", allow(A, S, M, I)),
     *(Endpoint(f"/my-team/{page}/", allow(S, M, I)) for page in ("notices", "grades")),
     Endpoint("/my-team/notices/read/", allow(S, M, I), "post"),

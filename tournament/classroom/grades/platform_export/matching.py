@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 
 from tournament.classroom.rosters.headings import Meaning, normalise
+from tournament.domain.agents.enrolled_people import merges
+from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
@@ -29,19 +31,36 @@ class PersonIndex:
     """An index of a course's people by email address, login and student number.
 
     Values from the roster take precedence over those that users entered for their own accounts.
+    The details of a merged account lead to the person who was kept.
     """
 
     def __init__(self, people: Iterable[Enrolment]) -> None:
         self._roster: defaultdict[tuple[bool, str], set[Enrolment]] = defaultdict(set)
         self._numbers: defaultdict[tuple[bool, str], dict[Enrolment, str]] = defaultdict(dict)
         self._accounts: defaultdict[str, set[Enrolment]] = defaultdict(set)
+        people = list(people)
+        merged = list(merges(people[0].course_id)) if people else []
+        kept = {one.user_id: one.person for one in merged}
         for one in people:
-            for is_number, text in ((False, one.email), (False, one.login), (True, one.number)):
-                self._roster[is_number, text.casefold()].add(one)
-                if digits := _digits(text):
-                    self._numbers[is_number, digits][one] = text
+            self._add_roster_details(one, one)
             for text in (one.address, one.login or one.user.username):
-                self._accounts[text.casefold()].add(one)
+                self._accounts[text.casefold()].add(kept.get(one.user_id, one))
+        listed = set(self._roster)
+        for merge in merged:
+            self._add_roster_details(merge, merge.person, listed)
+
+    def _add_roster_details(
+        self,
+        details: Enrolment | MergedAccount,
+        person: Enrolment,
+        taken: Container[tuple[bool, str]] = (),
+    ) -> None:
+        keys = ((False, details.email), (False, details.login), (True, details.number))
+        for is_number, text in keys:
+            if (is_number, text.casefold()) not in taken:
+                self._roster[is_number, text.casefold()].add(person)
+                if digits := _digits(text):
+                    self._numbers[is_number, digits][person] = text
 
     def find(self, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
         """Return the person that a gradebook row identifies (or None), and a note for the preview.

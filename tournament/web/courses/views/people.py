@@ -59,6 +59,8 @@ def person(request: HttpRequest, pk: int) -> HttpResponse:
     context = {
         "person": found,
         "team": team,
+        "merged_into": people_queries.merged_into(found),
+        "merges": people_queries.merges(found.course_id).filter(person=found),
         "move": ChangeTeamForm(course=found.course, initial={"team": team}),
         "role": RoleForm(initial={"role": found.role}),
     }
@@ -125,16 +127,6 @@ def change_role(request: SignedInRequest, pk: int) -> HttpResponse:
         given = validated_data(RoleForm(request.POST))
         enrolment.appoint(course=found.course, user=found.user, by=request.user, **given)
     return redirect("home" if steps_down else found)
-
-
-@require_POST
-@requires(Resource.MANAGE)
-def link_account(request: HttpRequest, pk: int) -> HttpResponse:
-    """Link a roster entry to the existing account that the instructor names."""
-    found = _person(request, pk)
-    with flash_result(request, f"The account is now linked to {found}."):
-        members.claim_roster_entry(entry=found, user=find_person(request.POST.get("account", "")))
-    return redirect(found)
 
 
 @require_POST

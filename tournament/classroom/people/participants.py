@@ -1,0 +1,128 @@
+"""Correcting who took part for a team in a tournament that has started."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.models import Grading
+from tournament.core.database.locks import lock_rows
+from tournament.core.database.transactions import atomically
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.enrolled_people import people
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import CourseRole, Enrolment
+from tournament.domain.tournaments import audit
+from tournament.domain.tournaments.models import Entry, Participant, Tournament
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The tournaments that a correction changed, and the runs in which it added nobody."""
+
+    changed: list[Tournament]
+    skipped: list[Tournament]
+
+
+def later_runs(tournament: Tournament) -> QuerySet[Tournament]:
+    """Return the later runs of the tournament's series that have started, oldest first."""
+    if tournament.series_id is None or tournament.night is None:
+        return Tournament.objects.none()
+    later = Tournament.objects.filter(series=tournament.series_id, night__gt=tournament.night)
+    return later.exclude(started_at=None).order_by("night")
+
+
+def students(course: int) -> QuerySet[Enrolment]:
+    """Return the people who can be added to a team's participants."""
+    return people(course).filter(role=CourseRole.STUDENT)
+
+
+def correct(
+    *,
+    entry: Entry,
+    add: Enrolment | None = None,
+    remove: Collection[int] = (),
+    in_later_runs: bool = False,
+    actor: User,
+) -> Outcome:
+    """Add a student to an entry's participants, and remove the users with the IDs in `remove`.
+
+    A student who took part for another team is moved. With `in_later_runs`, the correction is
+    repeated in the later runs of the series. The student is not added to a run in which the team
+    did not play, or in which they took part for a third team.
+    """
+
+    def change() -> Outcome:
+        course = lock(entry.tournament.course_id)
+        if entry.team.is_baseline:
+            raise Refusal(f"{entry.team} is a baseline, so it cannot have participants.")
+        if add and not students(course.pk).filter(pk=add.pk, user=add.user_id).exists():
+            raise Refusal(f"Nothing was changed, because {add} is not a student in this course.")
+        runs = [entry.tournament, *(later_runs(entry.tournament) if in_later_runs else ())]
+        lock_rows(Tournament.objects.filter(pk__in=[run.pk for run in runs]))
+        entries = Entry.objects.filter(tournament__in=runs, team=entry.team_id)
+        by_run = {one.tournament_id: one for one in entries.select_related("team")}
+        known = course.enrolments.filter(user__in=remove).select_related("user")
+        names = {one.user_id: str(one) for one in known}
+        taken_part = Participant.objects.filter(
+            entry__tournament__in=runs, user=add.user_id if add else 0
+        ).select_related("entry__team")
+        before = {one.entry.tournament_id: one for one in taken_part}
+        origin = before.get(entry.tournament_id)
+        expected_teams = {entry.team_id, origin.entry.team_id if origin else None}
+        outcome = Outcome([], [])
+        for run in runs:
+            target, old = by_run.get(run.pk), before.get(run.pk)
+            sentences = _remove(target, remove, names) if target else []
+            if add and (target is None or (old and old.entry.team_id not in expected_teams)):
+                outcome.skipped.append(run)
+            elif add and target:
+                sentences += _add(target, add, old)
+            for sentence in sentences:
+                audit.record(
+                    tournament=run, actor=actor, action=audit.PARTICIPANTS, sentence=sentence
+                )
+            if sentences:
+                outcome.changed.append(run)
+        update_grades(course.pk, outcome.changed)
+        return outcome
+
+    return atomically(change)
+
+
+def update_grades(
+    course: int, tournaments: Collection[Tournament], schemes: Collection[int] = ()
+) -> None:
+    """Queue the recalculation of grades, and mark the published ones that may be out of date.
+
+    These are the grades of `tournaments`, and those of the schemes with the IDs in `schemes`.
+    """
+    series = {one.series_id for one in tournaments if one.series_id}
+    affected = Q(tournament__in=tournaments) | Q(series__in=series) | Q(pk__in=schemes)
+    published = Grading.objects.filter(affected, course=course).exclude(published_at=None)
+    published.update(has_unpublished_changes=True)
+    calculated.enqueue(course)
+
+
+def _remove(entry: Entry, users: Collection[int], names: dict[int, str]) -> list[str]:
+    """Remove the users from the entry, and return the sentences for the activity log."""
+    rows = entry.participants.filter(user__in=users)
+    removed = [names.get(one.user_id) or one.user for one in rows]
+    rows.delete()
+    return [f"Removed {name} from the participants of {entry.team}." for name in removed]
+
+
+def _add(entry: Entry, person: Enrolment, old: Participant | None) -> list[str]:
+    """Add or move the person to the entry, and return the sentences for the activity log."""
+    if old is None:
+        entry.participants.create(user_id=person.user_id, joined_at=timezone.now())
+        return [f"Added {person} to the participants of {entry.team}."]
+    if old.entry_id == entry.pk:
+        return []
+    Participant.objects.filter(pk=old.pk).update(entry=entry, is_lead=False)
+    return [f"Moved {person} from the participants of {old.team} to those of {entry.team}."]

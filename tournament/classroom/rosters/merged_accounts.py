@@ -1,0 +1,49 @@
+"""Matching of roster lines to merged accounts, so that an import does not undo a merge."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.models import MergedAccount
+from tournament.domain.courses.models import Enrolment
+
+from .row_parser import Line, LineAction, without_leading_zeros
+
+
+def match_merged(
+    lines: Sequence[Line], known: Mapping[Line, Enrolment], merges: Sequence[MergedAccount]
+) -> dict[Line, MergedAccount]:
+    """Return the merged account that each line describes, among the lines that are not in `known`.
+
+    If another line already describes the same person, the line is skipped instead.
+    """
+    index = {
+        (name, without_leading_zeros(value)): merge
+        for merge in merges
+        for name, value in merge.identifiers
+    }
+    found, matched = {}, set(known.values())
+    for line in lines:
+        if line in known or line.action != LineAction.IMPORT:
+            continue
+        keys = ((name, without_leading_zeros(value)) for name, value in line.keys)
+        merge = next((index[key] for key in keys if key in index), None)
+        if merge and merge.person in matched:
+            line.action = LineAction.SKIP
+            line.reason = f"was merged into {merge.person}, who is also on this list"
+        elif merge:
+            found[line] = merge
+            matched.add(merge.person)
+    return found
+
+
+def without_old_details(changes: Mapping[str, str], merge: MergedAccount) -> dict[str, str]:
+    """Return the changes to a person, except those that would restore the duplicate's details."""
+    old = [*merge.identifiers, ("roster_team", merge.roster_team)]
+    replaced = {(name, same_name_key(value)) for name, value in old if getattr(merge.person, name)}
+    return {
+        name: value
+        for name, value in changes.items()
+        if (name, same_name_key(value)) not in replaced
+    }
