@@ -7,6 +7,13 @@ package.
 from __future__ import annotations
 
 from tournament.domain.tournaments.models.events import AuditEvent
+from tournament.domain.tournaments.models.extensions import (
+    GRANTED,
+    MAX_EXTRA_HOURS,
+    Accommodation,
+    Extension,
+    PlannedExtension,
+)
 from tournament.domain.tournaments.models.jobs import Failure, Job
 from tournament.domain.tournaments.models.master_seat import MasterSeat
 from tournament.domain.tournaments.models.matches import Fault, Match, Ruling, Side, Winner
@@ -22,19 +29,22 @@ from tournament.domain.tournaments.models.tournament import (
     Backend,
     ComputedBy,
     Entry,
-    Extension,
     Participant,
+    ReplacedSubmission,
     RulesName,
     Tournament,
 )
 
 __all__ = [
+    "GRANTED",
     "HIDDEN",
+    "MAX_EXTRA_HOURS",
     "MAX_LENGTH",
     "MAX_NAME",
     "MAX_REASON",
     "MAX_ROUNDS",
     "MIN_LENGTH",
+    "Accommodation",
     "AuditEvent",
     "Backend",
     "ComputedBy",
@@ -46,7 +56,9 @@ __all__ = [
     "MasterSeat",
     "Match",
     "Participant",
+    "PlannedExtension",
     "QueueSweep",
+    "ReplacedSubmission",
     "RulesName",
     "Ruling",
     "Side",

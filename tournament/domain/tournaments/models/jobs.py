@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from django.db import models
 from django.db.models import F, Q
 from django.urls import reverse
 from django.utils import timezone
 
-from tournament.domain.tournaments.models.tournament import Entry, Tournament
+from tournament.domain.tournaments.models.tournament import Entry, ReplacedSubmission, Tournament
 from tournament.domain.tournaments.states import (
     FINAL_JOB_STATES,
     JOB_TRANSITIONS,
     JobState,
     JobWinner,
 )
+
+if TYPE_CHECKING:
+    from tournament.domain.agents.models import Agent
 
 
 class Job(models.Model):
@@ -33,9 +38,20 @@ class Job(models.Model):
     second = models.ForeignKey(Entry, on_delete=models.PROTECT, related_name="jobs_as_second")
     state = models.CharField(max_length=10, choices=JobState.choices, default=JobState.WAITING)
     spec = models.JSONField()
-    # True if the first team is catching up on a Swiss round. The second team has already played
-    # that round and gets no points.
+    # True if the first team is catching up, on a Swiss round or after an extension. The second team
+    # gets no points.
     one_sided = models.BooleanField(default=False)
+    # 0 for a job of the regular schedule. A job that was added for a one-sided entry has a positive
+    # number, which distinguishes it from earlier jobs of the same teams in the same round.
+    extra = models.PositiveSmallIntegerField(default=0, db_default=0)
+    # The submission that played, if the team has replaced it since. The job then no longer counts
+    # for that team.
+    first_replaced = models.ForeignKey(
+        ReplacedSubmission, on_delete=models.PROTECT, null=True, related_name="+"
+    )
+    second_replaced = models.ForeignKey(
+        ReplacedSubmission, on_delete=models.PROTECT, null=True, related_name="+"
+    )
     # `attempt` counts how often the job was given to a machine. `failures` counts machine or engine
     # failures since the last decision to play the job.
     attempt = models.PositiveIntegerField(default=0)
@@ -77,7 +93,7 @@ class Job(models.Model):
         ]
         constraints = [
             models.UniqueConstraint(
-                fields=["tournament", "round", "first", "second"], name="pairing_once_per_round"
+                fields=["tournament", "round", "first", "second", "extra"], name="pairing_is_unique"
             ),
             models.CheckConstraint(condition=~Q(first=F("second")), name="job_has_two_teams"),
             models.CheckConstraint(
@@ -127,6 +143,26 @@ class Job(models.Model):
         This loads the related rows `first` and `second`.
         """
         return not self.annulled and self.first.is_active and self.second.is_active
+
+    @property
+    def counts_for_first(self) -> bool:
+        """True if the job belongs to the first team's results. See also `counts`."""
+        return self.first_replaced_id is None
+
+    @property
+    def counts_for_second(self) -> bool:
+        """True if the job belongs to the second team's results. See also `counts`."""
+        return self.second_replaced_id is None and not self.one_sided
+
+    @property
+    def first_agent(self) -> Agent:
+        """The submission that plays this job for the first team."""
+        return (self.first_replaced or self.first).agent
+
+    @property
+    def second_agent(self) -> Agent:
+        """The submission that plays this job for the second team."""
+        return (self.second_replaced or self.second).agent
 
     def logs_of(self, entry: int) -> str:
         """Return the hash of the stored logs of the entry with this ID, or "" if it has none."""

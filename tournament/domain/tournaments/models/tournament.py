@@ -1,4 +1,4 @@
-"""Models for tournaments, their entries and participants, and deadline extensions."""
+"""Models for tournaments, their entries and their participants."""
 
 from __future__ import annotations
 
@@ -246,6 +246,10 @@ class Entry(models.Model):
     # nobody has seen, and it may need numpy, which the tournament's image may lack.
     secret = models.CharField(max_length=64, blank=True, default="", editable=False)
     image = models.CharField(max_length=64, blank=True, default="", editable=False)
+    # Set if the submission entered after the start and its pairings count only for this team.
+    one_sided = models.BooleanField(default=False, db_default=False, editable=False)
+    # Set if the team itself joined in that way, so it is in no other team's schedule.
+    joined_late = models.BooleanField(default=False, db_default=False, editable=False)
 
     class Meta:
         ordering = ["tournament", "number"]
@@ -275,6 +279,24 @@ class Entry(models.Model):
         return [number for number, at in self.byes if tournament.shows(datetime.fromisoformat(at))]
 
 
+class ReplacedSubmission(models.Model):
+    """An entry's earlier submission, whose pairings still count for its opponents.
+
+    The fields have the values that the entry had while this submission played.
+    """
+
+    entry = models.ForeignKey(Entry, on_delete=models.CASCADE, related_name="replaced")
+    agent = models.ForeignKey("agents.Agent", on_delete=models.PROTECT, related_name="+")
+    secret = models.CharField(max_length=64, blank=True, default="", editable=False)
+    image = models.CharField(max_length=64, blank=True, default="", editable=False)
+
+    class Meta:
+        ordering = ["pk"]
+
+    def __str__(self) -> str:
+        return f"{self.agent} in {self.entry.tournament}"
+
+
 class Participant(models.Model):
     """A user who was in the team when the tournament started. Later team changes have no effect."""
 
@@ -297,26 +319,3 @@ class Participant(models.Model):
     @property
     def team(self) -> Team:
         return self.entry.team
-
-
-class Extension(models.Model):
-    """An extended deadline for one team. The reason is visible only to that team and to staff."""
-
-    tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="extensions")
-    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="extensions")
-    until = models.DateTimeField()
-    reason = models.CharField(max_length=MAX_REASON)
-    # If set, a grading scheme's late penalty applies to the extra time that the team uses.
-    is_penalised = models.BooleanField(default=False, db_default=False)
-    # A message about the result. Empty until the extension has ended and the tournament has
-    # started.
-    outcome = models.CharField(max_length=500, blank=True, default="")
-
-    class Meta:
-        ordering = ["until", "pk"]
-        constraints = [
-            models.UniqueConstraint(fields=["tournament", "team"], name="team_is_extended_once"),
-        ]
-
-    def __str__(self) -> str:
-        return f"extension of {self.team} in {self.tournament}"

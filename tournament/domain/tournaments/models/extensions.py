@@ -1,0 +1,122 @@
+"""Models for deadline extensions and standing accommodations."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import models
+from django.db.models import Q
+from django.utils import timezone
+
+from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.tournaments.models.tournament import MAX_REASON, Tournament
+
+MAX_EXTRA_HOURS = 30 * 24
+GRANTED = Q(accommodated_until=None) | Q(granted_until__isnull=False)
+"""Filter for the extensions that do not come from an accommodation alone."""
+
+
+class Extension(models.Model):
+    """An extended deadline for one team. The reason is visible only to that team and to staff.
+
+    The row combines a one-off extension with the team's accommodation. `until` is the later of the
+    two deadlines.
+    """
+
+    tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="extensions")
+    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="extensions")
+    until = models.DateTimeField()
+    reason = models.CharField(max_length=MAX_REASON)
+    # If set, a grading scheme's late penalty applies to the extra time that the team uses.
+    is_penalised = models.BooleanField(default=False, db_default=False)
+    # The end of an earlier extension without a penalty, which this one has replaced.
+    excused_until = models.DateTimeField(null=True)
+    # If set, the new results also count for the opponents. Otherwise the opponents' results stand.
+    counts_for_all = models.BooleanField(default=True, db_default=True)
+    # The deadline that an accommodation gives the team. While it is set, `granted_until` holds the
+    # end of the one-off extension, if there is one.
+    accommodated_until = models.DateTimeField(null=True)
+    granted_until = models.DateTimeField(null=True)
+    # A message about the result. Empty until the extension has ended and the tournament has
+    # started.
+    outcome = models.CharField(max_length=500, blank=True, default="")
+
+    class Meta:
+        ordering = ["until", "pk"]
+        constraints = [
+            models.UniqueConstraint(fields=["tournament", "team"], name="team_is_extended_once"),
+        ]
+
+    def __str__(self) -> str:
+        return f"extension of {self.team} in {self.tournament}"
+
+    @property
+    def one_off_until(self) -> datetime | None:
+        """The end of the one-off extension, or None if the team has only an accommodation."""
+        return self.granted_until if self.accommodated_until else self.until
+
+    def set_deadlines(self, one_off: datetime | None, accommodated: datetime | None) -> None:
+        """Set both deadlines without saving. At least one must be given."""
+        self.until = max(filter(None, (one_off, accommodated)))
+        self.accommodated_until = accommodated
+        self.granted_until = one_off if accommodated else None
+        if one_off is None:
+            self.reason, self.is_penalised, self.counts_for_all = "", False, False
+
+
+class PlannedExtension(models.Model):
+    """An extension for a run of a series whose tournament does not exist yet.
+
+    It becomes an `Extension` when the run's draft is created.
+    """
+
+    series = models.ForeignKey(
+        "series.Series", on_delete=models.CASCADE, related_name="planned_extensions"
+    )
+    day = models.DateField()
+    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="+")
+    until = models.DateTimeField()
+    reason = models.CharField(max_length=MAX_REASON)
+    is_penalised = models.BooleanField(default=False)
+    counts_for_all = models.BooleanField(default=False)
+
+    class Meta:
+        ordering = ["until", "pk"]
+        constraints = [
+            models.UniqueConstraint(fields=["series", "day", "team"], name="run_is_extended_once"),
+        ]
+
+    def __str__(self) -> str:
+        return f"extension of {self.team} on {self.day}"
+
+
+class Accommodation(models.Model):
+    """Extra time for every deadline after `created_at`, for one student or one team.
+
+    Only staff may see the reason, or which student has the accommodation. If several apply to a
+    team, the longest counts.
+    """
+
+    course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="accommodations")
+    person = models.ForeignKey(
+        Enrolment, on_delete=models.CASCADE, null=True, related_name="accommodations"
+    )
+    team = models.ForeignKey(
+        "agents.Team", on_delete=models.PROTECT, null=True, related_name="accommodations"
+    )
+    hours = models.PositiveSmallIntegerField()
+    reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
+    created_at = models.DateTimeField(default=timezone.now, editable=False)
+
+    class Meta:
+        ordering = ["pk"]
+        constraints = [
+            models.CheckConstraint(
+                condition=Q(person__isnull=True, team__isnull=False)
+                | Q(person__isnull=False, team__isnull=True),
+                name="accommodation_has_one_holder",
+            ),
+        ]
+
+    def __str__(self) -> str:
+        return f"accommodation of {self.hours} hours"
