@@ -71,6 +71,8 @@ PAGES = {
     "new-tournament": ("ada", "/tournaments/new/"),
     "new-series": ("ada", "/series/new/"),
     "extensions": ("ada", f"{CUP}extensions/"),
+    "gradebook": ("ada", "/instructor/gradebook/"),
+    "weights": ("ada", "/instructor/gradebook/weights/"),
     "rule-for-grades": ("ada", f"{CUP}grades/"),
     "new-scheme": ("ada", "/instructor/grades/new/"),
     "notices": ("bob", "/my-team/notices/"),

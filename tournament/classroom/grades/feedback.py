@@ -10,6 +10,7 @@ from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
 from .calculation import ABSENT, ABSENT_FROM_SERIES
+from .gradebook import totals
 from .platform_export.cells import raw_cell
 from .platform_export.sheet import Sheet
 
@@ -50,7 +51,7 @@ _EARLIER_WORDING = (
     rf"|Together {_SCORE}, which is {_SCORE}\."
     r"|Was in no team that played\."
 )
-_EXPLANATION = re.compile(f"{_CURRENT_WORDING}|{_EARLIER_WORDING}")
+_EXPLANATION = re.compile(f"{_CURRENT_WORDING}|{_EARLIER_WORDING}|{totals.EXPLANATION_PATTERN}")
 """Matches grade explanations from earlier exports, so that they are not kept as comments."""
 
 

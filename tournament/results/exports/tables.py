@@ -211,7 +211,7 @@ def as_csv(rows: Iterable[Row]) -> Iterator[str]:
     writer = csv.writer(line, lineterminator="\r\n")
     for number, row in enumerate(rows):
         if not number:
-            writer.writerow(row)
+            writer.writerow(_cells(row))
         writer.writerow(_cells(row.values()))
         yield line.getvalue()
         line.seek(0)

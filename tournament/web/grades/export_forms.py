@@ -25,7 +25,7 @@ _SALT = "tournament.grades"
 
 class UploadForm(forms.Form):
     file = forms.FileField(
-        label="Gradebook file",
+        label="File from your learning platform",
         help_text="Export the gradebook from Canvas, Moodle, Blackboard, Brightspace or Sakai and"
         " upload it unchanged. You will get it back with the grades filled in.",
         error_messages={"required": f"Choose a file of at most {MAX_BYTES // 10**6} MB."},
@@ -167,3 +167,19 @@ class FillForm(forms.Form):
                 "The file does not clearly state this column's maximum. Enter the maximum that"
                 f" it has in {sheet.platform.name}.",
             )
+
+
+class TotalFillForm(FillForm):
+    """A `FillForm` for the term's total, which also asks what to do about missing grades."""
+
+    missing = forms.ChoiceField(
+        label="Students with a missing grade",
+        choices={"": "Leave them out of the file", "zero": "Count missing grades as 0"},
+        required=False,
+        widget=forms.RadioSelect,
+    )
+
+    def __init__(self, data: QueryDict, title: str) -> None:
+        data = data.copy()
+        data.setdefault("missing", "")
+        super().__init__(data, title)

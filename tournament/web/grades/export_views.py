@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
@@ -11,37 +12,48 @@ from django.core.signing import BadSignature
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
+from django.urls import reverse
 from django.utils.text import slugify
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.grades import selectors
+from tournament.classroom.grades.gradebook import exports
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.platform_export.export import prepare_export
+from tournament.classroom.grades.platform_export.export import Source, prepare_export, scheme_source
 from tournament.core.files.downloads import download
 from tournament.domain.permissions import Resource
 from tournament.results.exports import tables
 from tournament.web.common.access import requires
+from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 
-from .export_forms import FillForm, UploadForm
+from .export_forms import FillForm, TotalFillForm, UploadForm
 
 
 @never_cache
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
 def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
-    """Fill grades into a gradebook exported from a learning platform.
-
-    The page previews the outcome for each row, then offers the completed file for download.
-    """
+    """Fill one grading scheme's grades into a file from a learning platform."""
     grading = _get_grading(pk)
-    with suppress(BadSignature):  # no gradebook has been uploaded yet
-        return _review(request, grading, FillForm(request.POST, grading.name))
-    with flash_result(request):
-        sheet = validated_data(UploadForm(request.POST, request.FILES))["file"]
-        return _review(request, grading, FillForm.of(sheet, grading.name))
-    return redirect(grading)
+    up = {"up": grading.name, "up_url": grading.get_absolute_url()}
+    return _fill(request, FillForm, grading.name, lambda: scheme_source(grading), up)
+
+
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.STAFF)
+def fill_total(request: HttpRequest) -> HttpResponseBase:
+    """Fill the term's totals into a file from a learning platform."""
+    course, as_zero = course_of(request), request.POST.get("missing") == "zero"
+    return _fill(
+        request,
+        TotalFillForm,
+        exports.TOTAL_TITLE,
+        lambda: exports.total_source(course, missing_as_zero=as_zero),
+        {"up": "Grades", "up_url": reverse("grades:gradebook")},
+    )
 
 
 @never_cache
@@ -52,18 +64,53 @@ def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase
     return download(
         request,
         lambda: tables.write_rows("grades", lambda: selectors.export_rows(grading), form),
-        name=_file_name(grading, form),
+        name=_file_name(grading.name, form),
         kind=tables.CONTENT_TYPES[form],
     )
 
 
-def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpResponseBase:
+@never_cache
+@require_safe
+@requires(Resource.STAFF)
+def download_gradebook(request: HttpRequest, form: str) -> HttpResponseBase:
+    course = course_of(request)
+    return download(
+        request,
+        lambda: tables.write_rows("gradebook", lambda: exports.table_rows(course), form),
+        name=f"{course.slug}-gradebook.{form}",
+        kind=tables.CONTENT_TYPES[form],
+    )
+
+
+def _fill(
+    request: HttpRequest,
+    form_class: type[FillForm],
+    title: str,
+    load: Callable[[], Source],
+    breadcrumb: dict[str, str],
+) -> HttpResponseBase:
+    """Ask for a platform's file, preview the outcome for each row, then offer the download."""
+    if request.method != "POST":
+        context = {"form": UploadForm(), "title": title, **breadcrumb}
+        return render(request, "grades/platform_upload.html", context)
+    with flash_result(request):
+        with suppress(BadSignature):  # the request has a newly uploaded file instead
+            return _review(request, form_class(request.POST, title), load, breadcrumb)
+        sheet = validated_data(UploadForm(request.POST, request.FILES))["file"]
+        return _review(request, form_class.of(sheet, title), load, breadcrumb)
+    return redirect(request.path)
+
+
+def _review(
+    request: HttpRequest, form: FillForm, load: Callable[[], Source], breadcrumb: dict[str, str]
+) -> HttpResponseBase:
     sheet = form.export
-    context: dict[str, Any] = {"grading": grading, "form": form, "platform": sheet.platform}
+    context: dict[str, Any] = {"form": form, "platform": sheet.platform, **breadcrumb}
     if form.is_valid() and not form.needs_confirmation:
-        export = prepare_export(grading, sheet, form.cleaned_data)
+        source = load()
+        export = prepare_export(source, sheet, form.cleaned_data)
         if request.POST.get("download") == export.digest:
-            name = _file_name(grading, "txt" if sheet.platform.separator == "\t" else "csv")
+            name = _file_name(source.title, "txt" if sheet.platform.separator == "\t" else "csv")
             return download(request, lambda: io.BytesIO(export.content), name=name, kind="text/csv")
         if "download" in request.POST:
             messages.warning(
@@ -76,13 +123,13 @@ def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpRespo
             "missing": export.missing,
             "most": export.out_of,
             "seal": export.digest,
-            "doubt": selectors.export_warning(grading),
+            "source_warnings": source.warnings,
         }
     return render(request, "grades/platform_export.html", context)
 
 
-def _file_name(grading: Grading, extension: str) -> str:
-    return f"{slugify(grading.name) or grading.tournament.slug}-grades.{extension}"
+def _file_name(title: str, extension: str) -> str:
+    return f"{slugify(title) or 'course'}-grades.{extension}"
 
 
 def _get_grading(pk: int) -> Grading:

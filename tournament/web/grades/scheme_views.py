@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
-from django.views.decorators.http import require_http_methods, require_POST, require_safe
+from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.grades import schemes
 from tournament.classroom.grades.description import describe
@@ -14,23 +14,12 @@ from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
+from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 
 from .scheme_forms import GradingForm
-
-LATEST = 5
-
-
-@require_safe
-@requires(Resource.STAFF)
-def index(request: HttpRequest) -> HttpResponse:
-    course = course_of(request)
-    started = course.tournaments.filter(state__in=STARTED_STATES).order_by("-started_at")
-    context = {"gradings": course.gradings.select_related("tournament"), "latest": started[:LATEST]}
-    return render(request, "grades/list.html", context)
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

@@ -6,7 +6,7 @@ from django.http import HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
-from tournament.classroom.grades import selectors
+from tournament.classroom.grades.gradebook.student import report_for
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
@@ -15,5 +15,5 @@ from tournament.web.common.current_course import course_of
 @require_safe
 @requires(Resource.ACCOUNT)
 def own_grades(request: SignedInRequest) -> HttpResponse:
-    grades = selectors.own_grades(request.user.pk, course_of(request))
-    return render(request, "grades/my_grades.html", {"grades": grades})
+    report = report_for(request.user.pk, course_of(request))
+    return render(request, "grades/my_grades.html", {"report": report})

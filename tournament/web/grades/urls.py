@@ -1,10 +1,22 @@
 from django.urls import path
 
-from . import export_views, override_views, scheme_views, student_views, views
+from . import export_views, gradebook_views, override_views, scheme_views, student_views, views
 
 app_name = "grades"
 urlpatterns = [
-    path("instructor/grades/", scheme_views.index, name="list"),
+    path("instructor/gradebook/", gradebook_views.index, name="gradebook"),
+    path("instructor/gradebook/weights/", gradebook_views.edit_weights, name="weights"),
+    path("instructor/gradebook/fill/", export_views.fill_total, name="fill_total"),
+    *(
+        path(
+            f"instructor/gradebook.{form}",
+            export_views.download_gradebook,
+            {"form": form},
+            name=f"gradebook_{form}",
+        )
+        for form in ("csv", "xlsx")
+    ),
+    path("instructor/grades/", gradebook_views.index, name="list"),
     path("instructor/grades/new/", scheme_views.new, name="new"),
     path("tournaments/<slug:slug>/grades/", scheme_views.create, name="create"),
     path("gradings/<int:pk>/", views.detail, name="detail"),

@@ -81,6 +81,11 @@ WALK = [
     Endpoint("/matches/{match}/ruling/", allow(I), "post"),
     Endpoint("/instructor/grades/", allow(T, I)),
     Endpoint("/instructor/grades/new/", allow(I)),
+    *(
+        Endpoint(f"/instructor/gradebook{page}", allow(T, I))
+        for page in ("/", "/fill/", ".csv", ".xlsx")
+    ),
+    Endpoint("/instructor/gradebook/weights/", allow(I)),
     *(Endpoint(GRADING + page, allow(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
     *(Endpoint(GRADING + act, allow(I), "post") for act in ("edit/", "publish/", "remove/")),
     Endpoint("/matches/{match}/notes-{side}.json", allow(M, T, I)),

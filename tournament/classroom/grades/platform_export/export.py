@@ -12,21 +12,32 @@ from typing import Any
 from tournament.classroom.grades import selectors
 from tournament.classroom.grades.calculation import rounded
 from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments
-from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.models import Grade, Grading
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import Enrolment
-from tournament.results.exports.people import enrolled
 
 from . import moodle
 from .cells import is_text_column
-from .fill import PERCENT, Row, fill
+from .fill import NO_GRADE_NOTE, PERCENT, Row, fill
 from .matching import has_title, may_be_total
 from .platforms import MOODLE
 from .sheet import NEW, Sheet
 
 _STATUSES = ("ex", "needs grading", "in progress")
 """Status texts that learning platforms write in an otherwise numeric grade column."""
+
+
+@dataclass(frozen=True)
+class Source:
+    """The grades to export: those of one grading scheme, or the term's totals."""
+
+    course_id: int
+    title: str
+    most: Decimal
+    grades: list[Grade]
+    warnings: list[str]
+    no_grade_note: str = NO_GRADE_NOTE
 
 
 @dataclass
@@ -199,10 +210,15 @@ class Export:
             yield f"{counted(self.comments, 'existing comment')} will be replaced."
 
 
-def prepare_export(grading: Grading, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
+def scheme_source(grading: Grading) -> Source:
+    grades, warning = selectors.grades_to_export(grading), selectors.export_warning(grading)
+    most = grades[0].most if grades else grading.most
+    return Source(grading.course_id, grading.name, most, grades, [warning] if warning else [])
+
+
+def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
     """Fill an uploaded gradebook with grades. `answers` is the cleaned data of a `FillForm`."""
-    column, grades = answers["column"], selectors.grades_to_export(grading)
-    total = grades[0].most if grades else grading.most
+    column, grades, total = answers["column"], source.grades, source.most
     # New columns and extra-credit columns (maximum 0) default to the grading scheme's total.
     maximum = answers["most"] or sheet.most(column) or total
     as_percent = answers.get("unit") == "percent"
@@ -212,13 +228,22 @@ def prepare_export(grading: Grading, sheet: Sheet, answers: Mapping[str, Any]) -
         feedback is Feedback.ADD and (obstacle := cannot_keep_comments(sheet, column))
     ):
         feedback = Feedback.NONE
-    people = enrolled(grading.tournament).values()
-    rows = fill(sheet, column, maximum, grades, people, as_percent=as_percent, feedback=feedback)
+    people = Enrolment.objects.filter(course=source.course_id).select_related("user")
+    rows = fill(
+        sheet,
+        column,
+        maximum,
+        grades,
+        people,
+        as_percent=as_percent,
+        feedback=feedback,
+        no_grade_note=source.no_grade_note,
+    )
     listed = {row.person for row in rows}
     return Export(
         sheet=sheet,
         column=column,
-        title=grading.name,
+        title=source.title,
         scheme_total=total,
         maximum=maximum,
         as_percent=as_percent,

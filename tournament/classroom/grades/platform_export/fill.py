@@ -25,6 +25,7 @@ from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
 from .sheet import NEW, Sheet
 
 PERCENT = Decimal(100)
+NO_GRADE_NOTE = "This person has no grade under this grading scheme."
 _SCIENTIFIC_NOTATION = re.compile(r"\d([.,]\d+)?E\+\d+", re.IGNORECASE)
 
 
@@ -57,6 +58,7 @@ def fill(
     *,
     as_percent: bool = False,
     feedback: Feedback = Feedback.ADD,
+    no_grade_note: str = NO_GRADE_NOTE,
 ) -> list[Row]:
     """Return a `Row` for each person in the sheet, with that person's grade filled in.
 
@@ -81,7 +83,7 @@ def fill(
         elif row.person and times[row.person] > 1:
             row.note = f"{row.person} appears in more than one row."
         elif row.person and row.person not in by_person:
-            row.note = "This person has no grade under this grading scheme."
+            row.note = no_grade_note
         elif row.person:
             _assign_grade(
                 row, by_person[row.person], PERCENT if as_percent else maximum, limit, checks

@@ -1,0 +1,282 @@
+"""Tests for the gradebook: its cells, weights, totals, exports and the student's page."""
+
+import csv
+import io
+from decimal import Decimal
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
+from python_calamine import CalamineWorkbook
+
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import make_baselines, play_to_completion
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.feedback import teachers_comment
+from tournament.classroom.grades.gradebook.histogram import histogram_of
+from tournament.classroom.grades.gradebook.table import Columns, load_cells
+from tournament.classroom.grades.models import Grading, Override
+from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.tournaments.models import HIDDEN
+from tournament.pipeline import controls
+
+BOOK, WEIGHTS, FILL = (f"/instructor/gradebook/{page}" for page in ("", "weights/", "fill/"))
+OWN = "/my-team/grades/"
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+@pytest.fixture
+def cup(rivals, vic):
+    cup = started_tournament([*rivals, *make_baselines(1)])
+    play_to_completion()
+    cup.refresh_from_db()
+    return cup
+
+
+@pytest.fixture
+def rank(cup):
+    """A scheme in which bob has 20 of 20, eve has 0, and vic has no grade."""
+    return make_scheme("Rank", tournament=cup, for_place=20, weight=60)
+
+
+@pytest.fixture
+def entry(cup, rank):
+    """A scheme in which bob and eve have 5 of 5, and vic has 0."""
+    return make_scheme("Entry", tournament=cup, for_playing=5, absent_get_zero=True, weight=40)
+
+
+def make_scheme(name, **fields):
+    scheme = Course.objects.get().gradings.create(name=name, **fields)
+    calculated.refresh(scheme)
+    return scheme
+
+
+def publish(staff, scheme):
+    seen = staff.get(scheme.get_absolute_url()).context["preview"].digest
+    staff.post(f"/gradings/{scheme.pk}/publish/", {"seen": seen})
+    assert scheme.grades.exists()
+
+
+def override(scheme, value, user=None, team=None):
+    person = user and user.enrolments.get()
+    scheme.overrides.create(
+        person=person, team=team, kind=Override.Kind.SET, value=value, comment="Regraded"
+    )
+
+
+def cell(scheme, user):
+    person = user.enrolments.get().pk
+    columns = Columns.of(Course.objects.get())
+    found = load_cells(columns, [person])[person].get(scheme.pk)
+    assert found == load_cells(columns).get(person, {}).get(scheme.pk)
+    return found and (found.value, *found.labels)
+
+
+def names(staff, **query):
+    return [row["name"] for row in staff.get(BOOK, query).context["rows"]]
+
+
+def table(staff):
+    text = staff.get("/instructor/gradebook.csv").getvalue().decode("utf-8-sig")
+    return {row["full_name"]: row for row in csv.DictReader(io.StringIO(text))}
+
+
+def totals(staff):
+    return {name: row.get("total") for name, row in table(staff).items()}
+
+
+def save_weights(client, weights, seen=None):
+    data = {f"weight_{scheme.pk}": value for scheme, value in weights.items()}
+    return client.post(WEIGHTS, data | {"seen": seen or client.get(WEIGHTS).context["seen"]})
+
+
+def saved_weights():
+    return list(Grading.objects.values_list("weight", flat=True))
+
+
+def export_total(staff, comment="", **answers):
+    """Return the preview, and the grade and feedback of each student in the file."""
+    rows = "".join(f'{name}@uni.example,-,"{comment}"\n' for name in ("bob", "eve", "vic"))
+    file = SimpleUploadedFile("a", f"Email address,Term (Real),Term (Feedback)\n{rows}".encode())
+    data = staff.post(FILL, {"file": file}).context["form"].data.dict() | {"column": 1} | answers
+    page = staff.post(FILL, data)
+    text = staff.post(FILL, data | {"download": page.context["seal"]}).getvalue().decode()
+    return page, {row[0][:3]: row[1:] for row in list(csv.reader(io.StringIO(text)))[1:]}
+
+
+def test_a_cell_shows_the_published_grade_and_otherwise_the_current_one(staff, rank, eve, vic):
+    assert (cell(rank, eve), cell(rank, vic)) == ((0, "not published"), None)
+    publish(staff, rank)
+    assert cell(rank, eve) == (0,)
+    override(rank, 7, eve)
+    override(rank, 9, vic)
+    assert cell(rank, eve) == (0, "overridden", "out of date")
+    assert cell(rank, vic) == (9, "not published", "overridden")
+    assert f"/gradings/{rank.pk}/students/{vic.enrolments.get().pk}/" in staff.get(BOOK).text
+
+
+def test_a_teams_override_does_not_reach_a_member_who_joined_later(rank, eves_team, eve, vic):
+    eves_team.memberships.create(user=vic)
+    override(rank, 12, team=eves_team)
+    assert (cell(rank, eve)[0], cell(rank, vic)) == (12, None)
+
+
+@pytest.mark.database
+def test_rows_are_sorted_searched_and_filtered(staff, rank, entry, vic):
+    publish(staff, entry)
+    assert names(staff, sort="-name") == ["vic", "eve", "bob"]
+    assert names(staff, sort="total") == names(staff, sort=rank.pk) == ["eve", "bob", "vic"]
+    assert names(staff, sort="-total") == ["bob", "eve", "vic"]
+    assert names(staff, q="early") == names(staff, q="eve@") == ["eve"]
+    assert names(staff, show="missing") == ["vic"]
+    assert names(staff, sort="x", chart="0", show="y", page="z") == ["bob", "eve", "vic"]
+    override(rank, 15, vic)
+    assert names(staff, sort="-total") == ["bob", "vic", "eve"]
+    vic.enrolments.update(has_left=True)
+    assert (names(staff), names(staff, show="left")) == (["bob", "eve"], ["vic"])
+
+
+def test_queries_do_not_grow_with_students_or_schemes(staff, entry, cup, make_user):
+    def count():
+        staff.get(BOOK)
+        with CaptureQueriesContext(connection) as queries:
+            assert staff.get(BOOK).context["rows"]
+        return len(queries)
+
+    before = count()
+    for number in range(55):
+        make_user(f"student{number}")
+    make_scheme("More", tournament=cup, for_points=3, absent_get_zero=True)
+    assert count() == before
+    assert len(names(staff) + names(staff, page=2)) == 58
+
+
+def test_a_missing_grade_leaves_no_total_and_is_explained(staff, entry):
+    assert totals(staff) == {"bob": "100.0", "eve": "40.0", "vic": ""}
+    assert "Rank: no grade" in table(staff)["vic"]["notes"]
+    chart = staff.get(BOOK).context["chart"]
+    assert (chart["histogram"].count, chart["without"]) == (2, 1)
+
+
+def test_an_unplayed_scheme_is_left_out_of_everyones_total(staff, rank):
+    make_scheme("Final", for_points=10, weight=40)
+    row = table(staff)["bob"]
+    assert (row["total"], row["total_out_of"]) == ("60.0", "60.0")
+    page, rows = export_total(staff)
+    assert "Final" in page.context["source_warnings"][0]
+    assert rows["bob"][0] == "100.00"
+    assert "Final, 40%" in rows["bob"][1]
+
+
+def test_deleting_a_weighted_scheme_removes_the_total(staff, rank, entry, bob, client_of):
+    publish(staff, rank)
+    staff.post(f"/gradings/{entry.pk}/remove/")
+    assert "60%" in staff.get(BOOK).context["book"].total_obstacle
+    assert totals(staff)["bob"] is None
+    assert client_of(bob).get(OWN).context["report"].total is None
+    file = SimpleUploadedFile("a", b"Student ID,Student Name,Term [100]\nbob,Bob,\n")
+    assert "60%" in staff.post(FILL, {"file": file}, follow=True).text
+
+
+@pytest.mark.parametrize("weights", [(60, 30), (60, 41), (110, -10), ("x", 100), ("33.333", 60)])
+def test_invalid_weights_save_nothing(staff, rank, entry, weights):
+    response = save_weights(staff, dict(zip((rank, entry), weights, strict=True)))
+    assert (response.status_code, saved_weights()) == (422, [60, 40])
+
+
+def test_weights_are_saved_logged_and_removed(staff, rank, entry):
+    save_weights(staff, {rank: "87,5", entry: "12.5 %"})
+    assert totals(staff)["eve"] == "12.5"
+    assert "87.5%" in staff.get("/instructor/activity/").text
+    save_weights(staff, {rank: "", entry: 0})
+    assert (saved_weights(), totals(staff)["eve"]) == ([None, None], None)
+
+
+@pytest.mark.database
+def test_weights_that_someone_else_changed_are_not_overwritten_unseen(staff, rank, entry):
+    seen = staff.get(WEIGHTS).context["seen"]
+    save_weights(staff, {rank: 50, entry: 50})
+    seen = save_weights(staff, {rank: "typo", entry: 90}, seen).context["seen"]
+    refused = save_weights(staff, {rank: 10, entry: 90}, seen)
+    assert (refused.status_code, saved_weights()) == (422, [50, 50])
+    save_weights(staff, {rank: 10, entry: 90}, refused.context["seen"])
+    assert saved_weights() == [10, 90]
+
+
+def test_an_archived_course_keeps_its_weights(staff, rank, entry):
+    seen = staff.get(WEIGHTS).context["seen"]
+    Course.objects.update(archived_at=timezone.now())
+    save_weights(staff, {rank: 50, entry: 50}, seen)
+    assert saved_weights() == [60, 40]
+
+
+def test_exported_totals_count_a_missing_grade_as_zero_only_on_request(staff, entry):
+    page, rows = export_total(staff)
+    assert {name: row[0] for name, row in rows.items()} == {"bob": "100.00", "eve": "40.00"}
+    assert "vic" in page.context["source_warnings"][-1]
+    page, rows = export_total(staff, missing="zero")
+    assert "vic" in page.context["source_warnings"][-1]
+    assert (rows["vic"][0], "counted as 0" in rows["vic"][1]) == ("0.00", True)
+
+
+def test_a_later_export_recognises_the_explanation_of_a_total(staff, rank, entry):
+    Grading.objects.filter(pk=rank.pk).update(name="Rank (a, 5%): b.", weight=50)
+    make_scheme("Final", for_points=10, weight=10)
+    _, rows = export_total(staff, comment="Well done.", missing="zero", most=20)
+    assert {teachers_comment(row[1], "other") for row in rows.values()} == {"Well done."}
+
+
+def test_totals_are_not_exported_from_outdated_calculated_grades(staff, entry):
+    Grading.objects.filter(pk=entry.pk).update(absent_get_zero=False)
+    file = SimpleUploadedFile("a", b"Student ID,Student Name,Term [100]\nbob,Bob,\n")
+    assert staff.post(FILL, {"file": file}).status_code == 302
+    assert "recalculated" in table(staff)["vic"]["notes"]
+
+
+def test_downloads_keep_names_as_text_and_schemes_of_one_name_apart(staff, cup, bob):
+    Enrolment.objects.filter(user=bob).update(first_name="=1+1")
+    for _ in range(2):
+        make_scheme("=<b>Cup", tournament=cup, for_playing=5)
+    row = table(staff)["'=1+1"]
+    assert [value for key, value in row.items() if key.startswith("'=<b>Cup")] == ["5.0", "5.0"]
+    book = CalamineWorkbook.from_filelike(
+        io.BytesIO(staff.get("/instructor/gradebook.xlsx").getvalue())
+    )
+    assert ["=1+1", 5, 5] in [[row[0], *row[5:7]] for row in book.get_sheet_by_index(0).to_python()]
+    assert "<b>Cup" not in staff.get(BOOK).text + staff.get(WEIGHTS).text
+
+
+def test_a_student_sees_a_total_of_published_grades_only(staff, rank, entry, cup, bob, client_of):
+    student = client_of(bob)
+    publish(staff, rank)
+    page = student.get(OWN)
+    total = page.context["report"].total
+    assert (total.value, total.most, "Entry" in page.text) == (60, 60, False)
+    publish(staff, entry)
+    assert student.get(OWN).context["report"].total.value == 100
+    controls.set_visibility(tournament=cup, actor=None, shown_until=HIDDEN)
+    report = student.get(OWN).context["report"]
+    assert (report.items, report.total.parts) == ([], [])
+
+
+def test_a_student_sees_a_shown_scheme_that_has_no_tournament(bob, client_of):
+    make_scheme("Final", for_points=17, weight=100, is_shown_to_students=True)
+    make_scheme("Secret", for_points=1)
+    text = client_of(bob).get(OWN).text
+    assert ("Final" in text, "17 marks" in text, "Secret" in text) == (True, True, False)
+
+
+def test_a_course_without_schemes_has_an_empty_gradebook(staff):
+    for url in (BOOK, "/instructor/grades/", WEIGHTS):
+        assert "/instructor/grades/new/" in staff.get(url).text
+
+
+def test_a_histogram_puts_edges_in_the_upper_bin_and_the_maximum_in_the_last():
+    bins = histogram_of([0, 0.29, 0.3, 2.1, 3, 3.5], Decimal(3)).bins
+    assert [one.count for one in bins] == [2, 1, 0, 0, 0, 0, 0, 1, 0, 2]

@@ -1,0 +1,168 @@
+"""The gradebook as a table for download, and its totals as grades for a learning platform."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.platform_export.export import Source
+from tournament.core.errors import Refusal
+from tournament.core.number_parsing import format_number
+from tournament.core.plurals import counted
+from tournament.domain.courses.models import Course
+
+from .table import Columns, Gradebook, Row, load_cells, rows_of, students
+
+TOTAL_TITLE = "Term grade"  # Canvas and Moodle treat some titles with "total" as calculated columns
+_NAMES_LISTED = 10
+
+
+def table_rows(course: Course) -> Iterator[dict[str, Any]]:
+    """Yield a row for each student, including those who left the course with a grade.
+
+    A missing grade is an empty cell, and so is an incomplete total. `notes` explains both.
+    """
+    book, rows = _load(course)
+    headings, stale = _headings(book.schemes), _stale_schemes(book, rows)
+    for row in rows:
+        person, total = row.person, row.total
+        grades = {
+            heading: float(row.cells[pk].value) if pk in row.cells else None
+            for pk, heading in headings.items()
+        }
+        totals = total and {
+            "total": None if total.missing else float(total.value),
+            "total_out_of": float(total.most),
+        }
+        yield {
+            "full_name": str(person),
+            "email": person.address,
+            "login": person.login,
+            "number": person.number,
+            "team": row.team,
+            **grades,
+            **(totals or {}),
+            "notes": " ".join(_notes(book, row, stale)),
+        }
+
+
+def total_source(course: Course, *, missing_as_zero: bool) -> Source:
+    """Return the students' totals for export. Raises Refusal if the gradebook has no total.
+
+    Also raises Refusal while unpublished grades that the total needs are being recalculated.
+    A student with a missing grade is left out unless `missing_as_zero` is true.
+    """
+    book, rows = _load(course)
+    if book.total_obstacle:
+        raise Refusal(book.total_obstacle)
+    if stale := [one for one in _stale_schemes(book, rows) if one.weight and not _is_running(one)]:
+        raise Refusal(
+            f"The grades of {_names(stale)} are being recalculated. Try again in a moment."
+        )
+    totals = [(row, row.total) for row in rows if row.total]
+    incomplete = [row for row, total in totals if total.missing]
+    exported = [(row, total) for row, total in totals if missing_as_zero or not total.missing]
+    grades = [
+        Grade(person=row.person, value=total.value, most=total.most, reason=total.explanation())
+        for row, total in exported
+    ]
+    warnings = list(_total_warnings(book, [row for row, _ in exported]))
+    if incomplete:
+        names = ", ".join(str(row.person) for row in incomplete[:_NAMES_LISTED])
+        more = f" and {rest} more" if (rest := len(incomplete) - _NAMES_LISTED) > 0 else ""
+        effect = "count as 0 for" if missing_as_zero else "leave no total for"
+        warnings.append(
+            f"Missing grades {effect} {counted(len(incomplete), 'student')}: {names}{more}."
+        )
+    return Source(
+        course_id=course.pk,
+        title=TOTAL_TITLE,
+        most=book.counted_weight,
+        grades=grades,
+        warnings=warnings,
+        no_grade_note="This person has no total, or a weighted grade is missing.",
+    )
+
+
+def _load(course: Course) -> tuple[Gradebook, list[Row]]:
+    columns = Columns.of(course)
+    cells = load_cells(columns)
+    book = Gradebook.of(columns.schemes, cells)
+    former = [one for one in students(course, has_left=True) if one.pk in cells]
+    return book, rows_of(book, [*students(course), *former], cells)
+
+
+def _stale_schemes(book: Gradebook, rows: list[Row]) -> list[Grading]:
+    """Return the schemes with unpublished grades that are outdated, and queue their calculation."""
+    stale = []
+    for scheme in book.schemes:
+        cells = [row.cells[scheme.pk] for row in rows if scheme.pk in row.cells]
+        is_published = cells and all(cell.is_published for cell in cells)
+        if not (is_published or calculated.is_current(scheme)):
+            calculated.enqueue_if_outdated(scheme)
+            stale.append(scheme)
+    return stale
+
+
+def _is_running(scheme: Grading) -> bool:
+    return scheme.tournament is not None and scheme.tournament.is_live
+
+
+def _headings(schemes: Sequence[Grading]) -> dict[int, str]:
+    """Return a unique column heading for each scheme, keyed by scheme ID."""
+    headings: dict[int, str] = {}
+    for scheme in schemes:
+        weight = f", weight {format_number(scheme.weight)}%" if scheme.weight else ""
+        heading = f"{scheme} (out of {format_number(scheme.most)}{weight})"
+        headings[scheme.pk] = f"{heading} #{scheme.pk}" if heading in headings.values() else heading
+    return headings
+
+
+def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
+    if row.person.has_left:
+        yield "Left the course."
+    for scheme in book.schemes:
+        if cell := row.cells.get(scheme.pk):
+            notes = cell.labels
+            if scheme in stale and not cell.is_published:
+                notes.append("being recalculated")
+            if cell.most != scheme.most:
+                notes.append(f"out of {format_number(cell.most)}")
+        else:
+            notes = ["no grade" if scheme.pk in book.graded else "not graded yet"]
+        if notes:
+            yield f"{scheme}: {', '.join(notes)}."
+    if row.total is None:
+        yield book.total_obstacle
+    elif row.total.missing:
+        yield "No total, because a weighted grade is missing."
+
+
+def _total_warnings(book: Gradebook, rows: list[Row]) -> Iterator[str]:
+    if book.pending:
+        yield (
+            f"Not graded yet: {_names(book.pending)}. The total covers only the other"
+            f" {format_number(book.counted_weight)}% of the term, and is scaled to the column's"
+            " maximum."
+        )
+    if running := [one for one in book.counted if _is_running(one)]:
+        yield f"These grades come from a tournament that has not finished: {_names(running)}."
+    cells = [
+        (scheme, row.cells[scheme.pk])
+        for scheme in book.counted
+        for row in rows
+        if scheme.pk in row.cells
+    ]
+    if unpublished := [scheme for scheme, cell in cells if not cell.is_published]:
+        yield (
+            f"The totals include grades that are not published: {_names(unpublished)}. The file"
+            " reveals them to students, even if the results are hidden."
+        )
+    if outdated := [scheme for scheme, cell in cells if cell.is_outdated]:
+        yield f"The totals use published grades that are out of date: {_names(outdated)}."
+
+
+def _names(schemes: list[Grading]) -> str:
+    return ", ".join(f"“{one}”" for one in dict.fromkeys(schemes))

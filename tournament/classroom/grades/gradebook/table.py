@@ -1,0 +1,169 @@
+"""The gradebook's cells and rows, read from published grades, calculated grades and overrides."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import cached_property
+from typing import NamedTuple
+
+from django.db.models import Q, QuerySet
+
+from tournament.classroom.grades import overrides
+from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
+from tournament.classroom.grades.overrides import Mark, SchemeOverrides
+from tournament.core.number_parsing import format_number
+from tournament.domain.agents.enrolled_people import people
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+
+from .totals import FULL_WEIGHT, Total, total_of, weight_sum
+
+UNPUBLISHED, OVERRIDDEN, OUTDATED = "not published", "overridden", "out of date"
+
+
+class Cell(NamedTuple):
+    """A student's published grade, or else their calculated grade after overrides."""
+
+    value: Decimal
+    most: Decimal
+    is_published: bool
+    is_overridden: bool
+    is_outdated: bool = False
+
+    @property
+    def labels(self) -> list[str]:
+        states = (not self.is_published, self.is_overridden, self.is_outdated)
+        labels = (UNPUBLISHED, OVERRIDDEN, OUTDATED)
+        return [label for label, applies in zip(labels, states, strict=True) if applies]
+
+
+Cells = Mapping[int, Mapping[int, Cell]]
+"""Cells by enrolment ID, and then by scheme ID."""
+
+
+@dataclass(frozen=True)
+class Columns:
+    """A course's grading schemes with their overrides."""
+
+    course: Course
+    schemes: list[Grading]
+    overrides: Mapping[int, SchemeOverrides]
+
+    @classmethod
+    def of(cls, course: Course) -> Columns:
+        return cls(course, list(course.gradings.all()), overrides.of_course(course.pk))
+
+
+@dataclass(frozen=True)
+class Gradebook:
+    """A course's schemes, and which of them count towards the total so far."""
+
+    schemes: Sequence[Grading]
+    graded: frozenset[int]  # IDs of the schemes in which anyone has a grade
+
+    @classmethod
+    def of(cls, schemes: Sequence[Grading], cells: Cells) -> Gradebook:
+        return cls(schemes, frozenset(pk for own in cells.values() for pk in own))
+
+    @cached_property
+    def counted(self) -> list[Grading]:
+        return [one for one in self.schemes if one.weight and one.pk in self.graded]
+
+    @cached_property
+    def pending(self) -> list[Grading]:
+        return [one for one in self.schemes if one.weight and one.pk not in self.graded]
+
+    @property
+    def weight_sum(self) -> Decimal:
+        return weight_sum(self.schemes)
+
+    @property
+    def counted_weight(self) -> Decimal:
+        return weight_sum(self.counted)
+
+    @cached_property
+    def total_obstacle(self) -> str:
+        """The reason why there is no total, or "" if there is one."""
+        if not self.weight_sum:
+            return "There is no total, because no weights have been set."
+        if self.weight_sum != FULL_WEIGHT:
+            return (
+                "There is no total, because the weights add up to"
+                f" {format_number(self.weight_sum)}% instead of 100%. This happens when a weighted"
+                " scheme is deleted."
+            )
+        if not self.counted:
+            return "There is no total yet, because no weighted scheme has been graded."
+        return ""
+
+    def total(self, own: Mapping[int, Cell]) -> Total | None:
+        return None if self.total_obstacle else total_of(own, self.counted, self.pending)
+
+
+@dataclass(frozen=True)
+class Row:
+    person: Enrolment
+    team: str  # the student's current team
+    cells: Mapping[int, Cell]
+    total: Total | None
+
+
+def students(course: Course, *, has_left: bool = False, search: str = "") -> QuerySet[Enrolment]:
+    found = people(course, "left" if has_left else "", search).filter(role=CourseRole.STUDENT)
+    return found.select_related(None).select_related("user")
+
+
+def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
+    """Return the cells of everyone, or of the enrolments in `only`. Runs two queries."""
+    maxima = {one.pk: one.most for one in columns.schemes}
+    current = _current_marks(columns, only)
+    cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
+    for pk, marks in current.items():
+        for person, mark in marks.items():
+            cells[person][pk] = Cell(mark.value, maxima[pk], False, mark.is_overridden)
+    # Without calculated grades, nothing is known about whether the published ones are current.
+    is_calculated = {one.pk: bool(one.calculated_from) for one in columns.schemes}
+    published = Grade.objects.filter(grading__in=maxima)
+    if only is not None:
+        published = published.filter(person__in=only)
+    for pk, person, value, most in published.values_list("grading", "person", "value", "most"):
+        now = cells[person].get(pk)
+        differs = now is None or (now.value, now.most) != (value, most)
+        is_overridden = now is not None and now.is_overridden
+        cells[person][pk] = Cell(value, most, True, is_overridden, differs and is_calculated[pk])
+    return dict(cells) if only is None else {person: cells[person] for person in only}
+
+
+def rows_of(book: Gradebook, enrolments: Iterable[Enrolment], cells: Cells) -> list[Row]:
+    """Return the rows of people who were loaded with `students`."""
+    rows = []
+    for person in enrolments:
+        own = cells.get(person.pk, {})
+        rows.append(Row(person, vars(person)["team_name"] or "", own, book.total(own)))
+    return rows
+
+
+def load_rows(
+    columns: Columns, book: Gradebook, keys: Sequence[int], *, has_left: bool
+) -> list[Row]:
+    """Return the rows of the enrolments in `keys`, in that order."""
+    found = students(columns.course, has_left=has_left).order_by().in_bulk(keys)
+    return rows_of(book, (found[pk] for pk in keys if pk in found), load_cells(columns, keys))
+
+
+def _current_marks(columns: Columns, only: Sequence[int] | None) -> dict[int, dict[int, Mark]]:
+    """Return the calculated grades after overrides, by scheme ID and then by enrolment ID."""
+    calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in columns.schemes}
+    rows = CalculatedGrade.objects.filter(grading__in=calculated)
+    if only is not None:
+        # Whom a team's override applies to depends on everyone who is graded with that team.
+        teams = {team for one in columns.overrides.values() for team in one.teams}
+        rows = rows.filter(Q(person__in=only) | Q(entry__team__in=teams))
+    for pk, person, value, team in rows.values_list("grading", "person", "value", "entry__team"):
+        calculated[pk][person] = Mark(value, team)
+    for one in columns.schemes:
+        if own := columns.overrides.get(one.pk):
+            calculated[one.pk] = overrides.apply(own, calculated[one.pk], one.most)
+    return calculated

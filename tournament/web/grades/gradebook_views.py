@@ -1,0 +1,85 @@
+"""Views for the gradebook and for the weights of its columns."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods, require_safe
+
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.gradebook import listing, weights
+from tournament.classroom.grades.gradebook.table import Columns, Gradebook, load_rows
+from tournament.core.errors import Refusal
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+
+from . import gradebook_display as display
+from .weights_form import WeightsForm
+
+MIN_ROWS, MAX_ROWS = 10, 50
+CELLS_PER_PAGE = 300  # limits the size of the page in a course with many columns
+
+
+@require_safe
+@requires(Resource.STAFF)
+def index(request: HttpRequest) -> HttpResponse:
+    course = course_of(request)
+    columns = Columns.of(course)
+    if not (schemes := columns.schemes):
+        return render(request, "grades/gradebook.html")
+    summary = listing.summary_of(columns)
+    book = Gradebook(schemes, summary.graded)
+    options = display.Options.of(request.GET, book)
+    everyone = people = listing.find_students(course)
+    has_left = options.show == display.LEFT
+    if options.q or has_left:
+        people = listing.find_students(course, has_left=has_left, search=options.q)
+    if options.show == display.MISSING:
+        people = listing.with_missing_grades(people, summary)
+    if column := summary.columns.get(options.sort_key):
+        people = listing.sort(people, column.values, descending=options.is_descending)
+    elif options.is_descending:
+        people = people[::-1]
+    per_page = max(MIN_ROWS, min(MAX_ROWS, CELLS_PER_PAGE // len(schemes)))
+    page = Paginator(people, per_page).get_page(request.GET.get("page"))
+    missing = listing.with_missing_grades(everyone, summary)
+    context = {
+        "book": book,
+        "options": options,
+        "filters": options.filters(everyone=len(everyone), missing=len(missing)),
+        "name_heading": options.heading(listing.NAME),
+        "total_heading": options.heading(listing.TOTAL),
+        "columns": display.columns(book, summary, options, calculated.pending_schemes(course.pk)),
+        "rows": display.rows(book, load_rows(columns, book, list(page), has_left=has_left)),
+        "page": page,
+        "query": options.query(),
+        "chart": display.chart(book, summary, options, everyone),
+    }
+    return render(request, "grades/gradebook.html", context)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit_weights(request: SignedInRequest) -> HttpResponse:
+    course, seen, problem = course_of(request), request.POST.get("seen", ""), ""
+    schemes = list(course.gradings.all())
+    form = WeightsForm(request.POST or None, schemes)
+    if form.is_valid():
+        try:
+            weights.save(course=course, weights=form.weights(), seen=seen, actor=request.user)
+        except Refusal as refusal:
+            problem = str(refusal)
+        else:
+            messages.success(request, "Weights saved.")
+            return redirect("grades:gradebook")
+    # A conflict stays undetected until the fields are valid, so the old digest is kept until then.
+    context = {
+        "form": form,
+        "problem": problem,
+        "seen": seen if form.errors else weights.digest(schemes),
+    }
+    status = 422 if problem or form.errors else 200
+    return render(request, "grades/weights.html", context, status=status)

@@ -1,0 +1,45 @@
+"""Form for the weights of all of a course's grading schemes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from decimal import Decimal
+
+from django import forms
+from django.http import QueryDict
+
+from tournament.classroom.grades.gradebook.totals import FULL_WEIGHT
+from tournament.classroom.grades.models import Grading
+from tournament.core.number_parsing import format_number, parse_number
+from tournament.web.common.number_fields import DecimalField
+
+
+class _PercentField(DecimalField):
+    def normalise(self, value: object) -> object:
+        return super().normalise(value.strip().rstrip("% ") if isinstance(value, str) else value)
+
+
+class WeightsForm(forms.Form):
+    def __init__(self, data: QueryDict | None, schemes: Sequence[Grading]) -> None:
+        super().__init__(data)
+        self.schemes = {f"weight_{scheme.pk}": scheme for scheme in schemes}
+        for name, scheme in self.schemes.items():
+            self.fields[name] = _PercentField(
+                label=scheme.name,
+                initial=scheme.weight,
+                min_value=0,
+                max_value=FULL_WEIGHT,
+                decimal_places=2,
+                required=False,
+            )
+
+    def rows(self) -> list[tuple[Grading, forms.BoundField]]:
+        return [(scheme, self[name]) for name, scheme in self.schemes.items()]
+
+    def total(self) -> str:
+        """Return the sum of the weights in the fields, formatted for display."""
+        values = (parse_number(str(field.value()).rstrip("% ")) for field in self)
+        return format_number(sum(filter(None, values), Decimal()))
+
+    def weights(self) -> dict[int, Decimal | None]:
+        return {scheme.pk: self.cleaned_data[name] for name, scheme in self.schemes.items()}
