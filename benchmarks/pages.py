@@ -6,6 +6,8 @@ The first run has one finished tournament, and the second has `TERM_NIGHTS` of t
 a half-played tournament, and all tournaments have `TERM_TEAMS` teams. A page's CPU time is reported
 as a multiple of the time for the documentation page `/guide/`. The slowdown between the two runs
 must stay within `MAX_GROWTH`, or `MAX_GROWTH_OF_LISTS` for pages that list past tournaments.
+
+A third run measures the dashboard and the gradebook in a course of `TERM_STUDENTS` students.
 """
 
 from __future__ import annotations
@@ -23,6 +25,10 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[1]
 TEAMS = os.environ.get("TERM_TEAMS", "60")
 NIGHTS = os.environ.get("TERM_NIGHTS", "61")
+STUDENTS = os.environ.get("TERM_STUDENTS", "500")
+MAX_STAFF_COST = 10.0
+"""Maximum cost of the dashboard and the gradebook in a large course, in guide pages."""
+UNCACHED = "gradebook, first request after a change"
 MAX_GROWTH = 2.0
 """Maximum factor by which a page may get slower between one tournament and a whole term.
 
@@ -41,6 +47,18 @@ def run() -> Iterator[dict[str, Any]]:
         yield {"name": f"{name}, after a term", "value": ratio, "unit": "guide pages"}
         growth = {"name": "… relative to one tournament", "value": ratio / one[name]}
         yield {**growth, "at_most": MAX_GROWTH_OF_LISTS.get(name, MAX_GROWTH)}
+    yield from large_course()
+
+
+def large_course() -> Iterator[dict[str, Any]]:
+    runs = str(int(NIGHTS) + 1)
+    with fresh_site() as python:
+        python("-m", "benchmarks.load.page_costs", "course", STUDENTS, runs)
+        python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")
+        costs = json.loads(python("-m", "benchmarks.load.page_costs", "staff"))
+    for name, ratio in costs.items():
+        figure = {"name": f"{name}, {STUDENTS} students", "value": ratio, "unit": "guide pages"}
+        yield figure if name == UNCACHED else {**figure, "at_most": MAX_STAFF_COST}
 
 
 def _cost(nights: str) -> dict[str, float]:

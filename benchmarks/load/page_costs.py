@@ -2,6 +2,8 @@
 
 python -m benchmarks.load.page_costs fill TEAMS NIGHTS  creates a term of nightly tournaments
 python -m benchmarks.load.page_costs pages              prints the ratio for every page
+python -m benchmarks.load.page_costs course STUDENTS RUNS  creates a large course with a gradebook
+python -m benchmarks.load.page_costs staff              prints the ratios for that course
 """
 
 from __future__ import annotations
@@ -10,6 +12,7 @@ import json
 import logging
 import os
 import sys
+from collections.abc import Callable
 from statistics import median
 from time import process_time
 
@@ -25,10 +28,16 @@ TABS = {
     "jobs": "jobs/",
     "statistics": "statistics/",
 }
+STAFF_PAGES = {
+    "dashboard": "/instructor/",
+    "gradebook": "/instructor/gradebook/",
+    "gradebook, sorted by total": "/instructor/gradebook/?sort=-total&page=2",
+    "gradebook, searched": "/instructor/gradebook/?q=family1",
+}
 
 
 def main(what: str, *numbers: str) -> None:
-    from benchmarks.load import tournament_history
+    from benchmarks.load import large_course, tournament_history
     from tests.tournament.simulated_term import update_ratings
 
     if what == "fill":
@@ -38,7 +47,16 @@ def main(what: str, *numbers: str) -> None:
         tournament_history.add_finished_tournaments(nights)
         tournament_history.add_running_tournament()
         return
+    if what == "course":
+        large_course.create(*map(int, numbers))
+        return
     update_ratings()
+    if what == "staff":
+        staff = tournament_history.STAFF
+        costs = {name: ratio(staff, url) for name, url in STAFF_PAGES.items()}
+        uncached = ratio(staff, STAFF_PAGES["gradebook"], prepare=_change_a_grade)
+        print(json.dumps({**costs, "gradebook, first request after a change": uncached}))
+        return
     found = {
         name: ratio(who, url)
         for name, (who, url) in pages(tournament_history.newest_job().pk).items()
@@ -82,8 +100,19 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
     }
 
 
-def ratio(username: str, url: str) -> float:
-    """Return the median CPU time of `url` divided by that of `/guide/`, requested alternately."""
+def _change_a_grade() -> None:
+    from tournament.classroom.grades.models import Grade
+
+    grade = Grade.objects.earliest("pk")
+    grade.value += 1
+    grade.save()
+
+
+def ratio(username: str, url: str, prepare: Callable[[], None] = lambda: None) -> float:
+    """Return the median CPU time of `url` divided by that of `/guide/`, requested alternately.
+
+    `prepare` is called before each round, and is not timed.
+    """
     from django.conf import settings
     from django.test import Client
 
@@ -94,6 +123,7 @@ def ratio(username: str, url: str) -> float:
         client.force_login(User.objects.get(username=username))
     times: dict[str, list[float]] = {url: [], GUIDE: []}
     for _ in range(ROUNDS):
+        prepare()
         for path, found in times.items():
             begun = process_time()
             response = client.get(path)

@@ -7,6 +7,7 @@ stored, so job pages have no playback and no logs.
 from __future__ import annotations
 
 import random
+from collections.abc import Callable
 from datetime import datetime, time, timedelta
 from typing import Any
 
@@ -73,10 +74,14 @@ def create_nightly_series(**pattern: Any) -> Series:
     )
 
 
-def add_finished_tournaments(number: int) -> None:
-    """Create `number` finished tournaments of all teams, one per night up to last night."""
+def add_finished_tournaments(number: int, is_played: Callable[[Job], bool] = bool) -> None:
+    """Create `number` finished tournaments of all teams, one per night up to last night.
+
+    `is_played` selects the pairings of a round robin that the tournaments have.
+    """
     first = _night(1, number)
-    factories.enter_teams(first, list(Team.objects.order_by("pk")))
+    jobs = factories.enter_teams(first, list(Team.objects.order_by("pk")))
+    first.jobs.filter(pk__in=[job.pk for job in jobs if not is_played(job)]).delete()
     _play(list(first.jobs.all()))
     factories.add_gifs(first)
     Gif.objects.update(finished_at=first.finished_at)

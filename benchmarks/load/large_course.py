@@ -1,0 +1,103 @@
+"""Test data for a large course: students in teams, a term of runs, and a gradebook.
+
+Each run has an eighth of a round robin's pairings, plus all pairings with a baseline.
+"""
+
+from __future__ import annotations
+
+from decimal import Decimal
+
+from django.db import transaction
+from django.utils import timezone
+
+from benchmarks.load import tournament_history
+from tests.tournament.simulated_term import make_baselines
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.models import Grade, Grading, Override
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Membership, Team
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.tournaments.models import Entry, Job, Participant, Tournament
+
+TEAM_SIZE, BASELINES = 4, 3
+WITHOUT_TEAM = 0.04  # the share of students
+MILESTONES, PERIODS = 4, 4
+OVERRIDES_PER_SCHEME = 5
+
+
+def create(students: int, runs: int) -> None:
+    """Create the course, with `runs` finished runs of one series and ten grading schemes."""
+    teams = int(students * (1 - WITHOUT_TEAM)) // TEAM_SIZE
+    tournament_history.create_teams_and_users(teams)
+    _add_students(students - teams)
+    baselines = make_baselines(BASELINES)
+    tournament_history.create_nightly_series()
+    tournament_history.add_finished_tournaments(runs, is_played=_is_played)
+    _copy_participants()
+    _add_schemes(baselines)
+
+
+def _is_played(job: Job) -> bool:
+    return job.pk % 8 == 0 or job.first.team.is_baseline or job.second.team.is_baseline
+
+
+@transaction.atomic
+def _add_students(number: int) -> None:
+    places = list(Team.objects.all()) * (TEAM_SIZE - 1)
+    for index in range(number):
+        names = {"first_name": f"Given{index}", "last_name": f"Family{index * 37 % number}"}
+        user = User.objects.create(username=f"s{index}", email=f"s{index}@example.org", **names)
+        if index < len(places):
+            Membership.objects.create(team=places[index], user=user)
+
+
+def _copy_participants() -> None:
+    members: dict[int, list[Membership]] = {}
+    for one in Membership.objects.all():
+        members.setdefault(one.team_id, []).append(one)
+    recorded = Participant.objects.values("entry")
+    Participant.objects.bulk_create(
+        Participant(entry=entry, user_id=one.user_id, is_lead=one.is_lead, joined_at=one.joined_at)
+        for entry in Entry.objects.exclude(pk__in=recorded)
+        for one in members.get(entry.team_id, [])
+    )
+
+
+def _add_schemes(baselines: list[Team]) -> None:
+    """Create milestones, the best runs of each period, a ranking and an unplayed final."""
+    course, runs = Course.objects.get(), list(Tournament.objects.order_by("night"))
+    Grading.objects.all().delete()
+    steps = [[team.pk, str(50 + 20 * number)] for number, team in enumerate(baselines)]
+    for number in range(1, MILESTONES + 1):
+        run = runs[(len(runs) - 1) * number // MILESTONES]
+        scheme = course.gradings.create(
+            name=f"Milestone {number}", tournament=run, thresholds=steps, for_playing=10, weight=10
+        )
+        _grade(scheme, is_published=True)
+    for number in range(PERIODS):
+        first, last = (runs[(len(runs) - 1) * edge // PERIODS] for edge in (number, number + 1))
+        scheme = course.gradings.create(
+            name=f"Best runs {number + 1}",
+            series=first.series,
+            first_day=first.night,
+            last_day=last.night,
+            best_runs=3,
+            for_points=20,
+            absent_get_zero=True,
+            weight=5,
+        )
+        _grade(scheme, is_published=number < PERIODS - 1)
+    ranking = course.gradings.create(name="Ranking", tournament=runs[-1], for_place=50, weight=10)
+    _grade(ranking, is_published=False)
+    calculated.refresh(course.gradings.create(name="Final", for_points=100, weight=30))
+
+
+def _grade(scheme: Grading, *, is_published: bool) -> None:
+    grades = calculated.refresh(scheme)
+    if is_published:
+        Grade.objects.bulk_create(grades)
+        Grading.objects.filter(pk=scheme.pk).update(published_at=timezone.now())
+    people = Enrolment.objects.filter(role=CourseRole.STUDENT)[scheme.pk :][:OVERRIDES_PER_SCHEME]
+    change = {"kind": Override.Kind.ADJUST, "value": Decimal(2), "comment": "Regraded"}
+    Override.objects.bulk_create(Override(grading=scheme, person=one, **change) for one in people)
+    Override.objects.create(grading=scheme, team=Team.objects.all()[scheme.pk], **change)
