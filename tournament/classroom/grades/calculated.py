@@ -173,7 +173,7 @@ def _digest(grading: Grading) -> str:
         [getattr(grading, name) for name in (*RULES, *SOURCE)],
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
-        AuditEvent.objects.filter(tournament__in=sources).count(),
+        AuditEvent.objects.filter(tournament__in=sources).exclude(action="grade").count(),
         Participant.objects.filter(entry__tournament__in=sources).aggregate(
             rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
         ),

@@ -84,7 +84,8 @@ def apply_to_student(
 
 def scaled_value(override: Override, maximum: Decimal) -> Decimal:
     """Return the override's value in proportion to the scheme's current maximum."""
-    return rounded(override.value)
+    factor = maximum / override.maximum if override.maximum else 1
+    return rounded(override.value * factor)
 
 
 def describe(override: Override, maximum: Decimal) -> str:
@@ -105,7 +106,7 @@ def _apply_one(override: Override, before: Decimal, maximum: Decimal) -> tuple[D
     value, text = scaled_value(override, maximum), describe(override, maximum)
     if override.kind == Override.Kind.ADJUST:
         exact = before + value
-        value = max(exact, ZERO)
+        value = max(exact if override.is_extra_credit else min(exact, max(before, maximum)), ZERO)
         text += f", {'giving' if value == exact else 'limited to'} {format_score(value, maximum)}"
     scope = "Team" if override.team_id else "Individual"
     comment = override.comment.translate(_NESTED_QUOTES)

@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
-import hashlib
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from datetime import date
 from typing import Any
 
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Exists, OuterRef, Q, Value
+from django.db.models.functions import Coalesce
 from django.db.models.lookups import GreaterThan
 
 from tournament.classroom.disputes.selectors import open_disputes
+from tournament.core.plurals import counted
 from tournament.domain.agents.enrolled_people import people
+from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.models import AuditEvent
+from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 
+from . import calculated, overrides
 from .calculation import calculate_grades, source_tournaments
 from .models import Grade, Grading
+from .preview import Change, Preview, compare
 
 _GRADE_CHANGING_ACTIONS = (
     "rule",
@@ -33,99 +38,150 @@ _GRADE_CHANGING_ACTIONS = (
 
 
 @dataclass(frozen=True)
-class Change:
-    person: Enrolment
-    old: Grade | None
-    new: Grade | None
+class TeamIssue:
+    """Something unresolved that could still change one team's grades."""
+
+    team: Team
+    label: str
+    blocks: bool = False  # the team's grades cannot be published
+    postpones: bool = False  # the team's grades are published only on request
+
+    def __str__(self) -> str:
+        return f"{self.team}: {self.label}."
 
 
-@dataclass(frozen=True)
-class Preview:
-    """The grades that publishing would store now, compared with the published grades.
+@dataclass
+class Group:
+    """The grades that are published together: those of a team, or of students without a team."""
 
-    `changes` lists the people whose grade would change. `causes` has the audit events since the
-    last publication that can affect grades.
-    """
-
-    grades: list[Grade]
-    changes: list[Change]
-    causes: list[AuditEvent]
-    differs: bool  # True even if only an explanation differs
+    key: str
+    team: Team | None
+    issues: list[TeamIssue]
+    rows: list[Change] = field(default_factory=list)
 
     @property
-    def digest(self) -> str:
-        """The SHA-256 hex digest of the grades, used to check that they still match the preview."""
-        return hashlib.sha256(repr(_comparable(self.grades)).encode()).hexdigest()
+    def is_blocked(self) -> bool:
+        return any(issue.blocks for issue in self.issues)
+
+    @property
+    def is_suggested(self) -> bool:
+        return not any(issue.blocks or issue.postpones for issue in self.issues)
+
+    @property
+    def changes(self) -> int:
+        return sum(row.changes_value for row in self.rows)
 
 
 def published(grading: Grading) -> list[Grade]:
-    return list(grading.grades.select_related("person__user", "entry__team").order_by("pk"))
+    grades = grading.grades.select_related("person__user", "entry__team", "team")
+    return list(grades.order_by("pk"))
 
 
-def preview_of(grading: Grading) -> Preview:
-    before, grades = published(grading), calculate_grades(grading)
-    old, new = ({one.person: one for one in side} for side in (before, grades))
-    both = (Change(person, old.get(person), new.get(person)) for person in new | old)
-    changes = [one for one in both if str(one.old) != str(one.new)]
-    causes = []
-    if grading.published_at:
-        events = AuditEvent.objects.filter(
-            action__in=_GRADE_CHANGING_ACTIONS, at__gt=grading.published_at
-        )
-        causes = list(events.filter(tournament__in=source_tournaments(grading)))
-    return Preview(grades, changes, causes, _comparable(before) != _comparable(grades))
+def preview_of(grading: Grading, grades: list[Grade] | None = None) -> Preview:
+    """Compare the published grades with `grades`, which default to the stored calculation."""
+    current = calculated.load(grading) if grades is None else calculated.Calculation(grades, False)
+    course = grading.course_id
+    rows = compare(
+        grading,
+        published(grading),
+        current.grades,
+        overrides.of_scheme(grading),
+        {one.pk: one for one in Enrolment.objects.filter(course=course).select_related("user")},
+        {one.pk: one for one in Team.objects.filter(course=course)},
+        dict(Membership.objects.filter(course=course).values_list("user", "team")),
+    )
+    if not grading.published_at:
+        return Preview(rows, is_pending=current.is_pending)
+    events = AuditEvent.objects.filter(
+        action__in=_GRADE_CHANGING_ACTIONS,
+        at__gt=grading.published_at,
+        tournament__in=source_tournaments(grading),
+    )
+    return Preview(rows, list(events), current.is_pending)
 
 
 def publication_blocker(grading: Grading) -> str:
-    """Return the reason why the grades cannot be published now, or "" if they can."""
-    for tournament in source_tournaments(grading):
+    """Return the reason why none of the grades can be published now, or "" if there is none."""
+    sources, graded = source_tournaments(grading), grading.tournament
+    for tournament in sources:
         if tournament.state != TournamentState.FINISHED:
             return f"{tournament} has not finished."
-        if tournament.jobs.filter(state=JobState.UNDECIDED).exists():
-            return f"A pairing in {tournament} could not be completed and needs a decision."
-    if grading.tournament.withholds:
-        return f"The results of {grading.tournament} are not public, and grades would reveal them."
-    playing = grading.tournament.entries.filter(team__is_baseline=True, state=EntryState.ACTIVE)
-    if grading.tournament.system == System.BASELINES and not playing.exists():
+    for tournament in [graded] if graded else sources:
+        if tournament.withholds:
+            return f"The results of {tournament} are not public, and grades would reveal them."
+    if not graded:
+        return ""
+    playing = graded.entries.filter(team__is_baseline=True, state=EntryState.ACTIVE)
+    if graded.system == System.BASELINES and not playing.exists():
         return "All baselines were removed from the tournament, so no result counts. Reinstate one."
     if grading.for_baselines and not playing.filter(team__in=grading.baselines).exists():
         return "All the chosen baselines were removed from the tournament. Edit the grading scheme."
+    if grading.thresholds and not playing.filter(team__in=list(grading.threshold_marks)).exists():
+        return "No baseline with a threshold is in the tournament. Edit the grading scheme."
     return ""
 
 
-def unresolved_issues(grading: Grading) -> list[str]:
-    """Return a message for each unresolved issue that could still change the grades.
-
-    An issue is either a team's pending deadline extension or an open dispute about a match.
-    """
-    extended = grading.tournament.extensions.filter(outcome="").select_related("team")
-    disputes = open_disputes().filter(job__tournament=grading.tournament).select_related("team")
-    return [
-        *(f"{one.team} has an extension." for one in extended),
-        *(f"{one.team} has an open dispute." for one in disputes),
+def team_issues(grading: Grading) -> list[TeamIssue]:
+    """Return the teams' undecided pairings, open extensions and open disputes."""
+    sources = source_tournaments(grading)
+    graded = [grading.tournament] if grading.tournament else sources
+    undecided = Job.objects.filter(tournament__in=sources, state=JobState.UNDECIDED)
+    extended = Extension.objects.filter(tournament__in=graded, outcome="").select_related("team")
+    disputes = open_disputes().filter(job__tournament__in=graded).select_related("team")
+    issues = [
+        *(
+            TeamIssue(entry.team, "a pairing needs a decision", blocks=True)
+            for job in undecided.select_related("first__team", "second__team")
+            for entry in (job.first, job.second)
+            if not entry.team.is_baseline
+        ),
+        *(TeamIssue(one.team, "extension still open", postpones=True) for one in extended),
+        *(TeamIssue(one.team, "open dispute") for one in disputes),
     ]
+    return list(dict.fromkeys(issues))
+
+
+def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
+    """Return the preview's rows by team. Teams with an issue come first, and no team last."""
+    groups: dict[str, Group] = {}
+    for row in preview.rows:
+        if row.group not in groups:
+            own = [issue for issue in issues if issue.team == row.team]
+            groups[row.group] = Group(row.group, row.team, own)
+        groups[row.group].rows.append(row)
+    return sorted(
+        groups.values(), key=lambda one: (not one.issues, not one.team, str(one.team).casefold())
+    )
 
 
 def ungraded(grading: Grading, grades: list[Grade]) -> list[Enrolment]:
     graded = {one.person_id for one in grades}
-    students = people(grading.tournament.course_id).filter(role=CourseRole.STUDENT)
+    students = people(grading.course_id).filter(role=CourseRole.STUDENT)
     return list(students.exclude(pk__in=graded))
 
 
 def grades_to_export(grading: Grading) -> list[Grade]:
-    """Return the published grades, or the currently calculated ones if none are published."""
-    return published(grading) if grading.published_at else calculate_grades(grading)
+    """Return the published grades, or the current ones with overrides if none are published."""
+    if grading.published_at:
+        return published(grading)
+    preview = preview_of(grading)
+    # A file must never contain outdated grades, even if that means fitting ratings.
+    return (
+        preview_of(grading, calculate_grades(grading)) if preview.is_pending else preview
+    ).grades
 
 
 def export_warning(grading: Grading) -> str:
     if not grading.published_at:
         return f"These grades have not been published. {publication_blocker(grading)}"
-    differ = preview_of(grading).changes
-    return (
-        "The file contains the grades as they were published. Later changes are not included."
-        if differ
-        else ""
-    )
+    preview, sentences = preview_of(grading), []
+    if left_out := len(preview.unpublished):
+        sentences.append(f"The file leaves out {counted(left_out, 'unpublished grade')}.")
+    if len(preview.changes) > left_out or preview.is_pending:
+        sentences.append(
+            "The file contains the grades as they were published. Later changes are not included."
+        )
+    return " ".join(sentences)
 
 
 def export_rows(grading: Grading) -> list[dict[str, Any]]:
@@ -135,7 +191,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
             "email": one.person.address,
             "login": one.person.login,
             "number": one.person.number,
-            "team": one.entry.team.name if one.entry else "",
+            "team": one.entry.team.name if one.entry else one.team.name if one.team else "",
             "grade": float(one.value),
             "out_of": float(one.most),
             "reason": one.reason.replace("\n", " "),
@@ -145,13 +201,17 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
 
 
 def own_grades(user: int, course: Course) -> list[Grade]:
+    """Return a student's published grades, except those that would reveal hidden results."""
     found = Grade.objects.filter(person__user=user, person__course=course).order_by("-grading")
-    grades = found.select_related("grading__tournament", "entry__team")
-    return [one for one in grades if not one.grading.tournament.withholds]
+    grades = list(found.select_related("grading__tournament", "entry__team", "entry__tournament"))
+    series = {one.grading.series_id for one in grades} - {None}
+    runs = Tournament.objects.filter(series__in=series).exclude(shown_until=None)
+    hidden = [run for run in runs if run.withholds]
+    return [one for one in grades if not _reveals_results(one, hidden)]
 
 
 def todo_items(course: Course) -> list[TodoItem]:
-    """Return a to-do item for each grading scheme whose results changed after publication.
+    """Return a to-do item for each published scheme that has, or may have, unpublished grades.
 
     Runs one query.
     """
@@ -160,16 +220,42 @@ def todo_items(course: Course) -> list[TodoItem]:
         tournament__series=OuterRef("tournament__series"),
         tournament__night__lt=OuterRef("tournament__night"),
     )
-    since = AuditEvent.objects.filter(
-        same, action__in=_GRADE_CHANGING_ACTIONS, at__gt=OuterRef("published_at")
+    days = (
+        Coalesce(OuterRef("first_day"), Value(date.min)),
+        Coalesce(OuterRef("last_day"), Value(date.max)),
     )
+    in_series = Q(tournament__series=OuterRef("series"), tournament__night__range=days)
+    events = AuditEvent.objects.filter(
+        same | in_series, action__in=_GRADE_CHANGING_ACTIONS, at__gt=OuterRef("published_at")
+    )
+    new_runs = Tournament.objects.filter(
+        series=OuterRef("series"),
+        night__range=days,
+        state=TournamentState.FINISHED,
+        finished_at__gt=OuterRef("published_at"),
+    )
+    outdated = Q(has_unpublished_changes=True) | Exists(events) | Exists(new_runs)
     return [
         TodoItem(
-            f"{one}: results have changed since the grades were published", one.get_absolute_url()
+            f"{one}: some grades or overrides have not been published"
+            if one.has_unpublished_changes
+            else f"{one}: results have changed since the grades were published",
+            one.get_absolute_url(),
         )
-        for one in Grading.objects.filter(Exists(since), tournament__course=course)
+        for one in Grading.objects.filter(outdated, course=course).exclude(published_at=None)
     ]
 
 
-def _comparable(grades: list[Grade]) -> list[tuple[int, str, str]]:
-    return sorted((one.person_id, str(one), one.reason) for one in grades)
+def _reveals_results(grade: Grade, hidden_runs: list[Tournament]) -> bool:
+    grading = grade.grading
+    used = (grading.tournament, grade.entry.tournament if grade.entry else None)
+    at = grade.published_at or grading.published_at
+    # A run that started after the grade was published had no part in it.
+    return any(one.withholds for one in used if one) or any(
+        run.series_id == grading.series_id
+        and run.night
+        and (grading.first_day or date.min) <= run.night <= (grading.last_day or date.max)
+        and run.started_at
+        and (not at or run.started_at <= at)
+        for run in hidden_runs
+    )

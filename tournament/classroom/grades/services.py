@@ -5,52 +5,145 @@ Every function raises Refusal if the course is archived.
 
 from __future__ import annotations
 
+from collections.abc import Collection
+from typing import NamedTuple
+
 from django.db import transaction
 from django.utils import timezone
 
-from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.models import Tournament
 from tournament.results.notices.services import Notification, notify_users
 
+from . import calculated
 from .models import Grade, Grading
-from .selectors import preview_of, publication_blocker
+from .preview import Change, Preview
+from .selectors import groups_of, preview_of, publication_blocker, team_issues
+
+ALL = "all"
+
+
+class Publication(NamedTuple):
+    """The numbers of grades that one publication affected."""
+
+    changed: int
+    kept: int
+    lowered: int
+    left_out: int
+
+    def __str__(self) -> str:
+        others = {"kept": self.kept, "lowered": self.lowered, "left for later": self.left_out}
+        counts = (f"{number} {label}" for label, number in others.items() if number)
+        return ", ".join([f"{self.changed} new or changed", *counts])
 
 
 @transaction.atomic
-def publish(*, grading: Grading, seen: str, actor: User) -> int:
+def publish(
+    *,
+    grading: Grading,
+    seen: str,
+    actor: User,
+    only: Collection[str] | None = None,
+    lower: Collection[str] = (),
+) -> Publication:
     """Store the current grades, and notify the students whose grade is new or has changed.
 
-    Returns the number of grades that were added, changed or removed.
+    `only` selects the grades by their `Change.keys`. The default is all grades that can be
+    published. A published grade that a recalculation would lower or remove is kept, unless `lower`
+    has one of its keys or `ALL`.
 
     `seen` is the hash of the grades that the instructor previewed. Raises Refusal if the grades
-    have changed since then. Also raises Refusal if `publication_blocker` finds a problem, such as
-    an unfinished tournament.
+    have changed since then, or if a selected grade cannot be published yet.
     """
-    course = lock(grading.tournament.course_id)
-    lock_rows(Tournament.objects.filter(pk=grading.tournament_id))
-    grading = Grading.objects.get(pk=grading.pk)
+    current = calculated.refresh(lock_scheme(grading))
+    grading = Grading.objects.get(pk=grading.pk)  # with the tournament as it is under its lock
     if problem := publication_blocker(grading):
         raise Refusal(problem)
-    preview = preview_of(grading)
+    preview = preview_of(grading, current)
     if preview.digest != seen:
         raise Refusal(
             "The grades have changed since you opened this page. Review them and publish again."
         )
-    grading.grades.all().delete()
-    Grade.objects.bulk_create(preview.grades, batch_size=200)
-    grading.published_at = timezone.now()
-    grading.save(update_fields=["published_at"])
-    message = f"Published the “{grading}” grades ({len(preview.changes)} new or changed)."
-    event = record(tournament=grading.tournament, actor=actor, action="grade", sentence=message)
+    if not (preview.rows or grading.tournament or grading.published_at):
+        raise Refusal("There are no grades to publish yet.")
+    rows = _selected_rows(grading, preview, only, lower)
+    selected = {row.person.pk for row in rows}
+    others = [row for row in preview.rows if row.person.pk not in selected]
+    changes = [row for row in rows if row.changes_value]
+    outcome = Publication(
+        changed=len(changes),
+        kept=sum(row.is_kept for row in rows),
+        lowered=sum(row.is_lowered for row in rows),
+        left_out=sum(row.changes_value for row in others),
+    )
+    key = _log(grading, actor, f"Published the “{grading}” grades ({outcome}).")
+    now, grades = timezone.now(), [row.new for row in rows if row.new]
+    for grade in grades:
+        grade.published_at = now
+    grading.grades.filter(person__in=selected).delete()
+    Grade.objects.bulk_create(grades, batch_size=200)
+    grading.has_unpublished_changes = any(row.differs for row in others)
+    if not (grading.has_unpublished_changes and grading.published_at):
+        grading.published_at = now
+    grading.save(update_fields=["published_at", "has_unpublished_changes"])
     notifications = {}
-    for change in preview.changes:  # omit the grade itself, which must not be emailed
+    for change in changes:  # omit the grade itself, which must not be emailed
         text = "Your grade has changed." if change.old else "Your grade has been published."
         notifications[change.person.user_id] = Notification(
-            f"event-{event.pk}", grading.name, text, "my-team/grades/", "View grade"
+            key, grading.name, text, "my-team/grades/", "View grade"
         )
-    notify_users(course.pk, notifications)
-    return len(preview.changes)
+    notify_users(grading.course_id, notifications)
+    return outcome
+
+
+def lock_scheme(grading: Grading) -> Grading:
+    """Lock the scheme's course, and return the scheme as it is stored now."""
+    lock(grading.course_id)
+    if not (stored := Grading.objects.filter(pk=grading.pk).first()):
+        raise Refusal("This grading scheme has been deleted.")
+    return stored
+
+
+def _selected_rows(
+    grading: Grading, preview: Preview, only: Collection[str] | None, lower: Collection[str]
+) -> list[Change]:
+    """Return the rows to publish, with the recalculated grade in those that are to be lowered."""
+    blocked = {
+        group.key: issue
+        for group in groups_of(preview, team_issues(grading))
+        for issue in group.issues
+        if issue.blocks
+    }
+    wanted, lower = set(only or ()), set(lower)
+    rows = [row for row in preview.rows if only is None or row.keys & wanted]
+    allowed = [row for row in rows if row.group not in blocked]
+    if len(allowed) < len(rows) and not (only is None and allowed):
+        issue = next(blocked[row.group] for row in rows if row.group in blocked)
+        raise Refusal(f"The grades of {issue.team} cannot be published yet: {issue.label}.")
+    if not rows and only is not None:
+        raise Refusal("Choose at least one team.")
+    selected = {row.person.pk for row in allowed}
+    if outside := sum(row.person.pk not in selected for row in preview.kept if row.keys & lower):
+        raise Refusal(
+            f"You chose to lower {counted(outside, 'grade')} in teams that you did not select."
+            " Select those teams, or keep their grades."
+        )
+    return [
+        Change(row.person, row.team, row.old, row.recalculated, row.recalculated)
+        if ALL in lower or row.keys & lower
+        else row
+        for row in allowed
+    ]
+
+
+def _log(grading: Grading, actor: User, sentence: str) -> str:
+    """Write to the tournament's activity log, or else the course's. Return a key for the entry."""
+    if tournament := grading.tournament:
+        event = record(tournament=tournament, actor=actor, action="grade", sentence=sentence)
+        return f"event-{event.pk}"
+    entry = CourseEvent.objects.create(course_id=grading.course_id, actor=actor, sentence=sentence)
+    return f"course-event-{entry.pk}"

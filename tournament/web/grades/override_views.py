@@ -2,15 +2,105 @@
 
 from __future__ import annotations
 
-from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
-from django.views.decorators.http import require_safe
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods
 
-from tournament.domain.permissions import Resource
-from tournament.web.common.access import requires
+from tournament.classroom.grades import override_services, selectors
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.override_services import EditConflict, Target
+from tournament.classroom.grades.overrides import describe
+from tournament.core.errors import Refusal
+from tournament.domain.agents.enrolled_people import team_of
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import CourseRole, Enrolment
+from tournament.domain.permissions import Resource, require
+from tournament.web.common.access import SignedInRequest, requires
+
+from .override_forms import OverrideForm
 
 
-@require_safe
+@require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
-def student(request: HttpRequest, pk: int, person: int) -> HttpResponse:
-    return redirect("grades:detail", pk)
+def student(request: SignedInRequest, pk: int, person: int) -> HttpResponse:
+    grading = get_object_or_404(Grading, pk=pk)
+    enrolled = Enrolment.objects.filter(course=grading.course_id).select_related("user")
+    return _grade_page(request, grading, get_object_or_404(enrolled, pk=person))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.STAFF)
+def team(request: SignedInRequest, pk: int, team: int) -> HttpResponse:
+    grading = get_object_or_404(Grading, pk=pk)
+    teams = Team.objects.filter(course=grading.course_id, is_baseline=False)
+    return _grade_page(request, grading, get_object_or_404(teams, pk=team))
+
+
+def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> HttpResponse:
+    conflict, status, data = "", 200, None
+    if request.method == "POST":
+        require(request.user, Resource.OVERRIDES, grading.course)
+        try:
+            if _submit(request, grading, target):
+                return redirect(request.path)
+            status = 422
+        except EditConflict as error:
+            conflict, status = str(error), 409
+        except Refusal as error:
+            messages.error(request, str(error))
+            status = 422
+        data = None if "remove" in request.POST else request.POST.copy()
+    override = override_services.override_of(grading, target)
+    version = override_services.version_of(override)
+    if data and conflict:  # the user has now seen the other change, and may replace it
+        data["seen"] = version
+    is_team, preview = isinstance(target, Team), selectors.preview_of(grading)
+    rows = [row for row in preview.rows if target in (row.person, row.team)]
+    if isinstance(target, Team):
+        its_team: Team | None = target
+    else:
+        its_team = rows[0].team if rows else team_of(target)
+    blockers = (one for one in selectors.team_issues(grading) if one.blocks)
+    context = {
+        "grading": grading,
+        "target": target,
+        "is_team": is_team,
+        "team": its_team,
+        "rows": rows,
+        "can_have_override": _can_have_override(target),
+        "is_published": any(row.old for row in rows),
+        "differs": any(row.differs for row in rows),
+        "obstacle": selectors.publication_blocker(grading)
+        or next((str(one) for one in blockers if one.team == its_team), ""),
+        "key": f"{'team' if is_team else 'student'}-{target.pk}",
+        "preview": preview,
+        "override": override,
+        "summary": override and describe(override, grading.most),
+        "version": version,
+        "conflict": conflict,
+        "form": OverrideForm(data, grading=grading, override=override, is_team=is_team),
+        "history": override_services.history(grading, target, its_team),
+    }
+    return render(request, "grades/override.html", context, status=status)
+
+
+def _submit(request: SignedInRequest, grading: Grading, target: Target) -> bool:
+    """Save or remove the override. Return False if the form has errors."""
+    if "remove" in request.POST:
+        seen = request.POST["remove"]
+        override_services.remove(grading=grading, target=target, seen=seen, actor=request.user)
+        messages.success(request, "Override removed. Students see changes once they are published.")
+        return True
+    if not _can_have_override(target):
+        raise Refusal("Only students can be given a grade.")
+    form = OverrideForm(request.POST, grading=grading, override=None, is_team=False)
+    if not form.is_valid():
+        return False
+    override_services.save(grading=grading, target=target, actor=request.user, **form.cleaned_data)
+    messages.success(request, "Override saved. Students see changes once they are published.")
+    return True
+
+
+def _can_have_override(target: Target) -> bool:
+    return isinstance(target, Team) or target.role == CourseRole.STUDENT

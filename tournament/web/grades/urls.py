@@ -23,6 +23,7 @@ urlpatterns = [
     path("gradings/<int:pk>/edit/", scheme_views.edit, name="edit"),
     path("gradings/<int:pk>/publish/", views.publish, name="publish"),
     path("gradings/<int:pk>/students/<int:person>/", override_views.student, name="override"),
+    path("gradings/<int:pk>/teams/<int:team>/", override_views.team, name="team_override"),
     path("gradings/<int:pk>/remove/", scheme_views.remove, name="remove"),
     path("gradings/<int:pk>/fill/", export_views.fill, name="fill"),
     path("gradings/<int:pk>/grades.csv", export_views.download_table, {"form": "csv"}, name="csv"),

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from statistics import median
+from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
-from django.views.decorators.http import require_POST, require_safe
+from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.grades import selectors, services
 from tournament.classroom.grades.models import Grading
@@ -26,31 +27,63 @@ PER_PAGE = 50
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
     """Show a preview of the grades that a grading scheme produces."""
     grading = _get_grading(pk)
-    preview = selectors.preview_of(grading)
+    context = _preview_context(grading)
+    preview = context["preview"]
     values = [one.value for one in preview.grades]
-    context = {
-        "grading": grading,
-        "preview": preview,
-        "obstacle": selectors.publication_blocker(grading),
-        "open_ends": selectors.unresolved_issues(grading),
+    todo = selectors.todo_items(grading.course)
+    context |= {
+        "lead": f"Grades for {grading.source_name}" if grading.source_name else "No tournament yet",
+        "is_on_todo_list": any(item.url == grading.get_absolute_url() for item in todo),
         "ungraded": selectors.ungraded(grading, preview.grades),
         "spread": values
         and {"lowest": min(values), "median": median(values), "highest": max(values)},
-        "page": Paginator(preview.grades, PER_PAGE).get_page(request.GET.get("page")),
+        "page": Paginator([row for row in preview.rows if row.new], PER_PAGE).get_page(
+            request.GET.get("page")
+        ),
         "form": UploadForm(),
     }
     return render(request, "grades/detail.html", context)
 
 
-@require_POST
+@require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def publish(request: SignedInRequest, pk: int) -> HttpResponse:
-    grading, seen = _get_grading(pk), request.POST.get("seen", "")
-    with flash_result(request):
-        changed = services.publish(grading=grading, seen=seen, actor=request.user)
-        messages.success(request, f"Grades published ({changed} new or changed).")
-    return redirect(grading)
+    """Let the instructor choose the teams to publish and the grades to lower, and publish them."""
+    grading, data = _get_grading(pk), request.POST
+    # The form sends one empty `only`, so that selecting no team does not mean all teams.
+    only, lower = data.getlist("only") if "only" in data else None, data.getlist("lower")
+    if request.method == "POST":
+        with flash_result(request):
+            outcome = services.publish(
+                grading=grading,
+                seen=data.get("seen", ""),
+                actor=request.user,
+                only=only,
+                lower=lower,
+            )
+            messages.success(request, f"Grades published ({outcome}).")
+            return redirect(grading)
+        if only is None:
+            return redirect(grading)
+    context = _preview_context(grading)
+    groups = selectors.groups_of(context["preview"], context["issues"])
+    if only is None:
+        clear = request.GET.get("select") == "none"
+        only = [one.key for one in groups if one.is_suggested and not clear]
+    # After a refusal the grades may differ from those that the user chose to lower.
+    is_current = data.get("seen") == context["preview"].digest
+    context |= {"groups": groups, "only": set(only), "lower": set(lower if is_current else ())}
+    return render(request, "grades/publish.html", context, status=422 if data else 200)
 
 
 def _get_grading(pk: int) -> Grading:
-    return get_object_or_404(Grading.objects.select_related("tournament"), pk=pk)
+    return get_object_or_404(Grading.objects.select_related("tournament", "series"), pk=pk)
+
+
+def _preview_context(grading: Grading) -> dict[str, Any]:
+    return {
+        "grading": grading,
+        "preview": selectors.preview_of(grading),
+        "obstacle": selectors.publication_blocker(grading),
+        "issues": selectors.team_issues(grading),
+    }

@@ -1,0 +1,204 @@
+"""Comparison of published grades with current ones, so that no grade is lowered by accident.
+
+A recalculation never lowers or removes a published grade by default. The rule applies to the grade
+before overrides, so adding, changing or removing an override always takes effect.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from decimal import Decimal
+from functools import cached_property
+
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.models import AuditEvent, Entry
+from tournament.domain.tournaments.states import EntryState
+
+from .models import Grade, Grading
+from .overrides import Mark, SchemeOverrides, apply, apply_to_student, format_score
+from .team_marks import rounded
+
+KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
+NO_TEAM = "none"
+
+
+@dataclass(frozen=True)
+class Change:
+    """One student's published grade, and the grade that publishing would give the student.
+
+    `recalculated` is the grade according to the current results. It is the same object as `new`,
+    unless the published result is kept. `team` is the team that the grade is published with.
+    """
+
+    person: Enrolment
+    team: Team | None
+    old: Grade | None
+    new: Grade | None
+    recalculated: Grade | None
+
+    @property
+    def group(self) -> str:
+        """The key under which the publishing form offers this grade."""
+        return f"team-{self.team.pk}" if self.team else NO_TEAM
+
+    @property
+    def key(self) -> str:
+        return f"student-{self.person.pk}"
+
+    @property
+    def keys(self) -> set[str]:
+        return {self.group, self.key}
+
+    @property
+    def changes_value(self) -> bool:
+        return str(self.old) != str(self.new)
+
+    @property
+    def differs(self) -> bool:
+        """True even if only the explanation changes."""
+        return _comparable([self.old]) != _comparable([self.new])
+
+    @property
+    def is_kept(self) -> bool:
+        return str(self.new) != str(self.recalculated)
+
+    @property
+    def is_lowered(self) -> bool:
+        """True if publishing `new` lowers or removes the published grade."""
+        old, new = self.old, self.new
+        return bool(old and (not new or new.value < _scaled(old.value, old.most, new.most)))
+
+    @property
+    def cause(self) -> str:
+        """A label that says why the recalculated grade is lower."""
+        old, new = self.old, self.recalculated
+        if new and new.entry and new.entry.state == EntryState.DISQUALIFIED:
+            return "Team disqualified"
+        if old and old.entry and old.entry.state == EntryState.WITHDRAWN:
+            return "Team withdrawn"
+        if not (old and new) or _team_of(old) != _team_of(new):
+            return "No longer graded with this team" if old and _team_of(old) else "No result"
+        return "Maximum changed" if old.most != new.most else "Results or scheme changed"
+
+
+@dataclass(frozen=True)
+class Preview:
+    """The grades that publishing would store now, compared with the published grades.
+
+    `rows` has every student who has or would have a grade. `causes` has the audit events since the
+    last complete publication that can affect grades. If `is_pending`, the rows are based on
+    outdated grades, which are being recalculated.
+    """
+
+    rows: list[Change]
+    causes: list[AuditEvent] = field(default_factory=list)
+    is_pending: bool = False
+
+    @cached_property
+    def grades(self) -> list[Grade]:
+        return [row.new for row in self.rows if row.new]
+
+    @cached_property
+    def changes(self) -> list[Change]:
+        return [row for row in self.rows if row.changes_value]
+
+    @cached_property
+    def kept(self) -> list[Change]:
+        return [row for row in self.rows if row.is_kept]
+
+    @cached_property
+    def lowered(self) -> list[Change]:
+        return [row for row in self.changes if row.is_lowered]
+
+    @cached_property
+    def unpublished(self) -> list[Change]:
+        return [row for row in self.rows if not row.old]
+
+    @cached_property
+    def differs(self) -> bool:
+        return any(row.differs for row in self.rows)
+
+    @property
+    def digest(self) -> str:
+        """The SHA-256 hex digest of the grades, used to check that they still match the preview."""
+        lower = _comparable(row.recalculated for row in self.kept)
+        return hashlib.sha256(repr(_comparable(self.grades) + lower).encode()).hexdigest()
+
+
+def compare(
+    grading: Grading,
+    published: list[Grade],
+    calculated: list[Grade],
+    overrides: SchemeOverrides,
+    people: Mapping[int, Enrolment],
+    teams: Mapping[int, Team],
+    current_teams: Mapping[int, int],
+) -> list[Change]:
+    """Return a row for each student who has or would have a grade. Runs no query.
+
+    `people` and `teams` are the course's, by primary key. `current_teams` maps each user's primary
+    key to that of the user's team.
+    """
+    maximum = rounded(grading.most)
+    before = {one.person_id: one for one in published}
+    entries = {one.person_id: one.entry for one in calculated}
+    bases = {one.person_id: Mark(one.value, _team_of(one), one.reason) for one in calculated}
+    marks = apply(overrides, bases, maximum)
+
+    def build(person: int, entry: Entry | None, base: Mark | None, mark: Mark) -> Grade:
+        grade = Grade(grading=grading, person=people[person], entry=entry, most=maximum)
+        grade.team, grade.value, grade.reason = teams.get(mark.team or 0), mark.value, mark.reason
+        if not base or base.reason != mark.reason:
+            grade.base_value, grade.base_reason = (base.value, base.reason) if base else (None, "")
+        return grade
+
+    rows = []
+    for pk in dict.fromkeys([*marks, *before]):
+        old, mark, base = before.get(pk), marks.get(pk), bases.get(pk)
+        new = recalculated = build(pk, entries.get(pk), base, mark) if mark else None
+        if old:
+            old_base = _base_of(old, maximum)
+            noted = old_base._replace(reason=f"{old_base.reason}\n{KEPT}") if old_base else None
+            kept = apply_to_student(overrides, pk, _team_of(old), noted, maximum)
+            if kept and _order(kept, old_base) > _order(mark, base):
+                new = build(pk, old.entry, old_base, kept)
+        graded_with = next((team for one in (new, old) if one and (team := _team_of(one))), None)
+        team = teams.get(graded_with or current_teams.get(people[pk].user_id, 0))
+        rows.append(Change(people[pk], team, old, new, recalculated))
+    return rows
+
+
+def _base_of(grade: Grade, maximum: Decimal) -> Mark | None:
+    """Return a published grade before overrides, scaled to the scheme's current maximum."""
+    value, reason = grade.base_value, grade.base_reason
+    if reason is None:
+        value, reason = grade.value, grade.reason
+    if value is None:
+        return None
+    scaled = _scaled(value, grade.most, maximum)
+    if grade.most != maximum:
+        reason += (
+            f"\nTotal: {format_score(value, grade.most)},"
+            f" scaled to {format_score(scaled, maximum)}."
+        )
+    return Mark(scaled, _team_of(grade), reason)
+
+
+def _scaled(value: Decimal, old_maximum: Decimal, maximum: Decimal) -> Decimal:
+    return rounded(value * maximum / old_maximum) if old_maximum else value
+
+
+def _order(*marks: Mark | None) -> list[Decimal]:
+    """Return a sort key in which no grade is lower than a grade of 0."""
+    return [mark.value if mark else Decimal(-1) for mark in marks]
+
+
+def _team_of(grade: Grade) -> int | None:
+    return grade.team_id or (grade.entry.team_id if grade.entry else None)
+
+
+def _comparable(grades: Iterable[Grade | None]) -> list[tuple[int, str, str]]:
+    return sorted((one.person_id, str(one), one.reason) for one in grades if one)

@@ -1,0 +1,69 @@
+"""The form for overriding one student's or one team's grade."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+
+from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
+from tournament.classroom.grades.override_services import value_problem, version_of
+from tournament.classroom.grades.overrides import scaled_value
+from tournament.core.number_parsing import format_number
+from tournament.web.common.form_fields import ReasonField
+from tournament.web.common.number_fields import DecimalField
+
+MAX_MARKS = 9999
+
+
+class _SignedField(DecimalField):
+    input_mode = "text"  # the numeric keyboard of some phones has no minus sign
+
+    def normalise(self, value: Any) -> Any:
+        text = value.strip().replace("\N{MINUS SIGN}", "-") if isinstance(value, str) else ""
+        if text.startswith(("-", "+")):
+            return f"{text[0]}{super().normalise(text[1:].strip())}"
+        return super().normalise(value)
+
+
+class OverrideForm(forms.Form):
+    seen = forms.CharField(widget=forms.HiddenInput, required=False)
+    kind = forms.ChoiceField(label="Change", choices=Override.Kind, widget=forms.RadioSelect)
+    value = _SignedField(label="Marks", min_value=-MAX_MARKS, max_value=MAX_MARKS, decimal_places=2)
+    is_extra_credit = forms.BooleanField(
+        label="Allow extra credit above the maximum", required=False
+    )
+    comment = ReasonField(
+        max_length=MAX_COMMENT, widget=forms.Textarea(attrs={"rows": 3}), label="Comment"
+    )
+
+    def __init__(
+        self, data: Any, *, grading: Grading, override: Override | None, is_team: bool
+    ) -> None:
+        initial: dict[str, Any] = {"kind": Override.Kind.SET, "seen": version_of(override)}
+        if override:
+            initial |= forms.model_to_dict(override, ["kind", "comment", "is_extra_credit"])
+            initial["value"] = scaled_value(override, grading.most)
+        super().__init__(data, initial=initial)
+        self.maximum = grading.most
+        self.fields["value"].help_text = (
+            f"The maximum is {format_number(self.maximum)}. To deduct marks, use a minus sign."
+            " A grade never falls below 0."
+        )
+        readers = "The team's members read" if is_team else "The student reads"
+        self.fields["comment"].help_text = f"{readers} this comment with the published grade."
+
+    def clean(self) -> None:
+        data = self.cleaned_data
+        if {"kind", "value"} <= data.keys() and (
+            problem := value_problem(
+                data["kind"], data["value"], self.maximum, is_extra_credit=data["is_extra_credit"]
+            )
+        ):
+            self.add_error("value", problem)
+        elif (
+            data.get("kind") == Override.Kind.SET and self.data.get("value", "").strip()[:1] == "+"
+        ):
+            self.add_error(
+                "value", f"To add marks, choose “{Override.Kind.ADJUST.label}”, or omit the +."
+            )
