@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -29,6 +30,12 @@ def has_image(release: str) -> bool:
 @pytest.mark.parametrize("release", IMAGES)
 def test_the_data_of_a_release_loads_completely(release: str, database: str) -> None:
     assert open_release(release, database) == "All of it is there.\n"
+
+
+def test_released_grades_are_unchanged_by_migrating_and_publishing_again() -> None:
+    script = [sys.executable, "-m", "tests.system.released.republish_grades"]
+    environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
+    subprocess.run([*script, FOLDER / "2e996a7.tar.xz"], cwd=ROOT, env=environment, check=True)
 
 
 def test_every_archive_is_tested() -> None:

@@ -28,10 +28,11 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             " cannot be entered while the course is archived."
         )
         warnings.append(TodoItem(message, f"{extension.tournament.get_absolute_url()}extensions/"))
-    for grading in Grading.objects.filter(tournament__course=course).select_related("tournament"):
-        grades, url = f"The “{grading}” grades for {grading.tournament}", grading.get_absolute_url()
+    for grading in Grading.objects.filter(course=course).select_related("tournament", "series"):
+        source = f" for {grading.source_name}" if grading.source_name else ""
+        grades, url = f"The “{grading}” grades{source}", grading.get_absolute_url()
         if not grading.published_at:
             warnings.append(TodoItem(f"{grades} have not been published.", url))
-        elif preview_of(grading).changes:
+        elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
     return warnings + disputes.todo_items(course)

@@ -59,6 +59,7 @@ class Resource(StrEnum):
     UPLOAD = "upload"  # per team: submitting code, sending invitations
     STAFF = "staff"  # read access to real names, activity logs, grades and all code
     TEAMS = "teams"  # assigning students to teams; sending reminders
+    OVERRIDES = "overrides"  # overriding grades, which only `MANAGE` can publish
     MANAGE = "manage"  # tournaments, rosters, roles, baselines, layouts, volunteers
     CREATE_COURSE = "sequel"  # creating the course that follows this one
     OWN_COURSE = "own"  # archiving the course; deleting its students' accounts
@@ -83,11 +84,12 @@ PERMISSIONS: dict[Resource, frozenset[Audience]] = {
     Resource.UPLOAD: frozenset({Audience.MEMBER}),
     Resource.STAFF: STAFF,
     Resource.TEAMS: STAFF,
+    Resource.OVERRIDES: STAFF,
     Resource.MANAGE: INSTRUCTORS,
     Resource.CREATE_COURSE: INSTRUCTORS,
     Resource.OWN_COURSE: frozenset({Audience.OWNER}),
 }
-WRITE_RESOURCES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.MANAGE})
+WRITE_RESOURCES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.OVERRIDES, Resource.MANAGE})
 """Resources that modify a course. They are denied to everyone once the course is archived."""
 
 

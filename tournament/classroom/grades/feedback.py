@@ -13,6 +13,7 @@ from .calculation import ABSENT, ABSENT_FROM_SERIES
 from .gradebook import totals
 from .platform_export.cells import raw_cell
 from .platform_export.sheet import Sheet
+from .preview import KEPT
 
 
 class Feedback(models.TextChoices):
@@ -51,7 +52,13 @@ _EARLIER_WORDING = (
     rf"|Together {_SCORE}, which is {_SCORE}\."
     r"|Was in no team that played\."
 )
-_EXPLANATION = re.compile(f"{_CURRENT_WORDING}|{_EARLIER_WORDING}|{totals.EXPLANATION_PATTERN}")
+_OVERRIDES = (
+    rf"(Team|Individual) override: (set to {_SCORE}|[\d.]{{1,12}} marks? (added|deducted),"
+    rf" (giving|limited to) {_SCORE})\. Comment: “[^”]{{1,2000}}”|{re.escape(KEPT)}"
+)
+_EXPLANATION = re.compile(
+    f"{_OVERRIDES}|{_CURRENT_WORDING}|{_EARLIER_WORDING}|{totals.EXPLANATION_PATTERN}"
+)
 """Matches grade explanations from earlier exports, so that they are not kept as comments."""
 
 

@@ -1,6 +1,6 @@
 """Saving and removing overrides. An override reaches students when their grades are published.
 
-Every function raises Refusal if the course is archived.
+`save` and `remove` raise Refusal if the course is archived.
 """
 
 from __future__ import annotations
@@ -84,6 +84,19 @@ def remove(*, grading: Grading, target: Target, seen: str, actor: User) -> None:
         raise Refusal("This grade has no override.")
     _record(grading, target, actor, f"override removed (was: {describe(override, grading.most)}).")
     override.delete()
+
+
+def erase_overrides(user: User, own_teams: list[Team], replacement: str) -> None:
+    """Delete a user's overrides, and erase the name and the comments from the activity log.
+
+    `own_teams` are the teams that had no other member. The caller must hold the course locks.
+    """
+    theirs = Q(person__user=user) | Q(team__in=own_teams)
+    events = list(OverrideEvent.objects.filter(theirs).values_list("event", flat=True))
+    CourseEvent.objects.filter(pk__in=events).update(
+        sentence=f"Changed the override of a grade of {replacement}."
+    )
+    Override.objects.filter(theirs).delete()
 
 
 def value_problem(kind: str, value: Decimal, maximum: Decimal, *, is_extra_credit: bool) -> str:

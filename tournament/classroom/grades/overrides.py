@@ -50,6 +50,15 @@ def of_scheme(grading: Grading) -> SchemeOverrides:
     return _load(grading.overrides.all())[grading.pk]
 
 
+def published_overrides(grades: list[int]) -> QuerySet[Override]:
+    """Return the individual overrides that are part of the published grades with these keys."""
+    return Override.objects.filter(
+        person__grades__in=grades,
+        grading=F("person__grades__grading"),
+        changed_at__lte=F("person__grades__published_at"),
+    )
+
+
 def apply(
     overrides: SchemeOverrides, calculated: Mapping[int, Mark], maximum: Decimal
 ) -> dict[int, Mark]:

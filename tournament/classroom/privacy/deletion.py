@@ -16,6 +16,7 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from tournament.classroom.disputes.models import Contest
+from tournament.classroom.grades.override_services import erase_overrides
 from tournament.classroom.submission_import import staging
 from tournament.classroom.teams.membership import assign_missing_leads, renew_join_links
 from tournament.core.database.locks import lock_rows
@@ -79,6 +80,7 @@ def _delete(pk: int) -> str:
     theirs = [agent.pk for agent in (*authored_by(user), *_baseline_copies(user))]
     Agent.objects.filter(pk__in=theirs).update(filename="upload", note="", published=False)
     _forget_imports(user, list(renamed))
+    erase_overrides(user, list(renamed), DELETED_PERSON)
     addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
     _anonymise_account(user)
     user.memberships.all().delete()

@@ -10,6 +10,7 @@ from django.core.serializers.json import DjangoJSONEncoder
 from django.db.models import Case, Q, QuerySet, When
 
 from tournament.classroom.grades.models import Grade
+from tournament.classroom.grades.overrides import published_overrides
 from tournament.classroom.grades.selectors import own_grades
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
@@ -61,6 +62,7 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
             "entry__tournament__name entry__team__name entry__agent__version rank",
         ),
         "grades": (Grade.objects.filter(pk__in=grades), "grading__name value most reason"),
+        "overrides": (published_overrides(grades), "grading__name kind value comment changed_at"),
         "notices": (user.notices.filter(public_jobs()), "told_at title sentence"),
         "extensions": (
             Extension.objects.filter(team__members=user),

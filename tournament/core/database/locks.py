@@ -79,6 +79,8 @@ GUARDED = {
     "series.Series": "courses.Course",
     "grades.Grading": "courses.Course",
     "grades.Grade": "courses.Course",
+    "grades.Override": "courses.Course",
+    "grades.OverrideEvent": "courses.Course",
     "grades.CalculatedGrade": "courses.Course",
     "tournaments.Extension": "tournaments.Tournament",
     "tournaments.Accommodation": "courses.Course",

@@ -11,7 +11,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_safe
 
-from tournament.classroom.grades import selectors, services
+from tournament.classroom.grades import description, selectors, services
 from tournament.classroom.grades.models import Grading
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
@@ -34,6 +34,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
     context |= {
         "lead": f"Grades for {grading.source_name}" if grading.source_name else "No tournament yet",
         "is_on_todo_list": any(item.url == grading.get_absolute_url() for item in todo),
+        "lines": description.describe(grading),
         "ungraded": selectors.ungraded(grading, preview.grades),
         "spread": values
         and {"lowest": min(values), "median": median(values), "highest": max(values)},

@@ -88,6 +88,12 @@ WALK = [
     Endpoint("/instructor/gradebook/weights/", allow(I)),
     *(Endpoint(GRADING + page, allow(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
     *(Endpoint(GRADING + act, allow(I), "post") for act in ("edit/", "publish/", "remove/")),
+    Endpoint(GRADING + "publish/", allow(I)),
+    *(
+        Endpoint(GRADING + page, allow(T, I), method)
+        for page in ("students/1/", "teams/1/")
+        for method in ("get", "post")
+    ),
     Endpoint("/matches/{match}/notes-{side}.json", allow(M, T, I)),
     Endpoint("/matches/{match}/debug/{side}/", allow(M, T, I)),
 ]

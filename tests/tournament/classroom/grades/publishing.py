@@ -1,0 +1,34 @@
+"""Helpers that override and publish grades through the site's pages."""
+
+from tournament.classroom.grades import calculated
+from tournament.domain.agents.models import Team
+
+
+def page_of(grading, target):
+    """Return the URL of the grade of a team or user."""
+    if isinstance(target, Team):
+        return f"/gradings/{grading.pk}/teams/{target.pk}/"
+    return f"/gradings/{grading.pk}/students/{target.enrolments.get().pk}/"
+
+
+def override(client, grading, target, value, kind="set", **fields):
+    url = page_of(grading, target)
+    form = {"kind": kind, "value": value, "comment": "Oral exam"}
+    return client.post(url, form | {"seen": client.get(url).context["version"]} | fields)
+
+
+def remove_override(client, grading, target):
+    url = page_of(grading, target)
+    return client.post(url, {"remove": client.get(url).context["version"]})
+
+
+def preview(client, grading):
+    calculated.refresh(grading)
+    return client.get(grading.get_absolute_url()).context["preview"]
+
+
+def publish(client, grading, **fields):
+    """Publish the grades, and return the published values by student."""
+    seen = preview(client, grading).digest
+    client.post(f"/gradings/{grading.pk}/publish/", {"seen": seen} | fields)
+    return {str(one.person): float(one.value) for one in grading.grades.all()}

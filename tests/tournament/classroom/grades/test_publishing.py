@@ -1,0 +1,150 @@
+"""Tests that publishing keeps published grades from going down, and works per team."""
+
+from datetime import timedelta
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
+
+from tests.tournament.classroom.grades.publishing import override, page_of, preview, publish
+from tests.tournament.factories import make_teams
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to_completion
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.preview import KEPT
+from tournament.classroom.grades.selectors import (
+    export_rows,
+    export_warning,
+    own_grades,
+    todo_items,
+)
+from tournament.classroom.series.models import Series
+from tournament.domain.tournaments.models import HIDDEN, Extension, Participant, Tournament
+from tournament.pipeline import controls
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+@pytest.fixture
+def grading(rivals, vic):
+    """A scheme that gives bob 100 and eve 80. vic has no team."""
+    tournament = started_tournament([*rivals, *make_teams(1)])
+    play_to_completion()
+    return Grading.objects.create(tournament=tournament, name="Cup", for_playing=60, for_place=40)
+
+
+def disqualify(team):
+    controls.remove_entry(entry=team.entries.get(), state="disqualified", reason="", actor=None)
+
+
+def test_a_lower_result_is_published_only_on_request(grading, staff, rivals, eve):
+    publish(staff, grading)
+    disqualify(rivals[1])
+    (kept,) = preview(staff, grading).kept
+    assert f'name="lower" value="{kept.key}"' in staff.get(f"/gradings/{grading.pk}/publish/").text
+    notifications = notifications_of(eve)
+    for _ in range(2):
+        assert publish(staff, grading) == {"bob": 100, "eve": 80}
+        assert grading.grades.get(person__user=eve).reason.count(KEPT) == 1
+    assert notifications_of(eve) == notifications
+    assert not preview(staff, grading).differs
+    assert publish(staff, grading, lower=kept.key) == {"bob": 100, "eve": 0}
+
+
+def test_a_grade_disappears_only_on_request(grading, staff, eve):
+    publish(staff, grading)
+    Participant.objects.filter(user=eve).delete()
+    assert publish(staff, grading) == {"bob": 100, "eve": 80}
+    assert publish(staff, grading, lower="all") == {"bob": 100}
+
+
+def test_added_marks_count_from_the_kept_result(grading, staff, eve):
+    publish(staff, grading)
+    Grading.objects.update(for_playing=20, for_place=80)
+    override(staff, grading, eve, 5, "adjust")
+    for _ in range(2):
+        assert publish(staff, grading)["eve"] == 85
+    Grading.objects.update(for_playing=80, for_place=20)
+    assert publish(staff, grading)["eve"] == 95
+
+
+def test_the_higher_percentage_counts_when_the_maximum_changes(grading, staff):
+    publish(staff, grading)
+    Grading.objects.update(for_place=140)
+    assert publish(staff, grading) == {"bob": 200, "eve": 160}
+    Grading.objects.update(for_playing=10, for_place=0)
+    assert publish(staff, grading) == {"bob": 10, "eve": 10}
+
+
+@pytest.mark.database
+def test_a_team_with_an_open_extension_can_be_published_later(grading, staff, rivals, course):
+    Grading.objects.update(absent_get_zero=True)
+    until = timezone.now() + timedelta(days=1)
+    Extension.objects.create(tournament=grading.tournament, team=rivals[1], until=until)
+    only = staff.get(f"/gradings/{grading.pk}/publish/").context["only"]
+    assert publish(staff, grading, only=list(only)) == {"bob": 100, "vic": 0}
+    grading.refresh_from_db()
+    assert {row["full_name"] for row in export_rows(grading)} == {"bob", "vic"}
+    assert export_warning(grading)
+    assert todo_items(course)
+    assert publish(staff, grading, only=f"team-{rivals[1].pk}") == {"bob": 100, "eve": 80, "vic": 0}
+    assert not export_warning(grading)
+    assert not todo_items(course)
+
+
+def test_an_undecided_pairing_blocks_only_its_teams(grading, staff, rivals):
+    jobs = grading.tournament.jobs.exclude(first__team=rivals[0]).exclude(second__team=rivals[0])
+    jobs.update(state="undecided")
+    assert publish(staff, grading, only=[f"team-{team.pk}" for team in rivals]) == {}
+    assert publish(staff, grading) == {"bob": 100}
+
+
+def test_an_incomplete_selection_publishes_nothing(grading, staff, rivals):
+    assert publish(staff, grading, only="") == {}
+    publish(staff, grading)
+    disqualify(rivals[1])
+    (kept,) = (shown := preview(staff, grading)).kept
+    form = {"seen": shown.digest, "only": f"team-{rivals[0].pk}", "lower": kept.key}
+    assert staff.post(f"/gradings/{grading.pk}/publish/", form).status_code == 422
+
+
+@pytest.mark.slow
+@pytest.mark.database
+def test_grades_of_a_series_follow_the_visibility_of_its_runs(clock, rivals, staff, course, bob):
+    staff.post("/series/new/", FORM | {"last_day": "2026-11-28"})
+    clock.shift(7 * DAY)
+    play_to_completion()
+    grading = Grading.objects.create(course=course, series=Series.objects.get(), for_playing=10)
+    assert publish(staff, grading) == {"bob": 10, "eve": 10}
+    assert not todo_items(course)
+    graded = list(Tournament.objects.filter(state="finished"))
+    clock.shift(7 * DAY)
+    play_to_completion()
+    assert todo_items(course)
+    Tournament.objects.exclude(pk__in=[run.pk for run in graded]).update(shown_until=HIDDEN)
+    assert own_grades(bob.pk, course)
+    Tournament.objects.filter(pk=graded[0].pk).update(shown_until=HIDDEN)
+    assert not own_grades(bob.pk, course)
+
+
+def test_query_counts_do_not_grow_with_the_grades(grading, staff, rivals, eve, vic):
+    def count():
+        calculated.refresh(grading)
+        urls = (f"/gradings/{grading.pk}/{page}" for page in ("", "publish/"))
+        with CaptureQueriesContext(connection) as queries:
+            for url in (*urls, page_of(grading, eve), page_of(grading, rivals[1])):
+                assert staff.get(url).status_code == 200
+        return len(queries)
+
+    publish(staff, grading, only=f"team-{rivals[0].pk}")
+    count()  # fills the caches
+    few = count()
+    for target in (*rivals, vic):
+        override(staff, grading, target, 50)
+    publish(staff, grading)
+    assert count() <= few + 1  # the override's author
