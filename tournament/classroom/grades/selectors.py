@@ -15,6 +15,7 @@ from tournament.core.plurals import counted
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.tournaments.audit import PARTICIPANTS
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
@@ -32,6 +33,7 @@ _GRADE_CHANGING_ACTIONS = (
     "requeue",
     "enter",
     "reinstate",
+    PARTICIPANTS,
     "participants",
     *EntryState.values,
 )

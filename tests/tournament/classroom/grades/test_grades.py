@@ -14,6 +14,7 @@ from tests.tournament.simulated_term import (
     play_to_completion,
 )
 from tournament.classroom.courses.members import claim_roster_entry
+from tournament.classroom.grades import calculated
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
 from tournament.domain.agents.models import Membership
@@ -43,6 +44,7 @@ def values(grading):
 
 
 def publish(staff, grading, seen=None):
+    calculated.refresh(grading)
     seen = seen or staff.get(grading.get_absolute_url()).context["preview"].digest
     return staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen}, follow=True).text
 
@@ -63,6 +65,7 @@ def test_absent_students_get_no_grade_unless_the_scheme_gives_zero(grading, riva
     for team, state in zip(rivals, ("withdrawn", "disqualified"), strict=True):
         controls.remove_entry(entry=team.entries.get(), state=state, reason="", actor=None)
     assert values(grading) == {"eve": 0}
+    calculated.refresh(grading)
     assert "2 students did not take part" in staff.get(grading.get_absolute_url()).text
     grading.absent_get_zero = True
     assert values(grading) == {"bob": 0, "eve": 0, "vic": 0}
@@ -91,6 +94,7 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     assert "2 new or changed" in publish(staff, grading, seen)
     job = grading.tournament.jobs.get(first__number__in=[2, 3], second__number__in=[2, 3])
     controls.annul_job(job=job, actor=None, reason="Wrong board")
+    calculated.refresh(grading)
     page = staff.get(grading.get_absolute_url()).text
     assert "78.33 of 100 → <strong>100.00 of 100" in page
     assert "Wrong board" in page

@@ -1,5 +1,7 @@
 """Tests for overriding the grade of a student or team."""
 
+from decimal import Decimal
+
 import pytest
 from django.utils import timezone
 
@@ -107,7 +109,8 @@ def test_a_scheme_without_a_tournament_is_graded_by_overrides(
     override(staff, grading, rivals[0], 8)
     override(staff, grading, vic, 3, "adjust")
     with django_assert_num_queries(1):
-        assert len(overrides.apply(overrides.of_course(course.pk)[grading.pk], {}, 10)) == 2
+        loaded = overrides.of_course(course.pk)[grading.pk]
+        assert len(overrides.apply(loaded, {}, Decimal(10))) == 2
     assert publish(staff, grading) == {"bob": 8, "vic": 3}
     Membership.objects.filter(user=bob).delete()
     assert publish(staff, grading) == {"bob": 8, "vic": 3}

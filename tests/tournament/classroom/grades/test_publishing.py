@@ -56,9 +56,9 @@ def test_a_lower_result_is_published_only_on_request(grading, staff, rivals, eve
     assert publish(staff, grading, lower=kept.key) == {"bob": 100, "eve": 0}
 
 
-def test_a_grade_disappears_only_on_request(grading, staff, eve):
+def test_a_grade_disappears_only_on_request(grading, staff, eve, ada):
     publish(staff, grading)
-    Participant.objects.filter(user=eve).delete()
+    Participant.objects.filter(user=eve).update(user=ada)
     assert publish(staff, grading) == {"bob": 100, "eve": 80}
     assert publish(staff, grading, lower="all") == {"bob": 100}
 
@@ -99,7 +99,7 @@ def test_a_team_with_an_open_extension_can_be_published_later(grading, staff, ri
 
 def test_an_undecided_pairing_blocks_only_its_teams(grading, staff, rivals):
     jobs = grading.tournament.jobs.exclude(first__team=rivals[0]).exclude(second__team=rivals[0])
-    jobs.update(state="undecided")
+    jobs.update(state="undecided", outcome="", representative=None)
     assert publish(staff, grading, only=[f"team-{team.pk}" for team in rivals]) == {}
     assert publish(staff, grading) == {"bob": 100}
 
