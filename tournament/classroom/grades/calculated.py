@@ -22,11 +22,12 @@ from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import AuditEvent, Participant, Tournament
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES
 
-from .calculation import calculate_grades, days_late, source_tournaments
+from .calculation import calculate_grades, source_tournaments
 from .models import RULES, SOURCE, CalculatedGrade, Grade, Grading, Recalculation
 from .team_marks import rounded
 

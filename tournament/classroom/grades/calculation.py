@@ -11,6 +11,7 @@ from decimal import Decimal
 from django.template.defaultfilters import pluralize
 
 from tournament.domain.courses.models import CourseRole, Enrolment
+from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
@@ -141,7 +142,3 @@ def _average_of_best(
     if others:
         lines.append(f"Runs that do not count: {', '.join(others)}.")
     return TeamMarks(next(iter(played.values())).entry, value, "\n".join(lines))
-
-
-def days_late(tournaments: list[Tournament]) -> dict[int, int]:
-    return {}
