@@ -147,7 +147,9 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
             raise IllegalTransition(what=str(row), old=row.state, new="published")
         if published:
             reject_during_extension(Tournament.objects.filter(pk=row.pk))
-        agents = list(row.entries.filter(team__is_baseline=False).values_list("agent", flat=True))
+        entries = row.entries.filter(team__is_baseline=False)
+        played = entries.values_list("agent", "replaced__agent")
+        agents = sorted({key for pair in played for key in pair if key})
         publishing.publish(agents=agents, published=published)
         message = "Published the source code." if published else "Made the source code private."
         record(tournament=row, actor=actor, action="publish", sentence=message)
@@ -200,7 +202,7 @@ def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
 
     Call this inside `locked_tournament`.
     """
-    locked = list(_jobs_of(entry).select_for_update())
+    locked = list(jobs_of(entry).select_for_update())
     for job in locked:
         job.spec = spec_of(job)
         job.save(update_fields=["spec"])
@@ -218,19 +220,26 @@ def unpair(entry: Entry) -> None:
 
     Call this inside `locked_tournament`.
     """
-    locked = list(_jobs_of(entry).select_for_update())
-    for job in locked:
-        other = job.second if job.first_id == entry.pk else job.first
-        if not (other.team.is_baseline or (job.one_sided and other.pk == job.second_id)):
+    for job in jobs_of(entry).select_for_update():
+        is_first = job.first_id == entry.pk
+        other = job.second if is_first else job.first
+        counts = job.counts_for_second if is_first else job.counts_for_first
+        if counts and not other.team.is_baseline:
             other.add_bye(job.round)
             other.save(update_fields=["byes"])
     entry.byes = []
+    delete_jobs(jobs_of(entry))
+
+
+def delete_jobs(jobs: QuerySet[Job]) -> None:
+    """Delete jobs with their matches. Call this inside `locked_tournament`."""
+    locked = list(jobs.select_for_update())
     # Change the tables one at a time, to keep the lock order.
     Failure.objects.filter(job__in=locked).delete()
     AuditEvent.objects.filter(job__in=locked).update(job=None)
     Fault.objects.filter(match__job__in=locked).delete()
     Match.objects.filter(job__in=locked).delete()
-    _jobs_of(entry).delete()
+    jobs.delete()
 
 
 def reset_job(*, job: Job, actor: Actor, why: str) -> None:
@@ -295,7 +304,7 @@ def remove_entry(*, entry: Entry, state: EntryState, reason: str, actor: Actor) 
     with locked_tournament(entry.tournament) as row:
         reject_if_cancelled(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
-        _cancel_jobs(_jobs_of(locked), (*OPEN_JOB_STATES, JobState.UNDECIDED))
+        _cancel_jobs(jobs_of(locked), (*OPEN_JOB_STATES, JobState.UNDECIDED))
         move(locked, state, reason=reason[:MAX_REASON])
         word = EntryState(state).label.lower()
         message = f"{locked.team.name} was {word}" + (f": {reason}" if reason else ".")
@@ -363,7 +372,7 @@ def reject_if_cancelled(tournament: Tournament) -> None:
         raise IllegalTransition(what=str(tournament), old="cancelled", new="changed")
 
 
-def _jobs_of(entry: Entry) -> QuerySet[Job]:
+def jobs_of(entry: Entry) -> QuerySet[Job]:
     return Job.objects.filter(Q(first=entry) | Q(second=entry), tournament=entry.tournament_id)
 
 

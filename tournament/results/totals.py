@@ -95,9 +95,10 @@ def _compute_entry_totals(tournament: Tournament) -> list[EntryTotals]:
     }
     against: defaultdict[int, Numbers] = defaultdict(dict)
     for job in jobs:
-        first, second = entries[job.first], entries[job.second]
-        _merge(against[first.pk], {str(second.team_id): tally_of(job, first=True).numbers}, add)
-        _merge(against[second.pk], {str(first.team_id): tally_of(job, first=False).numbers}, add)
+        for first, own, other in ((True, job.first, job.second), (False, job.second, job.first)):
+            if job.counts_for(first=first):
+                numbers = tally_of(job, first=first).numbers
+                _merge(against[own], {str(entries[other].team_id): numbers}, add)
     faults = aggregates.fault_counts(tournament)
     teams = sum(not place.is_baseline for place in places.values())
     rows = []

@@ -106,7 +106,7 @@ def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entran
     If `team` is given, only that team is considered. Runs at most five queries, plus four for each
     extended deadline.
     """
-    teams, extensions = _candidates(tournament), tournament.extensions.all()
+    teams, extensions = candidates(tournament), tournament.extensions.all()
     if team is not None:
         teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
     parts = _by_deadline(tournament, teams, extensions)
@@ -126,7 +126,7 @@ def entrant_after_extension(extension: Extension) -> Entrant:
 
 
 def may_take_part(tournament: Tournament, team: Team) -> bool:
-    return _candidates(tournament).filter(pk=team.pk).exists()
+    return candidates(tournament).filter(pk=team.pk).exists()
 
 
 def _by_deadline(
@@ -174,7 +174,7 @@ def playing_agents(tournament: Tournament) -> list[Agent]:
 
 def awaited_agents(tournament: Tournament) -> list[Agent]:
     """Return the unchecked submissions that the tournament's start must wait for, one per team."""
-    parts = _by_deadline(tournament, _candidates(tournament), tournament.extensions.all())
+    parts = _by_deadline(tournament, candidates(tournament), tournament.extensions.all())
     agents = [agent for part in parts for agent in _awaited(*part)]
     return sorted(agents, key=lambda agent: (agent.team.name.casefold(), agent.team_id))
 
@@ -241,7 +241,8 @@ def _in_time(tournament: Tournament) -> Q:
     return Q() if closed is None else Q(uploaded_at__lte=closed)
 
 
-def _candidates(tournament: Tournament) -> QuerySet[Team]:
+def candidates(tournament: Tournament) -> QuerySet[Team]:
+    """Return the teams that take part if they have a ready submission."""
     if tournament.all_ready:
         chosen = tournament.baselines
         plays = PLAYS if chosen is None else COMPETES | Q(pk__in=chosen)

@@ -14,9 +14,10 @@ from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key, unique_slug
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import PlannedExtension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.errors import NotADraft
+from tournament.pipeline.planning import accommodations
 
 
 def create_tournament(
@@ -51,7 +52,27 @@ def create_tournament(
         tournament.save()
         tournament.teams.set(teams)
         record(tournament=tournament, actor=actor, action="create", sentence=f"Created {name}.")
+        _adopt_planned_extensions(tournament, teams)
+        accommodations.apply(tournament)
     return tournament
+
+
+def _adopt_planned_extensions(tournament: Tournament, teams: list[Team]) -> None:
+    """Move the extensions that were granted in advance for a run of a series to its new draft."""
+    if tournament.night is None:
+        return
+    planned = PlannedExtension.objects.filter(series=tournament.series_id, day=tournament.night)
+    for one in planned.filter(team__in=teams) if teams else planned:
+        tournament.extensions.create(
+            team=one.team,
+            until=one.until,
+            reason=one.reason,
+            is_penalised=one.is_penalised,
+            counts_for_all=one.counts_for_all or one.team.is_baseline,
+        )
+        message = f"{one.team} has an extension that was granted in advance."
+        record(tournament=tournament, action="extend", sentence=message)
+        one.delete()
 
 
 def update_draft(
@@ -74,6 +95,7 @@ def update_draft(
         draft.save()
         draft.teams.set(teams)
         record(tournament=draft, actor=actor, action="edit", sentence="Edited the draft.")
+        accommodations.apply(draft)
     return draft
 
 

@@ -1,37 +1,33 @@
 """Deadline extensions for single teams, and entering late submissions into a started tournament.
 
 An extension never delays a tournament, which starts on time with the team's current submission. If
-the team has a different active submission when the extension ends, the new submission replaces the
-old one and the team's jobs are played again. Jobs between other teams are not replayed.
+the team has a different active submission when the extension ends, `late_entry` enters it.
 """
 
 from __future__ import annotations
 
-import secrets
-from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 
 from tournament.core.errors import Refusal
 from tournament.core.sandbox_backends import missing_numpy, request_numpy
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH, record
 from tournament.domain.tournaments.entrants import agents_of, entrant_after_extension, entrants_of
-from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
+from tournament.domain.tournaments.extra_time import accommodations_by_team
+from tournament.domain.tournaments.models import GRANTED, Backend, Entry, Extension, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.pipeline import controls
-from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import Actor
-from tournament.pipeline.job_specs import layouts_of, spec_of
+from tournament.pipeline.planning import late_entry
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pinned_versions import pins_for
-from tournament.pipeline.planning.start import record_participants
 from tournament.pipeline.submissions import uploads_during_start
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 from tournament.results.notices.services import Notification, notify_teams
@@ -48,53 +44,112 @@ class Outcome:
 
 
 def extend(
-    *, tournament: Tournament, team: Team, until: datetime | None, reason: str, actor: Actor
+    *,
+    tournament: Tournament,
+    team: Team,
+    until: datetime | None,
+    reason: str,
+    actor: Actor,
+    is_penalised: bool = False,
+    counts_for_all: bool = False,
 ) -> Outcome:
     """Extend a team's submission deadline to `until`, or to the current time if `until` is None.
 
-    If that time has already passed and the tournament has started, try to enter the team's
+    With `counts_for_all`, the team's new results also count for its opponents. A baseline's results
+    always do.
+
+    If the new deadline has already passed and the tournament has started, try to enter the team's
     submission immediately. Raise Refusal if the extension is not allowed.
     """
     now = timezone.now()
     until = until or now
     with transaction.atomic():
-        row = Tournament.objects.select_for_update().get(pk=tournament.pk)
+        row = _lock(tournament)
         _validate_extension(row, team, until)
-        given = {"until": until, "reason": reason, "outcome": ""}
-        longer = row.extensions.filter(team=team, outcome="", until__gt=until).first()
-        extension, _ = row.extensions.update_or_create(team=team, defaults=given)
+        extension = row.extensions.filter(team=team).first() or Extension(tournament=row, team=team)
+        previous = extension.one_off_until if extension.pk else None
         ends = deadlines.format_moment(until, row.course.zone)
-        if longer:
-            ends += f" instead of {deadlines.format_moment(longer.until, row.course.zone)}"
-        # `privacy.deletion` finds these log entries by their first words.
-        message = f"{team} has an extension until {ends}. Reason: {reason}"
+        if previous and previous > until and not extension.outcome:
+            ends += f" instead of {deadlines.format_moment(previous, row.course.zone)}"
+        if previous and previous < until and extension.outcome and not extension.is_penalised:
+            extension.excused_until = previous
+        extension.set_deadlines(until, extension.accommodated_until)
+        extension.reason, extension.outcome, extension.is_penalised = reason, "", is_penalised
+        extension.counts_for_all = counts_for_all or team.is_baseline
+        extension.save()
+        message = granted_message(team, ends, reason, is_penalised=is_penalised)
+        if extension.until > until:
+            later = deadlines.format_moment(extension.until, row.course.zone)
+            message = granted_message(team, later, reason, is_penalised=False)
         _announce(extension, "extend", message, actor)
-    return (settle(extension) if row.started_at and until <= now else None) or Outcome(message)
+    is_over = row.started_at and extension.until <= now
+    return (settle(extension) if is_over else None) or Outcome(message)
+
+
+def granted_message(team: Team, ends: str, reason: str, *, is_penalised: bool) -> str:
+    penalty = " The late penalty applies." if is_penalised else ""
+    # `privacy.deletion` finds these log entries by their first words.
+    return f"{team} has an extension until {ends}.{penalty} Reason: {reason}"
 
 
 @transaction.atomic
 def revoke(*, extension: Extension, actor: Actor) -> None:
-    """Revoke a team's deadline extension.
+    """Revoke a team's deadline extension. Extra time from an accommodation remains.
 
     Raise Refusal if it has already ended and been processed by `settle`.
     """
-    # The common deadline applies to the team again, so a reminder may be due.
-    Tournament.objects.filter(pk=extension.tournament_id).update(reminded_of=None)
-    if not Extension.objects.filter(pk=extension.pk, outcome="").delete()[0]:
+    tournament = _lock(extension.tournament)
+    row = tournament.extensions.filter(pk=extension.pk, outcome="").first()
+    if row is None:
         raise Refusal("This extension has already ended, so it cannot be revoked.")
-    _announce(extension, "extend", f"The extension for {extension.team} was revoked.", actor)
+    if row.granted_until:
+        row.set_deadlines(None, row.accommodated_until)
+        row.save()
+    elif row.accommodated_until and row.team_id in accommodations_by_team(tournament.course_id):
+        raise Refusal("This extension comes from an accommodation. Revoke the accommodation first.")
+    else:
+        row.delete()
+    # The common deadline may apply to the team again, so a reminder may be due.
+    Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
+    _announce(row, "extend", f"The extension for {row.team} was revoked.", actor)
+
+
+@transaction.atomic
+def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
+    """Apply or waive the late penalty of a one-off extension, even after it has ended."""
+    tournament = _lock(extension.tournament)
+    row = tournament.extensions.filter(GRANTED, pk=extension.pk)
+    if not row.update(is_penalised=applies):
+        raise Refusal("This extension was revoked or comes from an accommodation.")
+    message = f"The late penalty {'applies' if applies else 'was waived'} for {extension.team}."
+    _announce(extension, "extend", message, actor)
+
+
+def _lock(tournament: Tournament) -> Tournament:
+    lock(tournament.course_id)
+    return Tournament.objects.select_for_update().get(pk=tournament.pk)
 
 
 def unsettled_extensions() -> QuerySet[Extension]:
     """Return the expired deadline extensions that `settle` has not processed yet.
 
-    Only extensions in started tournaments are included.
+    Only extensions in started tournaments are included, and only if they need not wait for pairing.
     """
     over = deadlines.earliest_open() - deadlines.GRACE
-    waiting = Extension.objects.filter(outcome="", until__lt=over)
+    waiting = Extension.objects.filter(_may_enter(), outcome="", until__lt=over)
     return waiting.filter(
         tournament__state__in=STARTED_STATES, tournament__course__archived_at=None
     )
+
+
+def _may_enter() -> Q:
+    """Return a filter for the extensions that need not wait for later rounds to be paired.
+
+    A one-sided entry waits until the regular schedule is complete, so that it cannot influence who
+    plays whom. An earlier one-sided entry proves that the schedule is complete.
+    """
+    one_sided = Entry.objects.filter(tournament=OuterRef("tournament"), one_sided=True)
+    return Q(counts_for_all=True) | Q(tournament__unpaired=0) | Q(Exists(one_sided))
 
 
 def settle(extension: Extension) -> Outcome | None:
@@ -115,22 +170,31 @@ def settle(extension: Extension) -> Outcome | None:
         return None
     with controls.locked_tournament(extension.tournament) as row:
         same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")
-        if not same.exists() or row.state not in STARTED_STATES:
+        current = same.filter(_may_enter()).first()
+        if current is None or row.state not in STARTED_STATES:
             return None
         if uploads_during_start.stored_count(*stored, team=extension.team_id) != seen:
             return None
         refused = False
+        is_unused = agent is None or row.entries.filter(agent=agent).exists()
         try:
             if agent is None:
                 raise Refusal(f"{entrant.explanation}.")
             image = pins_for(row.backend, [agent]).image if lacks_numpy else ""
-            outcome = _enter(
-                row, agent, image, on_time=extension.reason == uploads_during_start.REASON
+            outcome = late_entry.enter(
+                row,
+                agent,
+                image,
+                on_time=current.reason == uploads_during_start.REASON,
+                counts_for_all=current.counts_for_all,
             )
         except Refusal as refusal:
             outcome = f"{entrant.team} could not enter: {refusal}"[:MAX_MESSAGE_LENGTH]
             refused = True
         same.update(outcome=outcome)
+        if is_unused and not current.one_off_until:
+            # An accommodation applies to every run, so unused extra time is not worth a message.
+            return Outcome(outcome, refused)
         key = _announce(extension, "enter", outcome, None)
         if refused:
             uploads_during_start.notify_instructors(row, key, outcome)
@@ -179,52 +243,3 @@ def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
     if tournament.backend != Backend.WASM or not users.filter(pk=agent.pk).exists():
         return False
     return not users.filter(entries__tournament=tournament, entries__secret="").exists()
-
-
-def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -> str:
-    """Enter a submission into a started tournament and return a message about the effect.
-
-    `image` is the runtime image for this submission, or "" to use the tournament's image. `on_time`
-    means that the submission met the deadline but was still being received when the tournament
-    started.
-
-    Replacing a submission in a Swiss tournament normally deletes the team's pairings and gives its
-    opponents free wins. With `on_time`, the same pairings are played again instead.
-
-    Any Refusal is raised before anything is changed.
-    """
-    entries = {other.pk: other for other in tournament.entries.select_related("team", "agent")}
-    existing = next((other for other in entries.values() if other.team_id == agent.team_id), None)
-    if existing and existing.agent == agent:
-        return (
-            f"{agent.team} keeps v{agent.version} in this tournament, so its results are unchanged."
-        )
-    if existing and not existing.is_active:
-        raise Refusal("the team was removed from the tournament.")
-    entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
-    entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
-    layouts = layouts_of(tournament)
-    if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
-        raise Refusal(why)
-    controls.reopen(tournament, pair=True)
-    if existing and tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
-        controls.unpair(entry)  # its opponents were chosen for the old submission's strength
-    elif existing:
-        controls.requeue_all(
-            entry,
-            lambda job: spec_of(
-                tournament, job.key, entries[job.first_id], entries[job.second_id], layouts
-            ),
-        )
-    if existing:
-        entry.save(update_fields=["agent", "secret", "image", "byes"])
-        return f"{agent.team} entered v{agent.version}. The team's pairings will be played again."
-    if not agent.team.is_baseline:
-        sizes = Counter(other.group for other in entries.values() if other.group)
-        entry.group = min(sizes, key=sizes.__getitem__, default=0)
-    entry.save()
-    record_participants([entry])
-    return (
-        f"{agent.team} joined the tournament with v{agent.version}. Only its own pairings will be"
-        " played."
-    )

@@ -30,6 +30,24 @@ class PlannedPairing(NamedTuple):
     first: Entry
     second: Entry
     one_sided: bool = False
+    extra: int = 0
+
+
+class _ExistingJob(NamedTuple):
+    round: int
+    first: int
+    second: int
+    one_sided: bool = False
+    extra: int = 0
+    first_replaced: int | None = None
+    second_replaced: int | None = None
+
+    def sides(self) -> Iterator[tuple[int, int]]:
+        """Yield (entry ID, opponent's entry ID) for each entry that the job counts for."""
+        if not self.first_replaced:
+            yield self.first, self.second
+        if not (self.one_sided or self.second_replaced):
+            yield self.second, self.first
 
 
 @dataclass(frozen=True)
@@ -87,22 +105,43 @@ class Pairer:
         self.tournament = tournament.in_full()
         self.entries = list(tournament.entries.select_related("team", "agent").order_by("number"))
         self.teams = [entry for entry in self.entries if not entry.team.is_baseline]
-        self.jobs = list(tournament.jobs.values_list("round", "first", "second", "one_sided"))
+        rows = tournament.jobs.values_list(*_ExistingJob._fields)
+        self.jobs = list(map(_ExistingJob._make, rows))
+        self._last_extra = {job[:3]: job.extra for job in self.jobs if job.extra}
         self.has_open_jobs = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exists()
 
     def next_step(self) -> PairingStep:
-        existing = {(number, frozenset(ids)) for number, *ids, _ in self.jobs}
-        missing = [
-            one
-            for one in self._fixed_pairings()
-            if (one.round, frozenset((one.first.pk, one.second.pk))) not in existing
-        ]
+        missing = list(self._missing_pairings())
         is_swiss = self.tournament.system == System.SWISS
         has_groups = len({entry.group for entry in self.teams}) > 1
         final_pending = has_groups and not any(entry.in_final_since for entry in self.teams)
         if missing or self.has_open_jobs or not (is_swiss or final_pending):
             return PairingStep(missing, is_last=not (is_swiss or final_pending))
         return self._next_swiss_step() if is_swiss else self._choose_finalists()
+
+    def _missing_pairings(self) -> Iterator[PlannedPairing]:
+        """Yield the fixed pairings for which one or both teams have no job that counts for them.
+
+        A team that joined late needs a result against each regular opponent, but no team needs a
+        result against it.
+        """
+        counted = {(job.round, *side) for job in self.jobs for side in job.sides()}
+        for number, first, second, *_ in self._fixed_pairings():
+            needed = [
+                (own, other)
+                for own, other in ((first, second), (second, first))
+                if not other.joined_late and (number, own.pk, other.pk) not in counted
+            ]
+            if needed:
+                yield self._pairing(number, *needed[0], one_sided=len(needed) == 1)
+
+    def _pairing(
+        self, number: int, first: Entry, second: Entry, *, one_sided: bool
+    ) -> PlannedPairing:
+        if not (one_sided and first.one_sided):
+            return PlannedPairing(number, first, second, one_sided)
+        extra = self._last_extra.get((number, first.pk, second.pk), 0) + 1
+        return PlannedPairing(number, first, second, one_sided, extra)
 
     def _fixed_pairings(self) -> Iterator[PlannedPairing]:
         """Yield the pairings that do not depend on any future result."""
@@ -144,18 +183,19 @@ class Pairer:
         If teams have missed an earlier round, return their make-up pairings first.
         """
         teams = {entry.pk for entry in self.teams}
-        jobs = [job for job in self.jobs if job[2] in teams]
-        byes = [(number, one.pk, swiss.BYE, False) for one in self.teams for number, _ in one.byes]
-        met = {frozenset(ids) for _, *ids, _ in jobs + byes}
-        paired = {(number, first) for number, first, *_ in jobs + byes}
-        paired |= {(number, second) for number, _, second, one_sided in jobs if not one_sided}
-        last = max((number for number, _ in paired), default=0)
+        jobs = [job for job in self.jobs if job.second in teams]
+        jobs += [_ExistingJob(n, one.pk, swiss.BYE) for one in self.teams for n, _ in one.byes]
+        met = {frozenset((job.first, job.second)) for job in jobs if not job.extra}
+        faced = {side for job in jobs for side in job.sides()}
+        paired = {(job.round, own) for job in jobs for own, _ in job.sides()}
+        last = max((job.round for job in jobs), default=0)
         active = {entry.pk: entry for entry in self.teams if entry.is_active}
         for number in range(1, last + 1):
             behind = [key for key in active if (number, key) not in paired]
-            if behind and (pairings := list(self._make_up_pairings(number, behind, active, met))):
+            if pairings := list(self._make_up_pairings(number, behind, active, met, faced)):
                 return PairingStep(pairings, is_round=True)
-        on_time = sum(number == 1 and not one_sided for number, *_, one_sided in jobs + byes)
+        active = {key: entry for key, entry in active.items() if not entry.joined_late}
+        on_time = sum(job.round == 1 and not job.one_sided for job in jobs)
         rounds = self.tournament.schedule.swiss_rounds(2 * on_time or len(active))
         if last >= rounds or len(active) < 2:
             return PairingStep(is_last=True)
@@ -170,27 +210,37 @@ class Pairer:
         return PairingStep(pairings, with_bye, is_round=True, is_last=not pairs)
 
     def _make_up_pairings(
-        self, number: int, behind: list[int], active: dict[int, Entry], met: set[frozenset[int]]
+        self,
+        number: int,
+        behind: list[int],
+        active: dict[int, Entry],
+        met: set[frozenset[int]],
+        faced: set[tuple[int, int]],
     ) -> Iterator[PlannedPairing]:
         """Yield make-up pairings for the teams in `behind`, which missed round `number`.
 
         Each team gets an opponent that it has not played yet. The opponent closest to it in the
-        standings before that round is chosen.
+        standings before that round is chosen. `met` has the pairs of the regular schedule. A
+        one-sided entry avoids only the opponents that its current submission has `faced`.
         """
-        points = self._points(number, active)
+        points = self._points(number, active) if behind else {}
         for own, key in ((place, key) for place, key in enumerate(points) if key in behind):
+            entry = active[key]
             distances = [
                 (abs(points[other] - points[key]), abs(place - own), other)
                 for place, other in enumerate(points)
-                if other != key and frozenset((key, other)) not in met
+                if other != key
+                and not (
+                    (key, other) in faced if entry.one_sided else frozenset((key, other)) in met
+                )
             ]
             if distances:
                 *_, other = min(distances)
+                one_sided = other not in behind or entry.one_sided or active[other].one_sided
                 met.add(frozenset((key, other)))
-                yield PlannedPairing(
-                    number, active[key], active[other], one_sided=other not in behind
-                )
-                behind[:] = [one for one in behind if one not in (key, other)]
+                yield self._pairing(number, entry, active[other], one_sided=one_sided)
+                done = (key,) if one_sided else (key, other)
+                behind[:] = [one for one in behind if one not in done]
 
     def _points(self, before: int, active: dict[int, Entry]) -> dict[int, int]:
         """Return a dict from each entrant's ID to its points before the round numbered `before`,

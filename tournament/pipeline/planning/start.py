@@ -31,6 +31,7 @@ from tournament.domain.tournaments.transitions import IllegalTransition, check_t
 from tournament.pipeline import controls
 from tournament.pipeline.errors import AWAITING_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
+from tournament.pipeline.planning import accommodations
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
 from tournament.pipeline.planning.pinned_versions import Pins, pins_for
@@ -242,6 +243,7 @@ def _commit_start(
         draft = _lock_if_unchanged(tournament)
         if not is_current():
             raise _OutdatedPlan
+        accommodations.apply(draft)
         fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **asdict(pins)}
         move(draft, TournamentState.RUNNING, **fields)
         _close_superseded_extensions(draft)

@@ -9,8 +9,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import fields
+from fractions import Fraction
 
-from django.db.models import Count, Q
+from django.db.models import Count, F, Q
 
 from tournament.domain.tournaments.models import Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import EntryState
@@ -21,8 +23,15 @@ from tournament.results.standings.points import JobResult, RankedTeam, Tally, ra
 # every finished job instead of only those of one tournament or team.
 VALID = Q(outcome__gt="", annulled="")
 COUNTED = VALID & Q(first__state=EntryState.ACTIVE, second__state=EntryState.ACTIVE)
-COUNTED_FAULTS = Q(match__job__annulled="", match__ruling="")
-_PLAYED = ("first", "second", "outcome", "score", "first_wins", "second_wins", "round", "one_sided")
+OWN_FAULTS = Q(
+    Q(match__job__first_replaced=None) | Q(entry=F("match__job__second")),
+    Q(match__job__second_replaced=None, match__job__extra=0) | Q(entry=F("match__job__first")),
+)
+"""Filter that leaves out the faults of replaced submissions and of a late entry's opponents."""
+COUNTED_FAULTS = OWN_FAULTS & Q(match__job__annulled="", match__ruling="")
+COUNTS_FOR = {"first": Q(first_replaced=None), "second": Q(second_replaced=None, one_sided=False)}
+"""Filters for the jobs that belong to the results of their first and of their second team."""
+_PLAYED = tuple(field.name for field in fields(JobResult))
 
 
 def counted_results(*tournaments: Tournament) -> list[JobResult]:
@@ -56,7 +65,7 @@ def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
     """
     counted = Job.objects.filter(COUNTED, public_jobs()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):
-        rows = counted.filter(**{f"{own}__in": entries})
+        rows = counted.filter(COUNTS_FOR[own], **{f"{own}__in": entries})
         for opponent, *row in rows.values_list(f"{other}__team", *_PLAYED):
             yield opponent, tally_of(JobResult(*row), first=first)
 
@@ -65,8 +74,9 @@ def tallies(jobs: Iterable[JobResult]) -> dict[int, Tally]:
     """Sum each team's results over `jobs`, and return the tallies keyed by tournament entry ID."""
     found: defaultdict[int, Tally] = defaultdict(Tally)
     for job in jobs:
-        found[job.first] += tally_of(job, first=True)
-        if not job.one_sided:
+        if job.counts_for(first=True):
+            found[job.first] += tally_of(job, first=True)
+        if job.counts_for(first=False):
             found[job.second] += tally_of(job, first=False)
     return dict(found)
 
@@ -76,17 +86,23 @@ def rank_entries(
 ) -> list[RankedTeam]:
     """Rank the teams that are still in a tournament by their tallies in `table`.
 
+    A team that joined late meets every other team, so it can have more pairings than they have. Its
+    tally is then scaled to their number of pairings.
+
     Runs no queries if the entries' teams are already loaded.
     """
+    active = [entry for entry in entries if entry.is_active]
+    played = {entry.pk: table.get(entry.pk, Tally()).jobs for entry in active}
+    regular = max((played[entry.pk] for entry in active if not entry.joined_late), default=0)
     found = (
         RankedTeam(
             key=entry.pk,
             name=entry.team.name,
             tally=table.get(entry.pk, Tally()),
             is_baseline=entry.team.is_baseline,
+            weight=Fraction(regular, played[entry.pk]) if 0 < regular < played[entry.pk] else 1,
         )
-        for entry in entries
-        if entry.is_active
+        for entry in active
     )
     return rank(found, by_average=by_average)
 

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from fractions import Fraction
 from itertools import groupby
 from math import inf
 
@@ -86,6 +87,14 @@ class JobResult:
     second_wins: int = 0
     round: int = 1
     one_sided: bool = False
+    extra: int = 0
+    # The IDs of the `ReplacedSubmission` rows, for a team that has replaced its submission since.
+    first_replaced: int | None = None
+    second_replaced: int | None = None
+
+    def counts_for(self, *, first: bool) -> bool:
+        """Return True if the result belongs to the first team's tally, or to the second team's."""
+        return not (self.first_replaced if first else self.one_sided or self.second_replaced)
 
 
 @dataclass
@@ -102,6 +111,8 @@ class RankedTeam:
     extra: dict[str, object] = field(default_factory=dict)
     is_baseline: bool = False
     opponents: int = 0  # The opponents' total points, for the Swiss tie-break.
+    # Scales the tally of a late team that has more pairings than the others, for ranking only.
+    weight: Fraction | int = 1
 
 
 def tally_of(played: JobResult, *, first: bool) -> Tally:
@@ -137,12 +148,13 @@ def rank(
     2, 4.
     """
 
-    def sort_key(place: RankedTeam) -> tuple[float, ...]:
+    def sort_key(place: RankedTeam) -> tuple[float | Fraction, ...]:
         tally, strength = place.tally, (strengths or {}).get(place.key, -inf)
         if by_average:
             jobs = tally.jobs or 1
             return (strength, tally.jobs > 0, tally.average, tally.won / jobs, tally.score / jobs)
-        return (strength, tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
+        totals = (tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
+        return (strength, *(place.weight * total for total in totals))
 
     ordered = sorted(places, key=lambda place: (place.name.casefold(), place.key))
     ordered.sort(key=sort_key, reverse=True)

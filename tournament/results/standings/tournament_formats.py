@@ -12,7 +12,8 @@ from tournament.domain.tournaments.models import MAX_ROUNDS, Entry, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.standings import aggregates
-from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank
+from tournament.results.standings.aggregates import COUNTS_FOR
+from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank, tally_of
 
 FINAL = 0
 WALKOVER = Tally(jobs=1, won=1)
@@ -76,7 +77,8 @@ def group_tallies(
     early = [job for job in jobs if job.round <= tournament.rounds]
     table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
     if removed := [one.pk for one in entries if not one.is_active]:
-        wins = Q(first__in=removed, outcome="second") | Q(second__in=removed, outcome="first")
+        wins = Q(COUNTS_FOR["second"], first__in=removed, outcome="second")
+        wins |= Q(COUNTS_FOR["first"], second__in=removed, outcome="first")
         won = tournament.jobs.filter(aggregates.VALID, visible_jobs_of(tournament), wins)
         rows = won.filter(round__lte=tournament.rounds).values_list("first", "second", "score")
         for first, second, score in rows:
@@ -99,7 +101,8 @@ def swiss_tallies(
     table = defaultdict(Tally, aggregates.tallies(jobs))
     walkovers = [one.pk for one in entries for number in one.byes_in(tournament) if number < before]
     if removed := [one.pk for one in entries if not one.is_active and not one.team.is_baseline]:
-        theirs = Q(first__in=removed, one_sided=False) | Q(second__in=removed)
+        theirs = Q(COUNTS_FOR["second"], first__in=removed)
+        theirs |= Q(COUNTS_FOR["first"], second__in=removed)
         lost = tournament.jobs.filter(theirs, round__lt=before)
         for paired_at, *pair in lost.values_list("created_at", "first", "second"):
             walkovers += pair if tournament.shows(paired_at) else []
@@ -114,16 +117,22 @@ def _swiss(
     """Rank teams by points, breaking ties by their opponents' total points (the Buchholz score).
 
     A round without a result (a bye, a removed opponent or an annulled job) counts as a round
-    against an opponent with the team's own points.
+    against an opponent with the team's own points. An opponent that has since replaced its
+    submission counts with the points of the submission that played.
     """
     found = aggregates.rank_entries(teams, swiss_tallies(tournament, teams, jobs))
     points = Counter({place.key: place.tally.points for place in found})
     opponents: Counter[int] = Counter()
     played: Counter[int] = Counter()
+    replaced = _replaced_points(tournament, teams, jobs)
     for job in jobs:
-        opponents[job.first] += points[job.second]
-        opponents[job.second] += 0 if job.one_sided else points[job.first]
-        played.update([job.first] if job.one_sided else [job.first, job.second])
+        for first, own, other, old in (
+            (True, job.first, job.second, job.second_replaced),
+            (False, job.second, job.first, job.first_replaced),
+        ):
+            if job.counts_for(first=first):
+                opponents[own] += replaced[old] if old else points[other]
+                played[own] += 1
     # Until the end, a missing result may be a job that has not been played yet.
     is_complete = tournament.state == TournamentState.FINISHED and not tournament.cutoff
     rounds = max((place.tally.jobs for place in found), default=0) if is_complete else 0
@@ -131,3 +140,30 @@ def _swiss(
         unplayed = max(rounds, place.tally.jobs) - played[place.key]
         place.opponents = opponents[place.key] + unplayed * place.tally.points
     return rank(found)
+
+
+def _replaced_points(
+    tournament: Tournament, teams: Sequence[Entry], jobs: Sequence[JobResult]
+) -> Counter[int]:
+    """Return the Swiss points of each replaced submission, keyed by `ReplacedSubmission` ID."""
+    points: Counter[int] = Counter()
+    entry_of: dict[int, int] = {}
+    for job in jobs:
+        if job.first_replaced:
+            entry_of[job.first_replaced] = job.first
+            points[job.first_replaced] += tally_of(job, first=True).points
+        if job.second_replaced:
+            entry_of[job.second_replaced] = job.second
+            points[job.second_replaced] += 0 if job.one_sided else tally_of(job, first=False).points
+    byes = {entry.pk: len(entry.byes_in(tournament)) for entry in teams}
+    for key, entry in entry_of.items():
+        points[key] += WALKOVER.points * byes.get(entry, 0)
+    if entry_of and (removed := [one.pk for one in teams if not one.is_active]):
+        for own, theirs in (
+            ("first_replaced", Q(second__in=removed)),
+            ("second_replaced", Q(first__in=removed, one_sided=False)),
+        ):
+            for key, paired_at in tournament.jobs.filter(theirs).values_list(own, "created_at"):
+                if key and tournament.shows(paired_at):
+                    points[key] += WALKOVER.points
+    return points

@@ -128,12 +128,14 @@ def axes(
 
 
 def cells_of(jobs: Iterable[Job], jobs_with_gif: Container[int]) -> Cells:
-    """Return both teams' cells for jobs that are in the order of their rounds."""
+    """Return the cells of the teams that each job counts for. `jobs` must be in round order."""
     cells: Cells = {}
     for job in jobs:
         for pair in ((job.first_id, job.second_id), (job.second_id, job.first_id)):
-            cell = cells.setdefault(pair, Cell())
-            _add_job(cell, job, has_gif=job.pk in jobs_with_gif, first=pair[0] == job.first_id)
+            first = pair[0] == job.first_id
+            if job.counts_for_first if first else job.counts_for_second:
+                cell = cells.setdefault(pair, Cell())
+                _add_job(cell, job, has_gif=job.pk in jobs_with_gif, first=first)
     return cells
 
 
@@ -168,6 +170,9 @@ def _jobs(tournament: Tournament, lines: list[StandingsLine]) -> list[Job]:
             "annulled",
             "round",
             "one_sided",
+            "extra",
+            "first_replaced",
+            "second_replaced",
         ).order_by("round", "pk")
     )
 

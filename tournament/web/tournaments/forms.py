@@ -1,4 +1,4 @@
-"""Forms for setting up a tournament, removing a team from it and granting an extension."""
+"""Forms for setting up a tournament and removing a team from it."""
 
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import (
+    GRANTED,
     MAX_NAME,
     Backend,
     Tournament,
@@ -35,7 +36,6 @@ from tournament.pipeline.errors import (
     size_error,
 )
 from tournament.pipeline.planning.worst_case import WorstCase
-from tournament.web.common.form_fields import CourseDateTimeField, ReasonField
 from tournament.web.tournaments.tournament_fields import (
     ALL,
     CHOSEN,
@@ -213,7 +213,7 @@ class TournamentForm(TournamentFields):
         """
         if self.tournament is None:
             return
-        left_out = self.tournament.extensions.filter(outcome="").exclude(team__in=teams)
+        left_out = self.tournament.extensions.filter(GRANTED, outcome="").exclude(team__in=teams)
         if names := ", ".join(left_out.values_list("team__name", flat=True)):
             self.add_error(
                 "teams",
@@ -323,19 +323,3 @@ class RemoveEntryForm(forms.Form):
         widget=forms.HiddenInput,
     )
     reason = forms.CharField(max_length=200, required=False)
-
-
-class ExtensionForm(forms.Form):
-    until = CourseDateTimeField(
-        "New deadline",
-        "Leave blank to add the team to the tournament now, with its active submission.",
-    )
-    reason = ReasonField(help_text="Visible to the team and the staff.")
-
-    def __init__(self, *args: Any, tournament: Tournament) -> None:
-        super().__init__(*args)
-        teams = Team.objects.filter(course=tournament.course_id).only("name")
-        self.fields["team"] = forms.ModelChoiceField(teams, empty_label="Select a team")
-        if tournament.extensions.filter(outcome="").exists():
-            self.fields["team"].help_text = "A new extension replaces the team's current one."
-        self.order_fields(["team"])

@@ -4,18 +4,18 @@ after the start.
 
 from __future__ import annotations
 
-from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.pipeline.planning import extensions
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
-from tournament.web.tournaments.forms import ExtensionForm
+from tournament.web.extensions.forms import ExtensionForm
+from tournament.web.extensions.granting import grant
+from tournament.web.extensions.rows import row_of
 from tournament.web.tournaments.views.pages import render_tab
 
 
@@ -23,21 +23,13 @@ from tournament.web.tournaments.views.pages import render_tab
 @requires(Resource.MANAGE)
 def index(request: SignedInRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    form = ExtensionForm(request.POST or None, tournament=tournament)
-    if form.is_valid():
-        try:
-            outcome = extensions.extend(
-                tournament=tournament, actor=request.user, **form.cleaned_data
-            )
-        except Refusal as refusal:
-            form.add_error(None, str(refusal))
-        else:
-            (messages.error if outcome.is_refused else messages.success)(request, outcome.message)
-            return redirect("tournaments:extensions", slug)
+    form = ExtensionForm(request.POST or None, course=tournament.course)
+    if granted := grant(request, form, tournament):
+        return granted
     published = tournament.entries.filter(team__is_baseline=False, agent__published=True)
     context = {
         "form": form,
-        "extensions": tournament.extensions.select_related("team"),
+        "extensions": [row_of(one) for one in tournament.extensions.select_related("team")],
         "sources_published": published.exists(),
     }
     response = render_tab(

@@ -1,0 +1,78 @@
+"""Preview of the results that can change if an extension counts for all teams."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass
+
+from django.db.models import Q
+
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.pipeline.planning.late_entry import smallest_group
+from tournament.results.standings import aggregates
+from tournament.results.standings.points import WIN_POINTS, Tally
+from tournament.results.standings.selectors import StandingsLine, standings
+
+
+@dataclass(frozen=True)
+class PossibleChange:
+    """A team whose results can change, with the range of points that it can have afterwards."""
+
+    line: StandingsLine
+    pairings: int
+    lowest: int
+    highest: int
+
+
+def possible_changes(tournament: Tournament, team: Team) -> list[PossibleChange]:
+    """Return the other teams whose results can change when `team` enters a new submission.
+
+    The list is in rank order, and is empty before the tournament starts.
+    """
+    tournament = tournament.in_full()
+    lines = [line for line in standings(tournament) if line.entry.is_active]
+    entries = [line.entry for line in lines]
+    own = next((entry for entry in entries if entry.team_id == team.pk), None)
+    at_stake: dict[int, Tally] = {}
+    if own and not own.joined_late:
+        pairings = _existing_pairings(own)
+        results = aggregates.counted_results(tournament)
+        at_stake = aggregates.tallies(job for job in results if own.pk in (job.first, job.second))
+    else:
+        pairings = _new_pairings(tournament, team, own, entries)
+    gets_wins = tournament.system == System.SWISS and not team.is_baseline
+    changes = []
+    for line in lines:
+        number = pairings[line.entry.pk]
+        if number and line.entry != own and not line.entry.team.is_baseline:
+            lowest = line.tally.points - at_stake.get(line.entry.pk, Tally()).points
+            highest = lowest + WIN_POINTS * number
+            changes.append(PossibleChange(line, number, highest if gets_wins else lowest, highest))
+    return changes
+
+
+def _existing_pairings(own: Entry) -> Counter[int]:
+    """Count the team's pairings that belong to an opponent's results, by the opponent's entry."""
+    jobs = own.tournament.jobs.filter(Q(first=own) | Q(second=own)).defer("spec")
+    return Counter(
+        job.second_id if job.first_id == own.pk else job.first_id
+        for job in jobs
+        if (job.counts_for_second if job.first_id == own.pk else job.counts_for_first)
+    )
+
+
+def _new_pairings(
+    tournament: Tournament, team: Team, own: Entry | None, entries: list[Entry]
+) -> Counter[int]:
+    """Count the pairings that each entry gains against a team that joins."""
+    system, rounds = tournament.system, tournament.rounds
+    if team.is_baseline and system in (System.SWISS, System.GROUPS):
+        rounds = 1
+    elif system == System.GROUPS:
+        group = own.group if own else smallest_group(entries)
+        entries = [entry for entry in entries if entry.group == group]
+    elif system != System.ROUND_ROBIN and not team.is_baseline:
+        entries = []
+    return Counter({entry.pk: rounds for entry in entries})

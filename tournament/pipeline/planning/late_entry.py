@@ -1,0 +1,88 @@
+"""Entering a submission into a tournament that has started.
+
+By default the entry is one-sided: its new pairings count only for its own team. The pairings of a
+replaced submission are kept and still count for the opponents.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections import Counter
+from collections.abc import Iterable
+
+from django.db.models import Q
+
+from tournament.core.errors import Refusal
+from tournament.domain.agents.models import Agent
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.pipeline import controls
+from tournament.pipeline.blockers import blocking_reason
+from tournament.pipeline.job_specs import layouts_of, spec_of
+from tournament.pipeline.planning.start import record_participants
+
+
+def enter(
+    tournament: Tournament, agent: Agent, image: str, *, on_time: bool, counts_for_all: bool
+) -> str:
+    """Enter a submission into a started tournament and return a message about the effect.
+
+    `image` is the runtime image for this submission, or "" to use the tournament's image. `on_time`
+    means that the submission met the deadline but was still being received when the tournament
+    started. With `counts_for_all`, the new results also count for the opponents.
+
+    Call this inside `locked_tournament`. Any Refusal is raised before anything is changed.
+    """
+    entries = {other.pk: other for other in tournament.entries.select_related("team", "agent")}
+    existing = next((other for other in entries.values() if other.team_id == agent.team_id), None)
+    if existing and existing.agent == agent:
+        return (
+            f"{agent.team} keeps v{agent.version} in this tournament, so its results are unchanged."
+        )
+    if existing and not existing.is_active:
+        raise Refusal("the team was removed from the tournament.")
+    entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
+    before = {"agent_id": entry.agent_id, "secret": entry.secret, "image": entry.image}
+    entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
+    layouts = layouts_of(tournament)
+    if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
+        raise Refusal(why)
+    controls.reopen(tournament, pair=True)
+    entry.one_sided = not counts_for_all
+    entry.joined_late = entry.one_sided and (entry.joined_late or not existing)
+    others_stand = " The other teams' results stand." if entry.one_sided else ""
+    if not existing:
+        entry.group = 0 if agent.team.is_baseline else smallest_group(entries.values())
+        entry.save()
+        record_participants([entry])
+        return (
+            f"{agent.team} joined the tournament with v{agent.version}. Only its own pairings will"
+            f" be played.{others_stand}"
+        )
+    if entry.one_sided:
+        replaced = entry.replaced.create(**before)
+        entry.jobs_as_first.filter(first_replaced=None).update(first_replaced=replaced)
+        entry.jobs_as_second.filter(second_replaced=None).update(second_replaced=replaced)
+    elif tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
+        controls.unpair(entry)  # its opponents were chosen for the old submission's strength
+    else:
+        # The pairer replaces the jobs that earlier one-sided entries have added or kept.
+        regular = Q(extra=0, first_replaced=None, second_replaced=None)
+        controls.delete_jobs(controls.jobs_of(entry).exclude(regular))
+        controls.requeue_all(
+            entry,
+            lambda job: spec_of(
+                tournament, job.key, entries[job.first_id], entries[job.second_id], layouts
+            ),
+        )
+    entry.save(update_fields=["agent", "secret", "image", "byes", "one_sided", "joined_late"])
+    return (
+        f"{agent.team} entered v{agent.version}. The team's pairings will be played again."
+        f"{others_stand}"
+    )
+
+
+def smallest_group(entries: Iterable[Entry]) -> int:
+    """Return the number of the group that a late team joins, or 0 if there are no groups."""
+    sizes = Counter(entry.group for entry in entries if entry.group)
+    return min(sorted(sizes), key=sizes.__getitem__, default=0)

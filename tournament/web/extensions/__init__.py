@@ -1,0 +1,1 @@
+"""The page on which instructors manage all extensions and accommodations of a course."""

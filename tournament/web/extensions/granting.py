@@ -1,0 +1,51 @@
+"""Handling of a submitted extension form, for the course's page and for a tournament's tab."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+
+from tournament.classroom.series import run_extensions
+from tournament.classroom.series.run_extensions import FutureRun
+from tournament.core.errors import Refusal
+from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning.extension_preview import possible_changes
+from tournament.web.common.access import SignedInRequest
+from tournament.web.extensions.forms import ExtensionForm
+
+
+def grant(
+    request: SignedInRequest, form: ExtensionForm, tournament: Tournament | None = None
+) -> HttpResponse | None:
+    """Grant the extension, or show its preview if it can change other teams' results.
+
+    Return None if the form must be shown again.
+    """
+    if not form.is_valid():
+        return None
+    given = dict(form.cleaned_data)
+    target = tournament or given.pop("tournament")
+    if (given["counts_for_all"] or given["team"].is_baseline) and "confirm" not in request.POST:
+        return _preview(request, form, target)
+    try:
+        if isinstance(target, FutureRun):
+            outcome = run_extensions.extend(run=target, actor=request.user, **given)
+        else:
+            outcome = extensions.extend(tournament=target, actor=request.user, **given)
+    except Refusal as refusal:
+        form.add_error(None, str(refusal))
+        return None
+    (messages.error if outcome.is_refused else messages.success)(request, outcome.message)
+    return redirect(request.path)
+
+
+def _preview(
+    request: SignedInRequest, form: ExtensionForm, target: Tournament | FutureRun
+) -> HttpResponse:
+    context = {"form": form, "given": form.cleaned_data, "target": str(target)}
+    if isinstance(target, Tournament) and target.started_at:
+        context["started"] = target
+        context["changes"] = possible_changes(target, form.cleaned_data["team"])
+    return render(request, "extensions/preview.html", context)
