@@ -31,6 +31,7 @@ COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.agents.urls")),
     path("", include("tournament.web.tournaments.urls")),
     path("", include("tournament.web.series.urls")),
+    path("", include("tournament.web.extensions.urls")),
     path("", include("tournament.web.notices.urls")),
     path("", include("tournament.web.disputes.urls")),
     path("", include("tournament.web.grades.urls")),

@@ -18,7 +18,7 @@ from tournament.classroom.series import services as series
 from tournament.classroom.submission_import import staging
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline import controls
-from tournament.pipeline.planning import extensions, start
+from tournament.pipeline.planning import accommodations, extensions, start
 from tournament.results.notices import deadline_reminders
 
 log = logging.getLogger(__name__)
@@ -27,6 +27,7 @@ INTERVAL = 5.0
 
 _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...] = (
     (series.due, series.create_due_tournaments),
+    (accommodations.outdated, accommodations.update),
     (start.drafts_due_to_start, start.request_auto_start),
     (extensions.unsettled_extensions, extensions.settle),
     (calculated.schemes_to_check, calculated.enqueue_if_outdated),

@@ -28,7 +28,14 @@ from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.enrolment import check_role_change
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.audit import PARTICIPANTS
-from tournament.domain.tournaments.models import AuditEvent, Extension, Participant, Tournament
+from tournament.domain.tournaments.models import (
+    Accommodation,
+    AuditEvent,
+    Extension,
+    Participant,
+    PlannedExtension,
+    Tournament,
+)
 from tournament.results.notices.models import Notice
 from tournament.volunteers.models import ProjectEvent, Result, Volunteer
 from tournament.volunteers.services.abandoned_results import abandon_results
@@ -166,6 +173,8 @@ def _anonymise_teams(user: User) -> dict[Team, str]:
     alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
     names = tuple(team.name for team in alone)
     _erase_extension_reasons(alone)
+    # The reason for a remaining team's accommodation may be about this user.
+    Accommodation.objects.filter(team__in=theirs).update(reason="")
     _erase_dispute_reasons(user, alone)
     inherited = {
         agent.team for agent in _baseline_copies(user) if agent.team.name.startswith(names)
@@ -185,6 +194,8 @@ def _anonymise_teams(user: User) -> dict[Team, str]:
 
 def _erase_extension_reasons(teams: list[Team]) -> None:
     """Erase the reasons for these teams' deadline extensions, which may be personal information."""
+    Accommodation.objects.filter(team__in=teams).delete()
+    PlannedExtension.objects.filter(team__in=teams).delete()
     if extensions := Extension.objects.filter(team__in=teams):
         extensions.update(reason="", outcome="The extension has ended.")
     for team in teams:

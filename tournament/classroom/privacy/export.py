@@ -17,7 +17,13 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Choice, CourseEvent, Invitation, MergedAccount
 from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.models import AuditEvent, Extension, Tournament
+from tournament.domain.tournaments.models import (
+    Accommodation,
+    AuditEvent,
+    Extension,
+    PlannedExtension,
+    Tournament,
+)
 from tournament.domain.tournaments.visibility import SETTLED, public_jobs
 from tournament.volunteers.models import ProjectEvent, Volunteer
 
@@ -66,7 +72,20 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         "notices": (user.notices.filter(public_jobs()), "told_at title sentence"),
         "extensions": (
             Extension.objects.filter(team__members=user),
-            "tournament__name until reason",
+            "tournament__name until reason is_penalised",
+        ),
+        "planned_extensions": (
+            PlannedExtension.objects.filter(team__members=user),
+            "series__name day until reason is_penalised",
+        ),
+        "accommodations": (
+            Accommodation.objects.filter(person__user=user),
+            "course__name hours reason created_at",
+        ),
+        # The reason for a team's accommodation may be about a teammate.
+        "team_accommodations": (
+            Accommodation.objects.filter(team__members=user),
+            "team__name hours created_at",
         ),
         "actions": (AuditEvent.objects.filter(actor=user), "tournament__name at sentence"),
         "course_actions": (CourseEvent.objects.filter(actor=user), "course__name at sentence"),

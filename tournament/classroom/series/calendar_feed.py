@@ -19,7 +19,8 @@ from django.utils import timezone
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.audit import START_FAILED
 from tournament.domain.tournaments.deadlines import minute_of, team_deadline
-from tournament.domain.tournaments.models import Extension, Tournament
+from tournament.domain.tournaments.extra_time import accommodated, accommodations_by_team
+from tournament.domain.tournaments.models import Extension, PlannedExtension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 _SALT = "tournament.series.feed"
@@ -106,11 +107,18 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
             sequence = one.changes + (series[one.series_id].revision if one.series_id else 0)
             yield Deadline(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
     existing = set(course.tournaments.exclude(night=None).values_list("series", "night"))
+    accommodations = accommodations_by_team(course.pk).get(team, []) if team else []
+    planned = {
+        (one.series_id, one.day): one.until
+        for one in PlannedExtension.objects.filter(team=team or 0)
+    }
     for rule in series.values():
         for day in rule.days_from(rule.next_at) if not rule.teams or team in rule.teams else ():
             if (rule.pk, day) not in existing:
-                uid = _uid(rule.pk, day)
-                yield Deadline(uid, rule.name_of(day), rule.moment(day), rule.revision)
+                closes = rule.moment(day)
+                times = (closes, planned.get((rule.pk, day)), accommodated(closes, accommodations))
+                at = max(filter(None, times))
+                yield Deadline(_uid(rule.pk, day), rule.name_of(day), at, rule.revision)
 
 
 def _uid(series: int | None, day: date) -> str:

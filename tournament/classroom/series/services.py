@@ -19,7 +19,7 @@ from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.models import AuditEvent, Tournament
+from tournament.domain.tournaments.models import GRANTED, AuditEvent, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
@@ -168,7 +168,11 @@ def _was_moved(draft: Tournament, series: Series) -> bool:
 
 
 def _is_customised(draft: Tournament, series: Series) -> bool:
-    return _was_moved(draft, series) or draft.extensions.exists() or draft.gradings.exists()
+    return (
+        _was_moved(draft, series)
+        or draft.extensions.filter(GRANTED).exists()
+        or draft.gradings.exists()
+    )
 
 
 def _merged(draft: Tournament, old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:

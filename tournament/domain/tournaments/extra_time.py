@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 
-from django.db.models import OuterRef, Subquery
+from django.db.models import IntegerField, OuterRef, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Membership
@@ -26,7 +26,9 @@ def accommodations_by_team(course: int) -> dict[int, list[Accommodation]]:
     """Return the accommodations of each team and of its current members, by team ID. One query."""
     membership = Membership.objects.filter(course=course, user=OuterRef("person__user"))
     rows = Accommodation.objects.filter(course=course).annotate(
-        applies_to=Coalesce("team", Subquery(membership.values("team")[:1]))
+        applies_to=Coalesce(
+            "team", Subquery(membership.values("team")[:1]), output_field=IntegerField()
+        )
     )
     found = defaultdict(list)
     for one in rows:

@@ -28,6 +28,7 @@ _READ_ONLY_WHEN_ARCHIVED = {
     "rosters",
     "submission_import",
     "series",
+    "extensions",
     "contests",
     "practice",
 }

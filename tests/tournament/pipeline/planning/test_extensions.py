@@ -20,7 +20,7 @@ from tournament.domain.tournaments.entrants import NotPlayingReason, playing_age
 from tournament.domain.tournaments.models import HIDDEN, AuditEvent, Tournament
 from tournament.domain.tournaments.selectors import pinned_images
 from tournament.pipeline import controls
-from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning import extensions, late_entry
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.pinned_versions import Pins
 from tournament.pipeline.submissions.checks import HAD_NUMPY
@@ -127,7 +127,7 @@ def test_a_late_submission_that_needs_numpy_gets_the_numpy_image(cup, clock, mon
     (late,) = make_teams(1)
     Check.objects.create(agent=late.agents.get(), state="done", report={HAD_NUMPY: True})
     monkeypatch.setattr(extensions, "missing_numpy", lambda: "")
-    monkeypatch.setattr(extensions, "blocking_reason", lambda _: "")
+    monkeypatch.setattr(late_entry, "blocking_reason", lambda _: "")
     monkeypatch.setattr(extensions, "pins_for", lambda *_: Pins(image="ef" * 32))
     extend(cup, late)
     assert cup.jobs.last().spec["runtime"]["image"] == "ef" * 32
