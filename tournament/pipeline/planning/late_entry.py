@@ -12,8 +12,9 @@ from collections.abc import Iterable
 
 from django.db.models import Q
 
+from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
-from tournament.domain.agents.models import Agent
+from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline import controls
@@ -60,6 +61,9 @@ def enter(
             f" be played.{others_stand}"
         )
     if entry.one_sided:
+        # The new row locks its submission, so the jobs and the team must be locked first.
+        lock_rows(controls.jobs_of(entry))
+        lock_rows(Team.objects.filter(pk=entry.team_id))
         replaced = entry.replaced.create(**before)
         entry.jobs_as_first.filter(first_replaced=None).update(first_replaced=replaced)
         entry.jobs_as_second.filter(second_replaced=None).update(second_replaced=replaced)

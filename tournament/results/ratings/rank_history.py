@@ -61,8 +61,12 @@ class RatedTournaments:
 
 
 def latest_by_team(versions: Iterable[VersionRating]) -> dict[int, VersionRating]:
-    """Return the rating of each team's most recently played submission, keyed by team ID."""
-    return {one.agent.team_id: one for one in sorted(versions, key=lambda one: one.last)}
+    """Return the rating of each team's most recently played submission, keyed by team ID.
+
+    If a team replaced its submission during its last tournament, the newer one is returned.
+    """
+    ordered = sorted(versions, key=lambda one: (one.last, one.agent.version))
+    return {one.agent.team_id: one for one in ordered}
 
 
 def cache_ratings(rated: RatedTournaments, versions: Iterable[VersionRating]) -> None:
