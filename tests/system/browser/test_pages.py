@@ -58,6 +58,8 @@ PAGES = {
     "activity": ("ada", "/instructor/activity/"),
     "upload-for-team": ("ada", "/teams/night-owls/upload/"),
     "course": ("ada", "/instructor/course/"),
+    "course-rules": ("ada", "/rules/"),
+    "edit-course-rules": ("ada", "/instructor/course/rules/"),
     "baselines": ("ada", "/instructor/baselines/"),
     "similar": ("ada", f"{CUP}similar/"),
     "teams": ("ada", "/instructor/teams/"),

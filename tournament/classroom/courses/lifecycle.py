@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator
 from contextlib import contextmanager
+from copy import copy
 from typing import Any
 
 from django.db import IntegrityError, transaction
+from django.db.models import Count
 from django.utils import timezone
 
+from tournament.classroom.courses.change_log import log_changes
 from tournament.classroom.series import services as series
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal
@@ -19,6 +23,20 @@ from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
 
+_INHERITED = (
+    *ACCESS_RULES,
+    "hides_names",
+    "max_team_size",
+    "rules",
+    "practice_matches",
+    "comparisons",
+    "comparison_matches",
+)
+
+
+class TeamsTooLarge(Refusal):
+    """A maximum team size that some of the course's teams exceed."""
+
 
 def create_course(
     *, name: str, owner: User, follows: Course | None = None, best: int = 3, **rules: Any
@@ -28,11 +46,15 @@ def create_course(
     `follows` is an earlier course from which settings, layouts and baseline teams (reference
     opponents) are copied. The published submissions of that course's top `best` teams become
     additional baselines.
+
+    Unless `is_private` is given, the course is private if it is roster-only or follows a private
+    course.
     """
     if follows is not None:
         rules["time_zone"] = rules.get("time_zone") or follows.time_zone
-        practice_limits = ("practice_matches", "comparisons", "comparison_matches")
-        rules = {name: getattr(follows, name) for name in (*practice_limits, *ACCESS_RULES)} | rules
+        rules = {name: getattr(follows, name) for name in _INHERITED} | rules
+    is_roster_only = not rules.get("anyone_joins", True)
+    rules.setdefault("is_private", is_roster_only or bool(follows and follows.is_private))
     with _atomic_with_unique_name():
         slug = unique_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
         course = Course.objects.create(name=name, slug=slug, **rules)
@@ -46,19 +68,51 @@ def create_course(
     return course
 
 
-def change_course(*, course: Course, **fields: str | int) -> None:
-    """Update the given fields of a course.
+def change_course(*, course: Course, by: User | None = None, **fields: Any) -> None:
+    """Update the given fields of a course, and log the changes as actions of the user `by`.
 
-    Raises Refusal if the course is archived or the name is taken.
+    Raises Refusal if the course is archived, the name is taken, or a team would be too large.
     """
     with _atomic_with_unique_name():
         row = lock(course)
-        zone = row.zone
+        before = copy(row)
         for name, value in fields.items():
             setattr(row, name, value)
+        if row.max_team_size < before.max_team_size:
+            _check_team_sizes(row)
         row.save()
-        if row.zone != zone:
+        if row.zone != before.zone:
             series.apply_time_zone(course=row)
+        if by is not None:
+            log_changes(before=before, after=row, by=by)
+
+
+@transaction.atomic
+def change_rules(*, course: Course, by: User, text: str, replaces: str) -> None:
+    """Replace the course's rules, whose `rules_digest` the editor saw as `replaces`.
+
+    Raises Refusal if the course is archived, or if the rules have been changed in the meantime.
+    """
+    row = lock(course)
+    if rules_digest(row) != replaces and (row.rules or "") != text:
+        raise Refusal(
+            "Someone else changed the rules while you were editing. Compare your text with the"
+            " published rules. If you save again, your text will replace them."
+        )
+    change_course(course=row, by=by, rules=text or None)
+
+
+def rules_digest(course: Course) -> str:
+    return hashlib.sha256((course.rules or "").encode()).hexdigest()
+
+
+def _check_team_sizes(course: Course) -> None:
+    teams = course.teams.annotate(size=Count("memberships")).filter(size__gt=course.max_team_size)
+    if names := [f"{team} ({team.size} members)" for team in teams.order_by("name")]:
+        raise TeamsTooLarge(
+            f"These teams would be too large: {', '.join(names)}. Move some of their members"
+            " first, or choose a larger size."
+        )
 
 
 @transaction.atomic

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import groupby
 
-from tournament.classroom.teams.membership import MAX_MEMBERS
+from tournament.domain.courses.models import TEAM_SIZE
 
 from .heading_phrases import parse_heading
 from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning, heading_priority, meaning_of, normalise
@@ -84,7 +84,9 @@ def duplicate_meaning(header: Sequence[str], meanings: Sequence[Meaning]) -> Mea
     return None
 
 
-def column_warnings(table: Table, meanings: Sequence[Meaning]) -> list[str]:
+def column_warnings(
+    table: Table, meanings: Sequence[Meaning], max_team_size: int = TEAM_SIZE
+) -> list[str]:
     """Return warnings about the column meanings, for the instructor to check before importing."""
     found = []
     if (
@@ -105,7 +107,9 @@ def column_warnings(table: Table, meanings: Sequence[Meaning]) -> list[str]:
             heading
         ).endswith("id")
         has_teams = set(_TEAMS).intersection(meanings)
-        if not meaning and (is_named_team or (not has_teams and _may_be_teams(table, at))):
+        if not meaning and (
+            is_named_team or (not has_teams and _may_be_teams(table, at, max_team_size))
+        ):
             label = f"“{heading}”" if heading else at + 1
             found.append(
                 f"Column {label} is ignored. If it contains team names, choose Team for it under"
@@ -147,10 +151,10 @@ def _restarts_numbering(values: list[str], teams: list[str]) -> bool:
     )
 
 
-def _may_be_teams(table: Table, at: int) -> bool:
+def _may_be_teams(table: Table, at: int, max_size: int) -> bool:
     """Return True if the values in column `at` divide the people into several team-sized groups."""
     sizes = Counter(row[at] for _, row in table.rows if row[at])
-    fitting = sum(1 < size <= MAX_MEMBERS for size in sizes.values())
+    fitting = sum(1 < size <= max_size for size in sizes.values())
     return fitting > 2 and 5 * fitting >= 4 * len(sizes)
 
 

@@ -135,7 +135,8 @@ def plan_import(
     known |= {line: merge.person for line, merge in duplicates.items()}
     taken = [line for line in lines if line.action == LineAction.IMPORT]
     matcher = TeamMatcher(state, known, questions)
-    teams = matcher.match(taken, team_names(taken, meanings, questions, matcher.previous))
+    names = team_names(taken, meanings, questions, matcher.previous, course.max_team_size)
+    teams = matcher.match(taken, names)
     steps = [_step(line, known.get(line), teams.get(line, "")) for line in taken]
     steps = [
         replace(step, changes=without_old_details(step.changes, duplicates[step.line]))
@@ -169,7 +170,11 @@ def _state_of(course: Course, merged_users: Collection[int | None]) -> CourseSta
         members[team_id].add(user_id)
     submitted = Agent.objects.filter(team__course=course).order_by().values_list("team", flat=True)
     return CourseState(
-        people, by_key | {team.name_key: team for team in teams}, members, set(submitted.distinct())
+        people,
+        by_key | {team.name_key: team for team in teams},
+        members,
+        set(submitted.distinct()),
+        course.max_team_size,
     )
 
 

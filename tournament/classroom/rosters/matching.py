@@ -28,6 +28,7 @@ class CourseState:
     teams: dict[str, Team]  # by normalised current and former name
     members: Mapping[int, set[int]]  # user IDs by team ID
     with_submissions: set[int]  # team IDs
+    max_team_size: int
 
 
 def match_people(
@@ -119,7 +120,7 @@ class TeamMatcher:
                     line.notes.append(f"“{name}” is read as the team “{before}”")
                     is_same = True
                 found[line] = before if is_same else spelling
-        return found | self._name_teams(unnamed_teams(lines), taken)
+        return found | self._name_teams(unnamed_teams(lines, self._state.max_team_size), taken)
 
     def _existing(self, name: str) -> Team | None:
         return self._state.teams.get(same_name_key(name)) or self._by_number.get(team_key(name))

@@ -8,9 +8,10 @@ from collections.abc import Mapping, Sequence
 
 from django.core.exceptions import ValidationError
 
-from tournament.classroom.teams.membership import MAX_MEMBERS
+from tournament.core.plurals import counted
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import MAX_TEAM_NAME
+from tournament.domain.courses.models import TEAM_SIZE
 
 from .headings import Meaning
 from .import_questions import Questions, examples
@@ -23,6 +24,7 @@ def team_names(
     meanings: Sequence[Meaning],
     questions: Questions | None = None,
     previous: Mapping[Line, str] | None = None,
+    max_size: int = TEAM_SIZE,
 ) -> dict[Line, str]:
     """Return the team name of each student who has a team, and add warnings to the roster `lines`.
 
@@ -37,7 +39,7 @@ def team_names(
     spellings: dict[str, str] = {}
     found = {}
     for line, names in groups.items():
-        small = [key for key in names if sizes[key] <= MAX_MEMBERS]
+        small = [key for key in names if sizes[key] <= max_size]
         if small:
             best = min(small, key=lambda key: ("team" not in key, sizes[key]))
             found[line] = spellings.setdefault(best, names[best])
@@ -45,7 +47,8 @@ def team_names(
                 line.notes.append(f"“{names[best]}” is read as the team “{found[line]}”")
         elif names:
             line.notes.append(
-                f"“{line.team}” has more than {MAX_MEMBERS} people, so it is not imported as a team"
+                f"“{line.team}” has more than {max_size} {'person' if max_size == 1 else 'people'},"
+                " so it is not imported as a team"
             )
         if len(small) > 1:
             line.notes.append(
@@ -54,7 +57,7 @@ def team_names(
     return found
 
 
-def unnamed_teams(lines: Sequence[Line]) -> list[list[Line]]:
+def unnamed_teams(lines: Sequence[Line], max_size: int = TEAM_SIZE) -> list[list[Line]]:
     """Group the students who are listed together in a row that names no team."""
     by_row = defaultdict(list)
     for line in lines:
@@ -66,12 +69,12 @@ def unnamed_teams(lines: Sequence[Line]) -> list[list[Line]]:
         for line in team:  # `team` grows as rows with a common member are merged
             team += [mate for row in line.shared_rows for mate in by_row.pop(row, [])]
         team = [*dict.fromkeys(team)]
-        if len(team) <= MAX_MEMBERS:
+        if len(team) <= max_size:
             teams.append(team)
             continue
         for line in team:
             line.notes.append(
-                f"no team is created, because a team can have at most {MAX_MEMBERS} members"
+                f"no team is created, because a team can have at most {counted(max_size, 'member')}"
             )
     return teams
 

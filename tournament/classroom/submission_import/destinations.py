@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from tournament.classroom.teams.membership import MAX_MEMBERS
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 
@@ -48,7 +47,7 @@ class Destination:
     def is_possible(self, state: CourseState) -> bool:
         size = len(self.joining) + (state.sizes[self.team.pk] if self.team else 0)
         are_free = all(one.pk in state.students and not state.team_of(one) for one in self.joining)
-        has_space = size <= MAX_MEMBERS and not (self.team and self.team.is_baseline)
+        has_space = size <= state.course.max_team_size and not (self.team and self.team.is_baseline)
         return not self.joining or (are_free and has_space)
 
 

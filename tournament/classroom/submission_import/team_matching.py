@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from tournament.classroom.submission_downloads.contents import FoundTeam
-from tournament.classroom.teams.membership import MAX_MEMBERS
+from tournament.classroom.teams.membership import size_limit_text
 from tournament.domain.agents.models import ImportedSubmitter
 
 from .course_state import CourseState, name_digest
@@ -67,7 +67,7 @@ def _from_course(
         doubt = "A team has this name, but the submitter is not a member."
         return Suggestion(options + joined + named, doubt)
     if not only.is_possible(state):
-        return Suggestion((), f"A team can have at most {MAX_MEMBERS} members.")
+        return Suggestion((), size_limit_text(state.course))
     return Suggestion(options)
 
 

@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping
 from itertools import count, cycle, islice
 
 from django.db import transaction
-from django.db.models import Count
+from django.db.models import Count, F
 
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
@@ -101,23 +101,27 @@ def assign_randomly(*, course: Course, size: int, roster_only: bool = False) -> 
     """Randomly assign all students without a team to new teams, and return those teams.
 
     The teams are as equal in size as possible, and have at most `size` members. As an exception, if
-    `size` is 2, a leftover student joins a pair instead of being left alone. With `roster_only`,
-    students who are not on the imported roster are skipped.
+    `size` is 2, a leftover student joins a pair if the course allows teams of three. With
+    `roster_only`, students who are not on the imported roster are skipped.
     """
 
     def change() -> list[Team]:
-        alone = people(lock(course), "alone").filter(NOT_CLOSED)
+        row = lock(course)
+        if size > row.max_team_size:
+            raise Refusal(f"{membership.size_limit_text(row)} Choose a smaller team size.")
+        alone = people(row, "alone").filter(NOT_CLOSED)
         users = [one.user for one in alone if one.on_roster or not roster_only]
         if not users:
             raise Refusal(
                 f"Every student{' on the roster' if roster_only else ''} is already in a team."
             )
         random.SystemRandom().shuffle(users)
-        number = max(1, len(users) // 2) if size == 2 else -(-len(users) // size)
+        allows_trio = size == 2 and row.max_team_size > 2
+        number = max(1, len(users) // 2) if allows_trio else -(-len(users) // size)
         taken = set(course.teams.values_list("name_key", flat=True))
         free = (name for n in count(1) if same_name_key(name := f"Team {n}") not in taken)
         created = membership.create_empty_teams(course, list(islice(free, number)))
-        apply_moves(course, dict(zip(users, cycle(created))))
+        apply_moves(row, dict(zip(users, cycle(created))))
         return created
 
     return atomically(change)
@@ -133,7 +137,6 @@ def make_lead(*, member: Membership) -> None:
 
 def _check_team_sizes(keys: Collection[int]) -> None:
     sizes = Team.objects.filter(pk__in=keys).annotate(size=Count("memberships"))
-    if team := sizes.filter(size__gt=membership.MAX_MEMBERS).order_by("pk").first():
-        raise Refusal(
-            f"{team} would have {team.size} members, but the limit is {membership.MAX_MEMBERS}."
-        )
+    if team := sizes.filter(size__gt=F("course__max_team_size")).order_by("pk").first():
+        limit = team.course.max_team_size
+        raise Refusal(f"{team} would have {team.size} members, but the limit is {limit}.")

@@ -66,9 +66,9 @@ def invite(*, team: Team, by: User, who: str) -> Invitation:
     The email is sent after the transaction commits. Raises Refusal if the team is full, has reached
     an invitation limit, or cannot invite this person.
     """
-    membership.lock_for_students(team.course_id)
+    course = membership.lock_for_students(team.course_id)
     team = lock_team(team.pk)
-    _check_can_invite(team)
+    _check_can_invite(team, course)
     who = who.strip().lower()
     invitation = _for_email(team, who) if "@" in who else _for_username(team, who)
     invitation.invited_by = by
@@ -128,12 +128,12 @@ def invitation_text(invitation: Invitation) -> str:
     return f"{invitation.invited_by} invited you to join {into}."
 
 
-def _check_can_invite(team: Team) -> None:
+def _check_can_invite(team: Team, course: Course) -> None:
     open_ones = Invitation.objects.filter(
         team=team, state=InvitationState.OPEN, expires_at__gt=timezone.now()
     ).count()
-    if team.memberships.count() >= membership.MAX_MEMBERS:
-        raise Refusal(f"Your team is full. A team can have up to {membership.MAX_MEMBERS} members.")
+    if team.memberships.count() >= course.max_team_size:
+        raise Refusal(f"Your team is full. {membership.size_limit_text(course)}")
     if open_ones >= MAX_OPEN:
         raise Refusal(f"Your team already has {MAX_OPEN} pending invitations. Revoke one first.")
     today = timezone.now() - timedelta(days=1)

@@ -21,7 +21,7 @@ NO_LONGER_VALID = "This join link is no longer valid. Ask a team member for the 
 
 @transaction.atomic
 def reset(*, team: Team) -> None:
-    """Give the team a new join link. Raises Refusal if the staff assign the teams."""
+    """Give the team a new join link. Raises Refusal if students cannot change teams."""
     membership.lock_for_students(team.course_id)
     _store_token(team, membership.new_join_token())
 

@@ -11,6 +11,7 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from tournament.core.errors import Refusal
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title, same_name_key, unique_slug
 from tournament.domain.agents.models import MAX_TEAM_NAME, Invitation, Membership, Team
@@ -19,10 +20,10 @@ from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, AnyCourse, Course
 from tournament.domain.permissions import Resource, allowed
+from tournament.domain.tournaments.deadlines import format_moment
 from tournament.volunteers.services.abandoned_results import lock_hosts
 from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
 
-MAX_MEMBERS = 5
 REJOIN_PERIOD = timedelta(days=365)
 """The period during which the last member to leave a team can rejoin it."""
 ALREADY_IN_TEAM = (
@@ -30,7 +31,7 @@ ALREADY_IN_TEAM = (
 )
 NAME_TAKEN = "A team with this name already exists. Choose another name."
 ASSIGNED_BY_STAFF = "In this course, the staff assign the teams. Ask your instructor."
-TEAM_FULL = f"{{}} is full. A team can have up to {MAX_MEMBERS} members."
+TEAMS_LOCKED = "Teams have been locked since {}. Ask your instructor if you need a change."
 
 
 @transaction.atomic
@@ -38,7 +39,7 @@ def create_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
     """Create a team with a join link and with `user` as its lead.
 
     Raises ValidationError if the name is invalid. Raises Refusal if the name is taken, the user is
-    already in a team, or staff assign the teams in this course.
+    already in a team, or students cannot change teams.
     """
     name = clean_title(name, max_length=MAX_TEAM_NAME)
     course = lock_for_students(course)
@@ -94,15 +95,16 @@ def rename(*, team: Team, name: str) -> None:
 def join(*, team: Team, user: User) -> Membership:
     """Add `user` to the team. The team's row stays locked until the transaction ends.
 
-    Raises Refusal if the team is full, the user is already in a team, or staff assign the teams.
+    Raises Refusal if the team is full, the user is already in a team, or students cannot change
+    teams.
     """
     course = lock_for_students(team.course_id)
     lock_hosts(user=user)
     exclude_from_team_jobs(user=user, team=team)
     team = lock_team(team.pk)
     _check_and_enrol(user, course)
-    if team.memberships.count() >= MAX_MEMBERS:
-        raise Refusal(TEAM_FULL.format(team))
+    if team.memberships.count() >= course.max_team_size:
+        raise Refusal(f"{team} is full. {size_limit_text(course)}")
     require_members([team])
     first = not team.memberships.exists()
     return Membership.objects.create(team=team, user=user, is_lead=first)
@@ -113,10 +115,10 @@ def join_obstacle(team: Team, user: User | None) -> str:
     course = team.course
     if course.archived_at:
         return enrolment.ARCHIVED.format(course)
-    if not course.students_choose_teams:
-        return ASSIGNED_BY_STAFF
-    if team.memberships.count() >= MAX_MEMBERS:
-        return TEAM_FULL.format(team)
+    if reason := closed_reason(course):
+        return reason
+    if team.memberships.count() >= course.max_team_size:
+        return f"{team} is full. {size_limit_text(course)}"
     if user and Membership.objects.filter(user=user, course=course).exists():
         return ALREADY_IN_TEAM
     return enrolment.exclusion_reason(course, user) if user else ""
@@ -129,7 +131,7 @@ def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
     The team's submissions and results are kept. If the team is left empty, `user` gets an
     invitation to it, so that they can rejoin within `REJOIN_PERIOD`.
 
-    Raises Refusal if the user is not in a team, or if staff assign the teams in this course.
+    Raises Refusal if the user is not in a team, or if students cannot change teams.
     """
     membership = Membership.objects.filter(user=user, course=lock_for_students(course)).first()
     if membership is None:
@@ -170,9 +172,22 @@ def revoke_known_invitations(*, teams: Collection[int], users: Collection[int]) 
 def lock_for_students(course: AnyCourse) -> Course:
     """Lock and return the course. Raises Refusal unless its students may choose their own teams."""
     row = enrolment.lock(course)
-    if not row.students_choose_teams:
-        raise Refusal(ASSIGNED_BY_STAFF)
+    if reason := closed_reason(row):
+        raise Refusal(reason)
     return row
+
+
+def closed_reason(course: Course) -> str:
+    """Return the reason why only staff can change the course's teams, or "" if students can."""
+    if not course.students_choose_teams:
+        return ASSIGNED_BY_STAFF
+    if course.teams_lock_at and course.teams_are_locked:
+        return TEAMS_LOCKED.format(format_moment(course.teams_lock_at, course.zone))
+    return ""
+
+
+def size_limit_text(course: Course) -> str:
+    return f"A team can have up to {counted(course.max_team_size, 'member')}."
 
 
 def require_members(teams: Iterable[Team]) -> None:

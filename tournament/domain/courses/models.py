@@ -8,6 +8,7 @@ from zoneinfo import ZoneInfo
 from django.conf import settings
 from django.db import models
 from django.urls import reverse
+from django.utils import timezone
 
 from tournament.core.background.mail import Mail
 from tournament.core.database.fields import ExactField
@@ -19,6 +20,7 @@ MAX_NAME = 60
 MAX_TEXT = 150
 TEAM_SIZE = 5
 """The default for the maximum number of members in a team."""
+LARGEST_TEAM_SIZE = 50
 ACCESS_RULES = ("anyone_joins", "students_choose_teams")
 """Access settings that a new course inherits, so that it is no more open than the previous one."""
 
@@ -84,6 +86,15 @@ class Course(models.Model):
     @property
     def link(self) -> str:
         return settings.SITE_URL + self.get_absolute_url()
+
+    @property
+    def teams_are_locked(self) -> bool:
+        return self.teams_lock_at is not None and self.teams_lock_at <= timezone.now()
+
+    @property
+    def teams_are_open(self) -> bool:
+        """True if students can create, join and leave teams now."""
+        return self.students_choose_teams and not (self.teams_are_locked or self.archived_at)
 
 
 AnyCourse = Course | int

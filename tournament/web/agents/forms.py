@@ -14,7 +14,6 @@ from pacman_engine.agents import good_team_names
 from pacman_engine.teams.upload.archive import ArchiveError, Limits, builtin_team, read_upload
 from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.upload.unzip import megabytes
-from tournament.classroom.teams.membership import MAX_MEMBERS
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
@@ -65,7 +64,7 @@ class MemberForm(forms.Form):
 
 
 class RandomTeamsForm(forms.Form):
-    size = IntegerField(label="Team size", min_value=1, max_value=MAX_MEMBERS, initial=2)
+    size = IntegerField(label="Team size", min_value=1, initial=2)
     roster_only = forms.BooleanField(label="Only students on the roster", required=False)
 
 

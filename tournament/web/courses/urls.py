@@ -3,7 +3,7 @@ from __future__ import annotations
 from django.urls import path
 from django.views.generic import RedirectView
 
-from .views import courses, joining, merging, people
+from .views import courses, joining, merging, people, rules
 
 app_name = "courses"
 urlpatterns = [
@@ -16,6 +16,8 @@ urlpatterns = [
 course_urlpatterns = [
     path("my-team/enrol/", joining.enrol, name="enrol"),
     path("instructor/course/", courses.settings, name="settings"),
+    path("rules/", rules.show, name="rules"),
+    path("instructor/course/rules/", rules.edit, name="edit_rules"),
     path("instructor/course/archive/", courses.archive, name="archive"),
     path("instructor/people/remind/", people.remind, name="remind"),
     path("people/<int:pk>/", people.person, name="person"),

@@ -12,7 +12,6 @@ from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
 
 from pacman_engine.teams.upload.unzip import megabytes
-from tournament.classroom.teams.membership import MAX_MEMBERS
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import may
 from tournament.web.common.context_processors import assets_without
@@ -31,7 +30,6 @@ def index(request: HttpRequest) -> HttpResponse:
     context = {
         "all_texts": _table_of_contents(),
         "board": loader.load_page("rules").chapter("the-board"),
-        "max_members": MAX_MEMBERS,
         "largest": megabytes(settings.UPLOAD_MAX_BYTES),
         "per_hour": settings.UPLOADS_PER_HOUR,
     }

@@ -108,9 +108,10 @@ def allow(request: SignedInRequest) -> HttpResponse:
 
 @requires(Resource.MANAGE)
 @require_POST
-def set_limits(request: HttpRequest) -> HttpResponse:
+def set_limits(request: SignedInRequest) -> HttpResponse:
     with flash_result(request, "Practice limits saved."):
-        change_course(course=course_of(request), **validated_data(PracticeLimitsForm(request.POST)))
+        limits = validated_data(PracticeLimitsForm(request.POST))
+        change_course(course=course_of(request), by=request.user, **limits)
     return redirect("course:settings")
 
 

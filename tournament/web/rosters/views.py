@@ -51,7 +51,10 @@ def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
     context = {
         "form": form,
         "plan": plan,
-        "notes": [*form.sheet.notes, *column_warnings(form.sheet, form.meanings)],
+        "notes": [
+            *form.sheet.notes,
+            *column_warnings(form.sheet, form.meanings, course_of(request).max_team_size),
+        ],
         "odd": list(plan.notes.items())[:MAX_ROWS],
         "steps": sorted(
             plan.steps, key=lambda step: (not step.description, not step.line.is_staff)

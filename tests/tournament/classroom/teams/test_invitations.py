@@ -11,10 +11,11 @@ import time_machine
 from django.core import mail
 from django.utils import timezone
 
-from tournament.classroom.teams import invitations, membership
+from tournament.classroom.teams import invitations
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import INVITATION_LIFE, Invitation, Membership
+from tournament.domain.courses.models import TEAM_SIZE
 
 pytestmark = pytest.mark.django_db
 INVITED = "bob invited you to join Night Owls."
@@ -166,7 +167,7 @@ def test_a_full_team_cannot_invite_or_accept_members(
     bob: User, vic: User, make_user: Any, bobs_team: Any
 ) -> None:
     invitation = invitations.invite(team=bobs_team, by=bob, who="vic")
-    for number in range(membership.MAX_MEMBERS - 1):
+    for number in range(TEAM_SIZE - 1):
         Membership.objects.create(team=bobs_team, user=make_user(f"m{number}"))
     with pytest.raises(Refusal, match="is full"):
         invitations.accept(invitation=invitation, user=vic)

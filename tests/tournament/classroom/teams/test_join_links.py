@@ -12,7 +12,7 @@ from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.classroom.teams import assignment, invitations, join_links, membership
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Invitation, Membership, Team
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import TEAM_SIZE, Course
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 PASSWORD = "correct horse battery"
@@ -61,9 +61,9 @@ def test_opening_the_link_joins_only_after_a_confirmation(team, link, client_of,
 
 
 def test_several_people_can_join_until_the_team_is_full(team, link, client_of, make_user):
-    for number in range(membership.MAX_MEMBERS):
+    for number in range(TEAM_SIZE):
         client_of(make_user(f"friend{number}")).post(link)
-    assert team.memberships.count() == membership.MAX_MEMBERS
+    assert team.memberships.count() == TEAM_SIZE
 
 
 @pytest.mark.parametrize("action", ["reset", "off"])

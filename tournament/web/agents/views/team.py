@@ -92,7 +92,7 @@ def no_team_page(
         ),
         "roster_places": unclaimed_entries_for(request.user),
         "may_enrol": not closed and not current_access(request).role,
-        "closed": closed or ("" if course.students_choose_teams else membership.ASSIGNED_BY_STAFF),
+        "closed": closed or membership.closed_reason(course),
     }
     return render(request, "agents/no_team.html", context, status=status)
 

@@ -18,8 +18,8 @@ from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource, allowed, course_access, require
 from tournament.web.common.access import DEFAULT_SIGN_IN_REASONS, SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of, urlconf_of
-from tournament.web.common.flash_messages import flash_result, validated_data
-from tournament.web.courses.forms import CourseForm, NewCourseForm
+from tournament.web.common.flash_messages import flash_result
+from tournament.web.courses.forms import CourseSettingsForm, NewCourseForm
 from tournament.web.practice.forms import PracticeLimitsForm
 
 
@@ -45,7 +45,7 @@ def create(request: SignedInRequest) -> HttpResponse:
     form = NewCourseForm(request.POST or None, taught=taught, initial=request.GET.dict())
     if form.is_valid():
         try:
-            course = lifecycle.create_course(owner=user, **form.cleaned_data)
+            course = lifecycle.create_course(owner=user, **form.values())
         except Refusal as refusal:
             form.add_error("name", str(refusal))
         else:
@@ -57,21 +57,28 @@ def create(request: SignedInRequest) -> HttpResponse:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
-def settings(request: HttpRequest) -> HttpResponse:
+def settings(request: SignedInRequest) -> HttpResponse:
     course = course_of(request)
-    if request.method == "POST":
+    form = CourseSettingsForm(request.POST if request.method == "POST" else None, course=course)
+    if form.is_bound:
         require(request.user, Resource.MANAGE, course)
-        with flash_result(request, "Course settings saved."):
-            lifecycle.change_course(course=course, **validated_data(CourseForm(request.POST)))
-        return redirect("course:settings")
-    current = model_to_dict(course)
+    if form.is_valid():
+        try:
+            lifecycle.change_course(course=course, by=request.user, **form.values())
+        except lifecycle.TeamsTooLarge as refusal:
+            form.add_error("max_team_size", str(refusal))
+        except Refusal as refusal:
+            form.add_error("name", str(refusal))
+        else:
+            messages.success(request, "Course settings saved.")
+            return redirect("course:settings")
     context: dict[str, Any] = {
-        "form": CourseForm(initial=current),
-        "lending": PracticeLimitsForm(initial=current),
+        "form": form,
+        "lending": PracticeLimitsForm(initial=model_to_dict(course)),
     }
     if may(request, Resource.OWN_COURSE) and not course.archived_at:
         context["archive_warnings"] = archive_warnings(course)
-    return render(request, "courses/settings.html", context)
+    return render(request, "courses/settings.html", context, status=422 if form.errors else 200)
 
 
 @require_POST

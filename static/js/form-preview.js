@@ -1,0 +1,30 @@
+// Updates a form's preview while the user types. The element with `data-previews="ID"` contains the
+// fields to watch. The form is posted as its "preview" button would post it, and the element with
+// that ID is refilled from the response.
+const DELAY_MS = 500;
+
+for (const fields of document.querySelectorAll("[data-previews]")) {
+  const form = fields.closest("form");
+  const id = fields.dataset.previews;
+  let timer;
+  let latest = 0;
+
+  const update = async () => {
+    const request = ++latest;
+    const body = new URLSearchParams(new FormData(form));
+    body.set("preview", "1");
+    try {
+      const response = await fetch(form.action, { method: "POST", body });
+      const page = new DOMParser().parseFromString(await response.text(), "text/html");
+      const fresh = page.getElementById(id);
+      if (fresh && request === latest) document.getElementById(id).replaceChildren(...fresh.childNodes);
+    } catch {
+      // The preview stays as it is, and the button still works.
+    }
+  };
+
+  fields.addEventListener("input", () => {
+    clearTimeout(timer);
+    timer = setTimeout(update, DELAY_MS);
+  });
+}
