@@ -14,6 +14,7 @@ from typing import Any
 from django.utils import timezone
 
 from tournament.classroom.grades import calculated
+from tournament.classroom.series import publication
 from tournament.classroom.series import services as series
 from tournament.classroom.submission_import import staging
 from tournament.domain.tournaments.models import Tournament
@@ -28,6 +29,7 @@ INTERVAL = 5.0
 _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...] = (
     (series.due, series.create_due_tournaments),
     (accommodations.outdated, accommodations.update),
+    (publication.due, publication.publish_due_runs),
     (start.drafts_due_to_start, start.request_auto_start),
     (extensions.unsettled_extensions, extensions.settle),
     (calculated.schemes_to_check, calculated.enqueue_if_outdated),

@@ -33,6 +33,10 @@ class Series(models.Model):
     teams = models.JSONField(default=list)
     shown_until = models.DateTimeField(null=True)
     public_at = models.DateTimeField(null=True)
+    # The weekly rule for publishing hidden results, and the time at which it is next due.
+    publish_weekday = models.PositiveSmallIntegerField(null=True)
+    publish_time = models.TimeField(null=True)
+    next_publication_at = models.DateTimeField(null=True)
     # The next tournament's deadline, or None if the series has ended. All earlier tournaments
     # already exist.
     next_at = models.DateTimeField(null=True)
@@ -64,6 +68,28 @@ class Series(models.Model):
         means the first occurrence.
         """
         return datetime.combine(day, self.at, tzinfo=self.course.zone).astimezone(UTC)
+
+    def publication_after(self, moment: datetime) -> datetime | None:
+        """Return the first time after `moment` at which the weekly rule publishes results."""
+        return next((one for one in self._publications_around(moment) if one > moment), None)
+
+    def publication_until(self, moment: datetime) -> datetime | None:
+        """Return the last time, up to `moment`, at which the weekly rule publishes results."""
+        return max(
+            (one for one in self._publications_around(moment) if one <= moment), default=None
+        )
+
+    def _publications_around(self, moment: datetime) -> list[datetime]:
+        """Return the rule's times in the nearby weeks, with daylight saving as for deadlines."""
+        if self.publish_weekday is None or self.publish_time is None:
+            return []
+        zone = self.course.zone
+        today = moment.astimezone(zone).date()
+        day = today + timedelta(days=self.publish_weekday - today.weekday())
+        return [
+            datetime.combine(day + timedelta(weeks=n), self.publish_time, zone).astimezone(UTC)
+            for n in range(-2, 3)
+        ]
 
     def days_from(self, moment: datetime | None) -> list[date]:
         return [day for day in self.days if moment and self.moment(day) >= moment]

@@ -24,6 +24,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
 
+from . import publication
 from .calendar_feed import CALENDAR_ACTIONS
 from .models import Series
 
@@ -37,6 +38,7 @@ def create_series(*, course: Course, **fields: Any) -> Series:
     Raises Refusal if the course is archived.
     """
     series = Series.objects.create(course=lock(course), next_at=timezone.now(), **fields)
+    series.next_publication_at = series.publication_after(timezone.now())
     _create_tournaments(series)
     return series
 
@@ -44,19 +46,21 @@ def create_series(*, course: Course, **fields: Any) -> Series:
 def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
     """Update a series and apply the changes to its future tournaments.
 
-    A change to the visibility of results applies to its past tournaments too. Raises Refusal if the
-    course is archived.
+    A change to the visibility of results applies to its past tournaments too, but never hides
+    results that are public. Raises Refusal if the course is archived.
     """
     create_due_tournaments(series)
+    publication.publish_due_runs(series)
     with transaction.atomic():
         row = _locked(series)
-        before, old_visibility = copy(row), _visibility(row)
+        before, old_visibility = copy(row), publication.visibility(row)
         for name, value in fields.items():
             setattr(row, name, value)
+        if (row.publish_weekday, row.publish_time) != (before.publish_weekday, before.publish_time):
+            row.next_publication_at = row.publication_after(timezone.now())
         _reschedule(row, actor, timezone.now(), before=before)
-    if old_visibility != _visibility(row):
-        for night in row.nights.order_by("pk"):
-            controls.set_visibility(tournament=night, actor=actor, **_visibility(row))
+    if old_visibility != publication.visibility(row):
+        publication.apply_visibility(row, actor)
 
 
 @transaction.atomic
@@ -70,6 +74,9 @@ def apply_time_zone(*, course: Course) -> None:
 
     The caller must hold the lock on the course.
     """
+    for series in course.series.filter(next_publication_at__gt=timezone.now()):
+        series.next_publication_at = series.publication_after(timezone.now())
+        series.save(update_fields=["next_publication_at"])
     for series in course.series.exclude(next_at=None):
         _reschedule(series, None, min(timezone.now(), series.next_at or timezone.now()))
 
@@ -212,7 +219,7 @@ def _create_tournaments(series: Series) -> None:
     series.next_at = None
     for day in days:
         if day not in existing:
-            fields = _tournament_fields(series, day) | _visibility(series)
+            fields = _tournament_fields(series, day) | publication.visibility(series)
             create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
         if series.moment(day) > now and _open_drafts().filter(series=series, night=day).exists():
             series.next_at = series.moment(day)
@@ -230,9 +237,3 @@ def _tournament_fields(series: Series, day: date) -> dict[str, Any]:
         _DEADLINE: series.moment(day),
         "starts_itself": True,
     }
-
-
-def _visibility(series: Series) -> dict[str, Any]:
-    if series.public_at and series.public_at <= timezone.now():
-        return {"shown_until": None, "public_at": None}
-    return {"shown_until": series.shown_until, "public_at": series.public_at}

@@ -7,18 +7,32 @@ from datetime import date, time
 from typing import Any
 
 from django import forms
+from django.conf import settings
 from django.utils import timezone
+from django.utils.functional import cached_property
 
 from tournament.classroom.series.models import MAX_NAME, Series
+from tournament.classroom.series.month_grid import MonthGrid, month_grid
 from tournament.classroom.series.schedule_text import MAX_DAYS, TOO_LONG, read_dates, write_dates
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.form_fields import FastCheckboxSelect
-from tournament.web.tournaments.forms import TournamentForm, initial_data
+from tournament.web.tournaments.forms import LIMITS, SCHEDULE, TournamentForm, initial_data
 
 SCHEDULE_FIELDS = ("at", "first_day", "last_day", "weekdays", "also", "without")
+RULE_FIELDS = ("publish_weekday", "publish_time")
+_FOLDED_SECTIONS = {
+    "exceptions": ("without", "also"),
+    "format": (*SCHEDULE, "rules", "length", "layouts", "mazes"),
+    "computing": ("backend", "computed_by"),
+    "limits": LIMITS,
+}
+
+
+def _time_input() -> forms.TimeInput:
+    return forms.TimeInput(attrs={"type": "time"}, format="%H:%M")
 
 
 def _date_field(label: str, help_text: str) -> forms.DateField:
@@ -40,7 +54,7 @@ class SeriesForm(TournamentForm):
     at = forms.TimeField(
         label="Time",
         initial=time(2),
-        widget=forms.TimeInput(attrs={"type": "time"}, format="%H:%M"),
+        widget=_time_input(),
     )
     first_day = _date_field("First day", "Leave blank to start today.")
     last_day = _date_field("Last day", "Leave blank to run only on the extra dates.")
@@ -64,6 +78,17 @@ class SeriesForm(TournamentForm):
         required=False,
         max_length=5000,
     )
+    publish_weekday = forms.TypedChoiceField(
+        label="Publish every week on",
+        help_text="Publishes the runs that have finished by then.",
+        choices=[("", "No weekly publication"), *enumerate(day_name)],
+        coerce=int,
+        empty_value=None,
+        required=False,
+    )
+    publish_time = forms.TimeField(
+        label="Time of publication", initial=time(9), required=False, widget=_time_input()
+    )
 
     def __init__(
         self, *args: Any, course: Course, series: Series | None = None, **kwargs: Any
@@ -74,6 +99,47 @@ class SeriesForm(TournamentForm):
         super().__init__(*args, course=course, **kwargs)
         del self.fields["submissions_close_at"], self.fields["starts_itself"]
         self.fields["at"].help_text = f"The deadline for each tournament. Time zone: {course.zone}."
+        self.fields["publish_time"].help_text = f"Time zone: {course.zone}."
+        self.fields["public_at"].label = "Publish everything at"
+        self.fields[
+            "public_at"
+        ].help_text = (
+            f"All runs are public from then on, including later ones. Time zone: {course.zone}."
+        )
+
+    def keep_only_schedule_errors(self) -> None:
+        """Prepare the form for a preview of its dates, for which the other fields may be empty."""
+        for name in self.errors.keys() - SCHEDULE_FIELDS:
+            del self.errors[name]
+
+    @cached_property
+    def calendar(self) -> MonthGrid | None:
+        """The entered or stored dates, or None if there are no valid dates."""
+        if not self.is_bound:
+            return month_grid(self.series) if self.series else None
+        if self.errors.keys() & SCHEDULE_FIELDS:
+            return None
+        return month_grid(Series(course=self.of_course, **self._date_values()))
+
+    @cached_property
+    def folded(self) -> dict[str, bool]:
+        """For each section of rarely used options, True if it has only defaults and no errors."""
+        return {
+            section: all(self._has_default(name) for name in names if name in self.fields)
+            for section, names in _FOLDED_SECTIONS.items()
+        }
+
+    def _has_default(self, name: str) -> bool:
+        field, value = self.fields[name], self[name].value()
+        if self[name].errors:
+            return False
+        offered = [key for key, _ in getattr(field, "choices", ())]
+        default = {"backend": settings.SANDBOX, "layouts": offered}.get(name, field.initial)
+        if name == "computed_by" and default not in offered:
+            default = offered[0]
+        if name != "layouts" and value in field.empty_values:
+            return True
+        return not field.has_changed(field.to_python(default), value)
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
@@ -123,6 +189,8 @@ class SeriesForm(TournamentForm):
                 data["first_day"] = data["first_day"] or timezone.localdate()
             if problem := self._dates_error(Series(course=self.of_course, **self._date_values())):
                 self.add_error("last_day", problem)
+        if self._has_weekly_rule() and data.get("publish_time", True) is None:
+            self.add_error("publish_time", "Enter the time of the weekly publication.")
         return data
 
     def _dates_error(self, series: Series) -> str:
@@ -140,6 +208,17 @@ class SeriesForm(TournamentForm):
             return "This series has no future dates. Enter a last day or some extra dates."
         return ""
 
+    def _has_weekly_rule(self) -> bool:
+        data = self.cleaned_data
+        return bool(data["shown"]["shown_until"]) and data.get("publish_weekday") is not None
+
+    def _rule_values(self) -> dict[str, Any]:
+        if self._has_weekly_rule():
+            return {name: self.cleaned_data[name] for name in RULE_FIELDS}
+        # An earlier release's form has no fields for the rule, and must not remove it.
+        is_kept = self.cleaned_data["shown"]["shown_until"] and "publish_weekday" not in self.data
+        return {} if is_kept else dict.fromkeys(RULE_FIELDS)
+
     def _date_values(self) -> dict[str, Any]:
         return {name: self.cleaned_data[name] for name in SCHEDULE_FIELDS}
 
@@ -147,7 +226,13 @@ class SeriesForm(TournamentForm):
         pattern = super().values()
         own = {name: pattern.pop(name) for name in ("name", "shown_until", "public_at")}
         teams = [team.pk for team in pattern.pop("teams")]
-        return {**own, **self._date_values(), "teams": teams, "pattern": pattern}
+        return {
+            **own,
+            **self._date_values(),
+            **self._rule_values(),
+            "teams": teams,
+            "pattern": pattern,
+        }
 
 
 def _initial(series: Series) -> dict[str, Any]:
@@ -157,4 +242,5 @@ def _initial(series: Series) -> dict[str, Any]:
         **initial_data(template),
         **{name: getattr(series, name) for name in (*SCHEDULE_FIELDS, "teams")},
         **{name: write_dates(getattr(series, name)) for name in ("also", "without")},
+        **{name: getattr(series, name) for name in RULE_FIELDS if series.publish_time is not None},
     }

@@ -33,13 +33,18 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
     form = SeriesForm(
         request.POST or None, course=course, series=series, initial=copied_settings(request)
     )
-    if not form.is_valid():
+    is_preview = "preview" in request.POST
+    if is_preview:
+        form.keep_only_schedule_errors()
+    if is_preview or not form.is_valid():
         context = {
             "form": form,
             "series": series,
+            "is_preview": is_preview,
             "kept": _removed_dates_warning(series) if series else "",
         }
-        return render(request, "series/form.html", context, status=400 if form.errors else 200)
+        status = 400 if form.errors and not is_preview else 200
+        return render(request, "series/form.html", context, status=status)
     about_dates = form.warnings_about_dates()
     with flash_result(request, "Series saved. Its tournaments will start automatically."):
         if series is None:

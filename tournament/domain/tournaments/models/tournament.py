@@ -31,6 +31,8 @@ MIN_LENGTH, MAX_LENGTH = 4, 6000
 MAX_ROUNDS = 10
 MAX_NAME = 60
 MAX_REASON = 200
+WEEKLY_PUBLICATION = "weekly_rule"
+"""The action that is logged when a series' weekly rule publishes a tournament's results."""
 HIDDEN = datetime(2000, 1, 1, tzinfo=UTC)
 """A `shown_until` value so far in the past that it hides all results."""
 
@@ -200,6 +202,17 @@ class Tournament(models.Model):
         """True if all of the tournament's results are hidden."""
         start = self.started_at or timezone.now()
         return self.shown_until is not None and self.shown_until < start
+
+    @property
+    def follows_weekly_rule(self) -> bool:
+        """True if the weekly rule of the tournament's series will publish its hidden results."""
+        series = self.series
+        due = series.next_publication_at if series else None
+        if series is None or due is None or self.state == TournamentState.CANCELLED:
+            return False
+        if self.public_at and (self.public_at != series.public_at or self.public_at <= due):
+            return False
+        return not self.events.filter(action=WEEKLY_PUBLICATION).exists()
 
     @property
     def cutoff(self) -> datetime | None:

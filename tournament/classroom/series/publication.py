@@ -1,0 +1,112 @@
+"""The visibility of a series' results, and their publication by a weekly rule.
+
+Nothing in this module hides a result that is already public. Each run is updated in a transaction
+of its own, because the lock order allows no tournament to be locked after the stored totals.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import F, Q, QuerySet
+from django.utils import timezone
+
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models.tournament import WEEKLY_PUBLICATION
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline import controls
+
+from .models import Series
+
+
+def visibility(series: Series) -> dict[str, datetime | None]:
+    """Return the `shown_until` and `public_at` of a new run."""
+    if series.public_at and series.public_at <= timezone.now():
+        return {"shown_until": None, "public_at": None}
+    return {"shown_until": series.shown_until, "public_at": series.public_at}
+
+
+def apply_visibility(series: Series, actor: controls.Actor) -> None:
+    """Apply the series' visibility to its runs, except to the results that are already public."""
+    for key in series.nights.order_by("pk").values_list("pk", flat=True):
+        with _locked(series) as current:
+            wanted = visibility(current)
+            for run in current.nights.select_for_update().filter(pk=key):
+                until = _cutoff(run, wanted["shown_until"])
+                public_at = until and wanted["public_at"]
+                if (until, public_at) != (run.shown_until, run.public_at):
+                    controls.set_visibility(
+                        tournament=run, actor=actor, shown_until=until, public_at=public_at
+                    )
+
+
+def _cutoff(run: Tournament, wanted: datetime | None) -> datetime | None:
+    """Return the `shown_until` closest to `wanted` that hides none of the run's public results."""
+    now = timezone.now()
+    if wanted is None or run.started_at is None:
+        return wanted
+    if run.public_at and run.public_at <= now:
+        return None
+    if run.is_hidden:
+        return wanted
+    was_published = run.events.filter(action=WEEKLY_PUBLICATION).exists()
+    if run.shown_until is None and (run.has_ended or was_published):
+        return None
+    return max(wanted, min(run.shown_until or now, now))
+
+
+def due() -> QuerySet[Series]:
+    return Series.objects.filter(next_publication_at__lte=timezone.now(), course__archived_at=None)
+
+
+def publish_due_runs(series: Series) -> None:
+    """Publish the runs that finished before the latest time of the weekly rule, if it is due.
+
+    After downtime, this publishes exactly the runs that would have been published by now.
+    """
+    now = timezone.now()
+    while True:
+        with _locked(series) as current:
+            planned = current.next_publication_at
+            if planned is None or planned > now:
+                return
+            until = max(planned, current.publication_until(now) or planned)
+            key = _waiting_runs(current, until).values_list("pk", flat=True).first()
+            if key is None:
+                current.next_publication_at = current.publication_after(now)
+                current.save(update_fields=["next_publication_at"])
+                return
+            run = current.nights.select_for_update().get(pk=key)
+            if _waiting_runs(current, until).filter(pk=key).exists():  # check again, now locked
+                sentence = "Published by the series' weekly rule."
+                record(tournament=run, action=WEEKLY_PUBLICATION, sentence=sentence)
+                controls.set_visibility(tournament=run, actor=None)
+
+
+def _waiting_runs(series: Series, until: datetime) -> QuerySet[Tournament]:
+    """Return the runs with hidden results that finished by `until`, oldest first.
+
+    Staff's decisions about one run have priority. A run is skipped if it has its own publication
+    time, or if it was hidden again after the rule had published it.
+    """
+    return (
+        series.nights.filter(
+            Q(public_at=None) | Q(public_at=series.public_at),
+            state=TournamentState.FINISHED,
+            finished_at__lte=until,
+            shown_until__lt=F("finished_at"),
+        )
+        .exclude(events__action=WEEKLY_PUBLICATION)
+        .order_by("finished_at", "pk")
+    )
+
+
+@contextmanager
+def _locked(series: Series) -> Iterator[Series]:
+    with transaction.atomic():
+        yield lock(series.course_id).series.get(pk=series.pk)
