@@ -57,7 +57,7 @@ def edit(request: HttpRequest, pk: int) -> HttpResponse:
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
     with flash_result(request, "The grading scheme and its grades have been deleted."):
         schemes.remove(grading=get_object_or_404(Grading, pk=pk), actor=request.user)
-    return redirect("grades:list")
+    return redirect("grades:gradebook")
 
 
 def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResponse:

@@ -31,7 +31,15 @@ PAGES = {
         "ratings",
         "faq",
     ),
-    Reader.INSTRUCTOR: ("run", "downloads", "course-setup", "tournaments", "reports", "grading"),
+    Reader.INSTRUCTOR: (
+        "run",
+        "downloads",
+        "course-setup",
+        "tournaments",
+        "reports",
+        "grading",
+        "gradebook",
+    ),
     Reader.OPERATOR: (
         "installation",
         "settings",
