@@ -148,8 +148,8 @@ def test_a_scheme_is_copied_only_from_a_course_that_the_user_teaches(staff, ada,
     url = f"{NEW}?copy={original.pk}"
     assert staff.get(url, follow=True).status_code == 404
     appoint(course=robotics, user=ada, role="instructor")
-    page = staff.get(f"/c/{own.course.slug}{url}", follow=True)
+    page = staff.get(f"/courses/{own.course.slug}{url}", follow=True)
     assert lacking.name in page.text
-    staff.post(f"/c/{own.course.slug}{url}", fields_of(page))
+    staff.post(f"/courses/{own.course.slug}{url}", fields_of(page))
     copy = own.course.gradings.get()
     assert (copy.thresholds, copy.late_penalty, copy.weight) == ([[own.pk, "50"]], 5, None)
