@@ -1,5 +1,6 @@
 """Grades calculated from tournament results, and their export to learning platforms.
 
 Start with `calculation`, which applies a grading scheme, and `services`, which publishes the
-grades. `platform_export` fills in a file from a platform such as Canvas or Moodle.
+grades. `schemes` edits the schemes, and `calculated` keeps their stored grades current.
+`platform_export` fills in a file from a platform such as Canvas or Moodle.
 """

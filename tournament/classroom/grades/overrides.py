@@ -13,8 +13,8 @@ from django.db.models import F, OuterRef, QuerySet, Subquery
 from tournament.core.number_parsing import format_number
 from tournament.domain.courses.models import CourseRole, Enrolment
 
-from .calculation import rounded
 from .models import Grading, Override
+from .team_marks import rounded
 
 ZERO = Decimal("0.00")
 # `feedback.py` finds the end of a comment by its closing quotation mark.

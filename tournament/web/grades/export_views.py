@@ -17,7 +17,7 @@ from django.utils.text import slugify
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_safe
 
-from tournament.classroom.grades import selectors
+from tournament.classroom.grades import calculated, selectors
 from tournament.classroom.grades.gradebook import exports
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.platform_export.export import Source, prepare_export, scheme_source
@@ -61,6 +61,9 @@ def fill_total(request: HttpRequest) -> HttpResponseBase:
 @requires(Resource.STAFF)
 def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase:
     grading = _get_grading(pk)
+    if not grading.published_at and calculated.load(grading).is_pending:
+        messages.warning(request, "The grades are being calculated. Try again in a moment.")
+        return redirect(grading)
     return download(
         request,
         lambda: tables.write_rows("grades", lambda: selectors.export_rows(grading), form),

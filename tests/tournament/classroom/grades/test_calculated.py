@@ -134,10 +134,13 @@ def test_no_page_fits_a_rating(grading, client_of, ada, monkeypatch, is_outdated
         annul_the_rivals_pairing(grading)
     cache.clear()
     monkeypatch.setattr(Fit, "__init__", lambda *_: pytest.fail("a page fitted a rating"))
-    pages = [own + page for page in ("", "edit/", f"students/{person.pk}/", "grades.csv")]
+    pages = [own + page for page in ("", "edit/", f"students/{person.pk}/")]
     pages += ["/", "/instructor/", "/instructor/grades/", "/instructor/gradebook/"]
     for page in pages:
         assert staff.get(page, follow=True).status_code == 200, page
+    Grading.objects.update(published_at=None)
+    table = staff.get(f"{own}grades.csv")
+    assert (b"bob" in table.getvalue()) != is_outdated
 
 
 def test_a_preview_of_outdated_grades_cannot_be_published(grading, client_of, ada):

@@ -25,7 +25,7 @@ def staff(client_of, ada):
 def fields_of(page):
     """Return the data that a browser would post for the page's unchanged form."""
     values = {field.name: field.value() for field in page.context["form"]}
-    return {name: value for name, value in values.items() if value not in (None, False)}
+    return {name: one for name, one in values.items() if one is not None and one is not False}
 
 
 def submit(client, url, **changes):

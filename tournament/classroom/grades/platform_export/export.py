@@ -10,9 +10,9 @@ from functools import cached_property
 from typing import Any
 
 from tournament.classroom.grades import selectors
-from tournament.classroom.grades.calculation import rounded
 from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.team_marks import rounded
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import Enrolment

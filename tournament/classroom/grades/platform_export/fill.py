@@ -10,9 +10,9 @@ from decimal import Decimal
 
 from django.utils.text import Truncator
 
-from tournament.classroom.grades.calculation import rounded
 from tournament.classroom.grades.feedback import Feedback, combine, teachers_comment
 from tournament.classroom.grades.models import Grade
+from tournament.classroom.grades.team_marks import rounded
 from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
