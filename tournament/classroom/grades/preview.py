@@ -160,15 +160,20 @@ def compare(
         old, mark, base = before.get(pk), marks.get(pk), bases.get(pk)
         new = recalculated = build(pk, entries.get(pk), base, mark) if mark else None
         if old:
-            old_base = _base_of(old, maximum)
-            noted = old_base._replace(reason=f"{old_base.reason}\n{KEPT}") if old_base else None
-            kept = apply_to_student(overrides, pk, _team_of(old), noted, maximum)
+            old_base, kept = _base_of(old, maximum), kept_mark(old, overrides, maximum)
             if kept and _order(kept, old_base) > _order(mark, base):
                 new = build(pk, old.entry, old_base, kept)
         graded_with = next((team for one in (new, old) if one and (team := _team_of(one))), None)
         team = teams.get(graded_with or current_teams.get(people[pk].user_id, 0))
         rows.append(Change(people[pk], team, old, new, recalculated))
     return rows
+
+
+def kept_mark(old: Grade, overrides: SchemeOverrides, maximum: Decimal) -> Mark | None:
+    """Return a published result with the current overrides. Publishing never goes below it."""
+    base = _base_of(old, maximum)
+    noted = base._replace(reason=f"{base.reason}\n{KEPT}") if base else None
+    return apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
 
 
 def _base_of(grade: Grade, maximum: Decimal) -> Mark | None:

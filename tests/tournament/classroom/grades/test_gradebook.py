@@ -121,6 +121,12 @@ def test_a_cell_shows_the_published_grade_and_otherwise_the_current_one(staff, r
     assert f"/gradings/{rank.pk}/students/{vic.enrolments.get().pk}/" in staff.get(BOOK).text
 
 
+def test_a_kept_grade_is_not_out_of_date_but_a_grade_that_would_rise_is(staff, rank, bob, eve):
+    publish(staff, rank)
+    rank.calculated.update(value=10)
+    assert (cell(rank, bob), cell(rank, eve)) == ((20,), (0, "out of date"))
+
+
 def test_a_teams_override_does_not_reach_a_member_who_joined_later(rank, eves_team, eve, vic):
     eves_team.memberships.create(user=vic)
     override(rank, 12, team=eves_team)

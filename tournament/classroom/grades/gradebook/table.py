@@ -14,6 +14,7 @@ from django.db.models import Q, QuerySet
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
 from tournament.classroom.grades.overrides import Mark, SchemeOverrides
+from tournament.classroom.grades.preview import kept_mark
 from tournament.core.number_parsing import format_number
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
@@ -116,7 +117,7 @@ def students(course: Course, *, has_left: bool = False, search: str = "") -> Que
 
 
 def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
-    """Return the cells of everyone, or of the enrolments in `only`. Runs two queries."""
+    """Return the cells of everyone, or of the enrolments in `only`. Runs up to three queries."""
     maxima = {one.pk: one.most for one in columns.schemes}
     current = _current_marks(columns, only)
     cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
@@ -128,11 +129,23 @@ def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
     published = Grade.objects.filter(grading__in=maxima)
     if only is not None:
         published = published.filter(person__in=only)
-    for pk, person, value, most in published.values_list("grading", "person", "value", "most"):
+    differing = []
+    for key, pk, person, value, most in published.values_list(
+        "pk", "grading", "person", "value", "most"
+    ):
         now = cells[person].get(pk)
-        differs = now is None or (now.value, now.most) != (value, most)
-        is_overridden = now is not None and now.is_overridden
-        cells[person][pk] = Cell(value, most, True, is_overridden, differs and is_calculated[pk])
+        cells[person][pk] = Cell(value, most, True, now is not None and now.is_overridden)
+        if is_calculated[pk] and (now is None or (now.value, now.most) != (value, most)):
+            differing.append(key)
+    for grade in Grade.objects.filter(pk__in=differing).select_related("entry"):
+        pk, person = grade.grading_id, grade.person_id
+        kept = kept_mark(grade, columns.overrides.get(pk) or SchemeOverrides(), maxima[pk])
+        marks = [mark for mark in (current[pk].get(person), kept) if mark]
+        # Publishing again would give the higher of the current grade and the kept one.
+        best = max(marks, key=lambda mark: mark.value, default=None)
+        is_outdated = best is None or (best.value, maxima[pk]) != (grade.value, grade.most)
+        is_overridden = best is not None and best.is_overridden
+        cells[person][pk] = Cell(grade.value, grade.most, True, is_overridden, is_outdated)
     return dict(cells) if only is None else {person: cells[person] for person in only}
 
 
