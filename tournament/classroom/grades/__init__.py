@@ -2,5 +2,6 @@
 
 Start with `calculation`, which applies a grading scheme, and `services`, which publishes the
 grades. `schemes` edits the schemes, and `calculated` keeps their stored grades current.
+`gradebook` combines all schemes into one table with a weighted total.
 `platform_export` fills in a file from a platform such as Canvas or Moodle.
 """

@@ -23,6 +23,7 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
     """Yield a row for each student, including those who left the course with a grade.
 
     A missing grade is an empty cell, and so is an incomplete total. `notes` explains both.
+    Writes nothing, because downloads are built from a read-only snapshot.
     """
     book, rows = _load(course)
     headings, stale = _headings(book.schemes), _stale_schemes(book, rows)
@@ -32,10 +33,10 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
             heading: float(row.cells[pk].value) if pk in row.cells else None
             for pk, heading in headings.items()
         }
-        totals = total and {
-            "total": None if total.missing else float(total.value),
-            "total_out_of": float(total.most),
-        }
+        totals: dict[str, float | None] = {}
+        if total is not None:
+            totals["total"] = None if total.missing else float(total.value)
+            totals["total_out_of"] = float(total.most)
         yield {
             "full_name": str(person),
             "email": person.address,
@@ -43,7 +44,7 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
             "number": person.number,
             "team": row.team,
             **grades,
-            **(totals or {}),
+            **totals,
             "notes": " ".join(_notes(book, row, stale)),
         }
 
@@ -57,7 +58,11 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     book, rows = _load(course)
     if book.total_obstacle:
         raise Refusal(book.total_obstacle)
-    if stale := [one for one in _stale_schemes(book, rows) if one.weight and not _is_running(one)]:
+    outdated = [one for one in _stale_schemes(book, rows) if one.weight]
+    for scheme in outdated:
+        calculated.enqueue_if_outdated(scheme)
+    # The grades of a running tournament change all the time, so they only cause a warning.
+    if stale := [one for one in outdated if not _is_running(one)]:
         raise Refusal(
             f"The grades of {_names(stale)} are being recalculated. Try again in a moment."
         )
@@ -95,13 +100,12 @@ def _load(course: Course) -> tuple[Gradebook, list[Row]]:
 
 
 def _stale_schemes(book: Gradebook, rows: list[Row]) -> list[Grading]:
-    """Return the schemes with unpublished grades that are outdated, and queue their calculation."""
+    """Return the schemes with unpublished grades that no longer match the results."""
     stale = []
     for scheme in book.schemes:
         cells = [row.cells[scheme.pk] for row in rows if scheme.pk in row.cells]
         is_published = cells and all(cell.is_published for cell in cells)
         if not (is_published or calculated.is_current(scheme)):
-            calculated.enqueue_if_outdated(scheme)
             stale.append(scheme)
     return stale
 
@@ -127,7 +131,7 @@ def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
         if cell := row.cells.get(scheme.pk):
             notes = cell.labels
             if scheme in stale and not cell.is_published:
-                notes.append("being recalculated")
+                notes.append("not yet recalculated")
             if cell.most != scheme.most:
                 notes.append(f"out of {format_number(cell.most)}")
         else:
