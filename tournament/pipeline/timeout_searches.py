@@ -37,6 +37,7 @@ from tournament.domain.tournaments.visibility import public_jobs
 from tournament.pipeline.submissions.trials import NICE, SEARCH_KIND, higher_priority_work
 from tournament.results.fault_groups import cause_of_row, group_by_cause, source_location
 from tournament.results.notices.result_notifications import notify_ranks
+from tournament.results.standings.aggregates import OWN_FAULTS
 
 KIND = SEARCH_KIND
 MAX_SEARCHES = 3
@@ -54,7 +55,11 @@ def queue(*, tournament: Tournament) -> None:
         return
     waiting = TimeoutSearch.objects.filter(entry__tournament=tournament, state__in=_UNFINISHED)
     faults = Fault.objects.filter(
-        entry__tournament=tournament, kind__in=SEARCHED_KINDS, place="", is_searched=False
+        OWN_FAULTS,
+        entry__tournament=tournament,
+        kind__in=SEARCHED_KINDS,
+        place="",
+        is_searched=False,
     ).exclude(entry__in=waiting.values("entry"))
     if entries := sorted(faults.order_by().values_list("entry", flat=True).distinct()):
         TimeoutSearch.objects.bulk_create(TimeoutSearch(entry_id=entry) for entry in entries)
@@ -134,7 +139,9 @@ def _possible_timeouts(entry: Entry) -> list[list[Fault]]:
 
     Each group starts with the faults that have the fewest moves to repeat.
     """
-    faults = Fault.objects.filter(entry=entry, kind__in=SEARCHED_KINDS).order_by("move", "pk")
+    faults = Fault.objects.filter(OWN_FAULTS, entry=entry, kind__in=SEARCHED_KINDS).order_by(
+        "move", "pk"
+    )
     public = set(faults.filter(public_jobs("match__job__")).values_list("pk", flat=True))
     groups = defaultdict(list)
     with_jobs = faults.select_related("match__job")

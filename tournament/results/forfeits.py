@@ -18,7 +18,7 @@ from tournament.core.sanitize import plain_text
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Fault
 from tournament.domain.tournaments.visibility import public_jobs
-from tournament.results.standings.aggregates import COUNTED_FAULTS
+from tournament.results.standings.aggregates import COUNTED_FAULTS, OWN_FAULTS
 from tournament.results.standings.selectors import Participation
 
 from .agent_status import MATCHES_PER_JOB
@@ -107,7 +107,8 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
         for number, match in enumerate(matches, 1)
         if match["fault"]
     ]
-    if not found or Fault.objects.filter(public_jobs("match__job__"), entry__agent=agent).exists():
+    faults = Fault.objects.filter(OWN_FAULTS, public_jobs("match__job__"), entry__agent=agent)
+    if not found or faults.exists():
         return None
     return _summarise(
         agent, found, len(found), sum(match["state"] == "played" for match in matches)

@@ -72,6 +72,7 @@ PAGES = {
     "volunteers-queue": ("ada", "/instructor/volunteers/queue/"),
     "new-tournament": ("ada", "/tournaments/new/"),
     "new-series": ("ada", "/series/new/"),
+    "all-extensions": ("ada", "/instructor/extensions/"),
     "extensions": ("ada", f"{CUP}extensions/"),
     "gradebook": ("ada", "/instructor/gradebook/"),
     "weights": ("ada", "/instructor/gradebook/weights/"),

@@ -83,8 +83,8 @@ def preview(match: Match, ruling: str) -> Preview:
         list(tournament.entries.select_related("team")),
         aggregates.counted_results(tournament),
     )
-    this = (job.round, job.first_id, job.second_id)
-    after = [one for one in before if (one.round, one.first, one.second) != this]
+    this = (job.round, job.first_id, job.second_id, job.extra)
+    after = [one for one in before if (one.round, one.first, one.second, one.extra) != this]
     if job.counts:
         after.append(aggregates.job_result(job))
     old = {

@@ -40,11 +40,34 @@ def comparisons(sources: list[Tournament]) -> list[Comparison]:
 
 
 def _fit(tournaments: list[Tournament]) -> list[Comparison]:
-    last, *earlier = map(pair_counts.pairs_of, tournaments)
+    """Return comparisons in which a late submission's own pairings count only for it."""
+    parts = [pair_counts.split_pairs(one) for one in tournaments]
     if tournaments[0].system == System.BASELINES:
-        results = pair_counts.count_outcomes([last, *earlier])
-        return [partial(direct_comparison.percent_stronger, results)]
-    before_final = _without_final(tournaments[0], last)
+        every = (pairs for regular, extra in parts for pairs in (regular, *extra.values()))
+        return [partial(direct_comparison.percent_stronger, pair_counts.count_outcomes(every))]
+    common = _fit_stages(tournaments[0], *(regular for regular, _ in parts))
+    late = {
+        agent: _fit_stages(
+            tournaments[0], *(pairs + extra.get(agent, []) for pairs, extra in parts)
+        )
+        for agent in {agent for _, extra in parts for agent in extra}
+    }
+    return [
+        partial(_compare_late, {agent: own[stage] for agent, own in late.items()}, common[stage])
+        for stage in ((0, -1) if len(common) > 1 else (0,))
+    ]
+
+
+def _compare_late(
+    late: dict[int, Comparison], common: Comparison, agent: int, baseline: int
+) -> int:
+    return late.get(agent, common)(agent, baseline)
+
+
+def _fit_stages(
+    tournament: Tournament, last: pair_counts.Pairs, *earlier: pair_counts.Pairs
+) -> list[Comparison]:
+    before_final = _without_final(tournament, last)
     stages = [last] if before_final == last else [last, before_final]
     fits = (Fit(pair_counts.count_outcomes([pairs, *earlier])) for pairs in stages)
     return [partial(_compare_ratings, fit.strengths) for fit in fits]
@@ -58,6 +81,7 @@ def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_cou
     """
     finalists = tournament.entries.exclude(in_final_since=None)
     groups = dict(finalists.values_list("agent", "group"))
+    groups.update(finalists.filter(replaced__isnull=False).values_list("replaced__agent", "group"))
     found = []
     for one, other, marks in pairs:
         if one not in groups or other not in groups:

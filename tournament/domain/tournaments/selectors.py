@@ -15,7 +15,13 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.tournaments.audit import START_FAILED
 from tournament.domain.tournaments.entrants import awaited_agents, has_check_error
-from tournament.domain.tournaments.models import AuditEvent, Entry, Job, Tournament
+from tournament.domain.tournaments.models import (
+    AuditEvent,
+    Entry,
+    Job,
+    ReplacedSubmission,
+    Tournament,
+)
 from tournament.domain.tournaments.progress import Progress
 from tournament.domain.tournaments.states import (
     LIVE_STATES,
@@ -201,7 +207,7 @@ def completed_tournaments() -> list[Tournament]:
 
 
 def pinned_images(*, in_progress: bool = False) -> defaultdict[str, list[str]]:
-    """Map each runtime image's digest to the names of the tournaments pinned to it. Two queries.
+    """Map each runtime image's digest to the names of the tournaments pinned to it.
 
     If `in_progress` is true, include only tournaments in progress, which cannot continue without
     their image.
@@ -212,7 +218,8 @@ def pinned_images(*, in_progress: bool = False) -> defaultdict[str, list[str]]:
         rows = rows.filter(state__in=IN_PROGRESS_STATES)
     late = Entry.objects.filter(tournament__in=rows).exclude(image="").order_by().distinct()
     pins = (*rows.values_list("image", "name"), *late.values_list("image", "tournament__name"))
-    for image, name in pins:
+    replaced = ReplacedSubmission.objects.filter(entry__tournament__in=rows).exclude(image="")
+    for image, name in (*pins, *replaced.values_list("image", "entry__tournament__name")):
         found[image].append(name)
     return found
 

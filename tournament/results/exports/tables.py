@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
 from typing import Any, BinaryIO
 
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
 
 from tournament.core.files.downloads import build_temp_file
 from tournament.domain.courses.models import FIRST, AnyCourse
@@ -63,6 +63,10 @@ def standings_rows(tournament: Tournament) -> list[Row]:
 def jobs_rows(tournament: Tournament) -> Iterator[Row]:
     entries = _entries(tournament)
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
+    jobs = jobs.annotate(
+        first_version=F("first_replaced__agent__version"),
+        second_version=F("second_replaced__agent__version"),
+    )
     for job in chain.from_iterable(_batches(jobs)):
         first, second = entries[job.first_id], entries[job.second_id]
         yield {
@@ -80,6 +84,8 @@ def jobs_rows(tournament: Tournament) -> Iterator[Row]:
             "seconds": None if job.seconds is None else round(job.seconds, 3),
             "reason": job.annulled or job.reason,
             "one_sided": job.one_sided,
+            "first_replaced": vars(job)["first_version"],
+            "second_replaced": vars(job)["second_version"],
         }
 
 
@@ -226,6 +232,9 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
     """
     is_open = tournament.has_ended and not (tournament.cutoff or tournament.incremental)
     late = tournament.entries.exclude(secret="").values_list("team__name", "secret")
+    replaced = tournament.entries.filter(replaced__isnull=False).values_list(
+        "team__name", "replaced__agent__version", "replaced__secret"
+    )
     document = {
         "tournament": tournament.slug,
         "name": tournament.name,
@@ -242,6 +251,7 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
         "rules_version": tournament.rules_version,
         "secret": tournament.secret if is_open else None,
         "late_secrets": dict(late) if is_open else None,
+        "replaced_secrets": list(replaced) if is_open else None,
         "system": tournament.system,
         "frozen_at": tournament.cutoff and tournament.cutoff.isoformat(),
     }

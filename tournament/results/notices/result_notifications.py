@@ -16,7 +16,7 @@ from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.models import Fault, Job, Match, Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.fault_groups import cause_of_row, group_by_cause
-from tournament.results.standings.aggregates import COUNTED_FAULTS
+from tournament.results.standings.aggregates import COUNTED_FAULTS, OWN_FAULTS
 from tournament.results.standings.models import EntryTotals
 
 from .models import Notice
@@ -53,7 +53,9 @@ def notify_repeated_errors(job: Job, faults: list[Fault]) -> None:
     tournament = job.tournament
     for entry, new in _groups_by_entry([] if tournament.withholds else faults):
         kind, place = new[0].kind, new[0].place
-        matches = Fault.objects.filter(entry=entry, kind=kind, place=place).count()
+        if job.first_replaced_id if entry == job.first_id else job.second_replaced_id or job.extra:
+            continue
+        matches = Fault.objects.filter(OWN_FAULTS, entry=entry, kind=kind, place=place).count()
         if matches - len(new) < REPEATED_ERROR_THRESHOLD <= matches:
             error, agent = ErrorGroup(matches, new[-1]), new[-1].entry.agent
             cause_hash = hashlib.sha256(f"{kind} {place}".encode()).hexdigest()

@@ -28,6 +28,7 @@ Pairs = list[tuple[int, int, list[str]]]
 Each match is encoded as a short string that contains its outcome and a fingerprint of its moves.
 """
 OUTCOMES = "wdl"
+_JOB = ("pk", "first", "second", "first_replaced__agent", "second_replaced__agent", "extra")
 _MATCH = ("pk", "job", "red_is_first", "winner", "ruling", "end", "fingerprint")
 
 
@@ -38,22 +39,36 @@ def pairs_of(tournament: Tournament) -> Pairs:
     An instructor's ruling on a match replaces its original outcome. Results that are still hidden
     from students are included. Takes three queries.
     """
+    regular, extra = split_pairs(tournament)
+    return regular + [pair for pairs in extra.values() for pair in pairs]
+
+
+def split_pairs(tournament: Tournament) -> tuple[Pairs, dict[int, Pairs]]:
+    """Return the result of `pairs_of` in two parts.
+
+    The first part has the regular schedule. The second has the matches that count only for a late
+    submission, keyed by that submission's ID.
+    """
     agents = dict(tournament.entries.filter(state=EntryState.ACTIVE).values_list("pk", "agent"))
     done = Job.objects.filter(VALID, tournament=tournament).order_by()
     jobs = {
-        pk: (agents[first], agents[second])
-        for pk, first, second in done.values_list("pk", "first", "second")
+        pk: (old_first or agents[first], old_second or agents[second], extra)
+        for pk, first, second, old_first, old_second, extra in done.values_list(*_JOB)
         if first in agents and second in agents
     }
     matches = Match.objects.filter(job__tournament=tournament).order_by("pk")
     marks = defaultdict(list)
     for pk, job, red_is_first, winner, ruling, end, fingerprint in matches.values_list(*_MATCH):
         if job in jobs and ruling != Ruling.ANNULLED and (ruling or end != "void"):
-            one, other = sorted(jobs[job])
-            side = Winner.RED if red_is_first == (jobs[job][0] == one) else Winner.BLUE
+            first, second, extra = jobs[job]
+            one, other = sorted((first, second))
+            side = Winner.RED if red_is_first == (first == one) else Winner.BLUE
             ended = {side: "w", Winner.DRAW: "d"}.get(ruling or winner, "l")
-            marks[one, other].append(f"{ended}{side[0]}{fingerprint or pk}")
-    return [(one, other, found) for (one, other), found in marks.items()]
+            marks[first if extra else 0, one, other].append(f"{ended}{side[0]}{fingerprint or pk}")
+    parts: dict[int, Pairs] = {}
+    for (late, one, other), found in marks.items():
+        parts.setdefault(late, []).append((one, other, found))
+    return parts.pop(0, []), parts
 
 
 def count_outcomes(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[int]]:

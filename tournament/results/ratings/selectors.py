@@ -13,7 +13,7 @@ from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.visibility import public_jobs
-from tournament.results.standings.aggregates import COUNTED
+from tournament.results.standings.aggregates import COUNTED, COUNTS_FOR
 from tournament.results.standings.models import EntryTotals, TeamTotals
 from tournament.results.standings.points import Tally
 from tournament.results.standings.selectors import StandingsLine, entries_of
@@ -63,9 +63,11 @@ def compare_teams(ratings: Iterable[TeamRating]) -> TeamComparison:
     own = dict(entries_of(one.team).values_list("tournament", "pk")[:MAX_RECENT])
     theirs = list(other.team.entries.filter(tournament__in=own).values_list("pk", flat=True))
     ours = own.values()
-    met = Q(first__in=ours, second__in=theirs) | Q(first__in=theirs, second__in=ours)
+    met = Q(COUNTS_FOR["first"], first__in=ours, second__in=theirs)
+    met |= Q(COUNTS_FOR["second"], first__in=theirs, second__in=ours)
     jobs = Job.objects.filter(COUNTED, public_jobs(), met).defer("spec").order_by("-pk")
     jobs = jobs.select_related("tournament", "first__agent__team", "second__agent__team")
+    jobs = jobs.select_related("first_replaced__agent__team", "second_replaced__agent__team")
     return TeamComparison(
         one, other, Tally(*(against or {}).get(str(other.pk), ())), list(jobs[:MAX_RECENT])
     )

@@ -100,7 +100,7 @@ def _conflicted_users(job: Job, members: dict[int, set[int]]) -> set[int]:
     These are the members of both teams and the uploaders of both submissions.
     """
     entries = (job.first, job.second)
-    uploaders = (entry.agent.uploaded_by_id for entry in entries)
+    uploaders = (agent.uploaded_by_id for agent in (job.first_agent, job.second_agent))
     authors = {uploader for uploader in uploaders if uploader is not None}
     return authors.union(*(members.get(entry.team_id, set()) for entry in entries))
 
@@ -109,7 +109,14 @@ def _jobs(keys: Sequence[str]) -> dict[str, Job]:
     early = Tournament.objects.filter(STILL_PRIVATE, pk=OuterRef("tournament"))
     jobs = Job.objects.filter(key__in=keys).defer("spec").annotate(too_early=Exists(early))
     return {
-        job.key: job for job in jobs.select_related("tournament", "first__agent", "second__agent")
+        job.key: job
+        for job in jobs.select_related(
+            "tournament",
+            "first__agent",
+            "second__agent",
+            "first_replaced__agent",
+            "second_replaced__agent",
+        )
     }
 
 

@@ -13,7 +13,7 @@ from tournament.domain.tournaments.models.matches import Ruling, Side, Winner
 from tournament.domain.tournaments.selectors import recent_jobs
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results import forfeits
-from tournament.results.standings.aggregates import COUNTED, COUNTED_FAULTS
+from tournament.results.standings.aggregates import COUNTED, COUNTED_FAULTS, COUNTS_FOR
 from tournament.results.standings.selectors import entries_of, history
 
 
@@ -68,7 +68,7 @@ def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
 
 def match_counts(entry: Entry) -> Counter[str]:
     """Count a team's matches in one tournament by `MatchResult.result`. One query."""
-    own = Q(first=entry) | Q(second=entry, one_sided=False)
+    own = Q(COUNTS_FOR["first"], first=entry) | Q(COUNTS_FOR["second"], second=entry)
     jobs = Job.objects.filter(COUNTED, public_jobs(), own)
     rows = jobs.order_by().values_list(
         "first", "matches__red_is_first", "matches__winner", "matches__ruling", "matches__end"
@@ -95,7 +95,7 @@ def _pairing(job: Job, team: Team, matches: list[MatchResult]) -> PairingResult:
     is_first = job.first.team_id == team.pk
     results = {"first" if is_first else "second": "won", "draw": "drawn", "void": "void"}
     opponent = job.second if is_first else job.first
-    counts = job.counts and (is_first or not job.one_sided)
+    counts = job.counts and (job.counts_for_first if is_first else job.counts_for_second)
     return PairingResult(job, opponent.team, results.get(job.outcome, "lost"), matches, counts)
 
 

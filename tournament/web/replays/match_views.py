@@ -66,4 +66,4 @@ def _watchable(match: Match, faults: Sequence[Fault] = ()) -> WatchableMatch:
         Side.RED: StoredLog(match.red.team, red, index, timeout_location(faults, match.red)),
         Side.BLUE: StoredLog(match.blue.team, blue, index, timeout_location(faults, match.blue)),
     }
-    return WatchableMatch(match.replay_sha256, logs, lambda: [match.red.agent, match.blue.agent])
+    return WatchableMatch(match.replay_sha256, logs, lambda: match.submissions)

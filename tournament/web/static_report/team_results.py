@@ -59,6 +59,11 @@ def pairing_note(job: Job) -> str:
         return "Not counted: one of the teams was removed."
     if job.state != JobState.DONE:
         return f"No result: {STATE_LABELS[job.state]}."
+    if not job.counts_for_first and not job.counts_for_second:
+        return "Not counted: a submission was replaced after an extension."
+    if job.first_replaced_id or (job.second_replaced_id and not job.one_sided):
+        entry = job.first if job.counts_for_first else job.second
+        return f"Played against a replaced submission: it counts only for {entry.team.name}."
     if job.one_sided:
         return f"Catch-up pairing: it counts only for {job.first.team.name}."
     return ""
@@ -82,7 +87,8 @@ def _pairing_row(pairing: Pairing, own: Entry, opponent: Entry) -> Row:
     job = pairing.job
     cell = cell_of(job, first=job.first_id == own.pk)
     shown = format_cell(cell, own.team.name, opponent.team.name, job_url=lambda _: "")
-    outcome = shown.outcome if job.counts else "cancelled"
+    counts = job.counts_for_first if job.first_id == own.pk else job.counts_for_second
+    outcome = shown.outcome if job.counts and counts else "cancelled"
     return {
         "opponent": opponent.team.name,
         "outcome": outcome,

@@ -55,8 +55,9 @@ def withdraw(cup, name):
     controls.remove_entry(entry=entry_of(cup, name), state="withdrawn", reason="", actor=None)
 
 
-def enter_late(cup, team):
-    assert not extend(tournament=cup, team=team, until=None, reason="new", actor=None).is_refused
+def enter_late(cup, team, **options):
+    outcome = extend(tournament=cup, team=team, until=None, reason="new", actor=None, **options)
+    assert not outcome.is_refused
     play_to_completion(play_quickly)
 
 
@@ -84,7 +85,7 @@ def test_classmates_do_not_change_a_teams_points(cup):
     weak = entry_of(cup, "Weak").team
     enter_late(cup, *make_teams(1, "Late"))
     add_agent(weak)
-    enter_late(cup, weak)
+    enter_late(cup, weak, counts_for_all=True)
     withdraw(cup, "Strong")
     assert points(cup) == {"Middle": 6, "Weak": 0, "Late": 0}
     assert cup.jobs.count() == 16

@@ -35,10 +35,10 @@ def cup(clock, rivals):
     return create_tournament(name="Cup", actor=None, teams=teams, layouts=LAYOUTS, **closes)
 
 
-def extend(cup, team, by=None):
+def extend(cup, team, by=None, **options):
     until = by and timezone.now() + by
     outcome = extensions.extend(
-        tournament=cup, team=team, until=until, reason="had flu", actor=None
+        tournament=cup, team=team, until=until, reason="had flu", actor=None, **options
     )
     return outcome.message
 
@@ -59,7 +59,7 @@ def test_an_extension_and_its_reason_apply_to_one_team_only(
 
 @pytest.mark.database
 def test_an_extension_delays_nobody_and_reruns_only_that_teams_jobs(cup, rivals, clock, bob):
-    extend(cup, rivals[0], DAY)
+    extend(cup, rivals[0], DAY, counts_for_all=True)
     clock.shift(2 * HOUR)
     play_to_completion(crashes=rivals[:1])
     assert leaderboard()[-1].team == rivals[0]

@@ -192,7 +192,14 @@ def test_a_fixed_submission_gets_new_swiss_opponents(db):
     for _ in range(2):
         keys = set(cup.jobs.values_list("key", flat=True))
         add_agent(fixed_team)
-        extend(tournament=cup, team=fixed_team, until=None, reason="ill", actor=None)
+        extend(
+            tournament=cup,
+            team=fixed_team,
+            until=None,
+            reason="ill",
+            actor=None,
+            counts_for_all=True,
+        )
         play_to_completion()
         assert cup.jobs.exclude(key__in=keys).count() == 4
     after = {line.entry.team: line for line in standings(cup)}

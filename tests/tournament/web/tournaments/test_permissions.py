@@ -67,6 +67,11 @@ WALK = [
         for act in ("results", "extensions/1/withdraw")
     ),
     *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}", "{series}/edit")),
+    Endpoint("/instructor/extensions/", allow(I)),
+    *(
+        Endpoint(f"/instructor/extensions/{act}/", allow(I), "post")
+        for act in ("1/revoke", "1/penalty", "planned/1/revoke", "accommodations/1/revoke")
+    ),
     Endpoint("/series/{series}/end/", allow(I), "post"),
     Endpoint(f"{TOURNAMENT}entries/1/participants/", allow(I)),
     Endpoint(f"{TOURNAMENT}entries/1/participants/", allow(I), "post"),
@@ -138,4 +143,4 @@ def test_the_permission_matrix_covers_every_url():
         "grading": 1,
     }
     apps = ("tournaments", "standings", "replays", "similarity", "series", "notices", "contests")
-    assert uncovered_patterns(WALK, *apps, "grades", **names) == []
+    assert uncovered_patterns(WALK, *apps, "extensions", "grades", **names) == []

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from django.db import models
 from django.db.models import Q
 from django.urls import reverse
 
 from tournament.domain.tournaments.models.jobs import Job
 from tournament.domain.tournaments.models.tournament import MAX_REASON, Entry
+
+if TYPE_CHECKING:
+    from tournament.domain.agents.models import Agent
 
 MAX_PLACE = 120
 
@@ -88,6 +93,12 @@ class Match(models.Model):
     @property
     def blue(self) -> Entry:
         return self.job.second if self.red_is_first else self.job.first
+
+    @property
+    def submissions(self) -> list[Agent]:
+        """The submissions that played this match, red first."""
+        agents = [self.job.first_agent, self.job.second_agent]
+        return agents if self.red_is_first else agents[::-1]
 
 
 class Fault(models.Model):
