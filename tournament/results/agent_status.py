@@ -18,7 +18,7 @@ from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.models import Entry, Fault, Job
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility import not_hidden, public_jobs
-from tournament.results.standings.aggregates import COUNTED_FAULTS
+from tournament.results.standings.aggregates import COUNTED_FAULTS, COUNTS_FOR
 
 CHECK_FAILED, FAILING = "unchecked", "failing"
 """Statuses that pages display in addition to those of `AgentState`.
@@ -95,7 +95,7 @@ def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
         yield live[entry], 0, number
     for side in ("first", "second"):
         done = Job.objects.filter(
-            public_jobs(), outcome__gt="", annulled="", **{f"{side}__in": live}
+            public_jobs(), COUNTS_FOR[side], outcome__gt="", annulled="", **{f"{side}__in": live}
         )
         for entry, number in _count_by_entry(done, side):
             yield live[entry], number * MATCHES_PER_JOB, 0

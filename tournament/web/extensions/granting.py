@@ -38,7 +38,15 @@ def grant(
         form.add_error(None, str(refusal))
         return None
     (messages.error if outcome.is_refused else messages.success)(request, outcome.message)
+    if tournament is None and isinstance(target, Tournament) and has_published_code(target):
+        messages.warning(
+            request, f"Source code from {target} is public, so the team could copy it."
+        )
     return redirect(request.path)
+
+
+def has_published_code(tournament: Tournament) -> bool:
+    return tournament.entries.filter(team__is_baseline=False, agent__published=True).exists()
 
 
 def _preview(

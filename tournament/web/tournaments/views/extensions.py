@@ -14,7 +14,7 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.extensions.forms import ExtensionForm
-from tournament.web.extensions.granting import grant
+from tournament.web.extensions.granting import grant, has_published_code
 from tournament.web.extensions.rows import row_of
 from tournament.web.tournaments.views.pages import render_tab
 
@@ -26,11 +26,10 @@ def index(request: SignedInRequest, slug: str) -> HttpResponse:
     form = ExtensionForm(request.POST or None, course=tournament.course)
     if granted := grant(request, form, tournament):
         return granted
-    published = tournament.entries.filter(team__is_baseline=False, agent__published=True)
     context = {
         "form": form,
         "extensions": [row_of(one) for one in tournament.extensions.select_related("team")],
-        "sources_published": published.exists(),
+        "sources_published": has_published_code(tournament),
     }
     response = render_tab(
         request, tournament, "extensions", "tournaments/extensions.html", **context
