@@ -55,7 +55,8 @@ def main() -> None:
             assert [*map(rows, queries)] == before
             assert rows("SELECT id, course_id FROM grades_grading ORDER BY id") == [(1, 1), (2, 2)]
             publish_again()
-            assert rows(VALUES) == values
+            # Student 20 joined after the first publication, and now gets 0 for being absent.
+            assert set(rows(VALUES)) ^ set(values) == {(1, 20, None, 0, 10)}
 
 
 def publish_again() -> None:
