@@ -125,7 +125,7 @@ def _check_unchanged(grading: Grading, target: Target, seen: str) -> Override | 
         raise EditConflict("The override was removed after you opened this page.")
     raise EditConflict(
         f"{override.actor or 'Someone'} changed this grade after you opened the page:"
-        f" {describe(override, grading.most)}, with the comment “{override.comment}”."
+        f" {describe(override, grading.most)} (“{override.comment}”)."
     )
 
 

@@ -61,7 +61,7 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
         its_team: Team | None = target
     else:
         its_team = rows[0].team if rows else team_of(target)
-    blockers = (one for one in selectors.team_issues(grading) if one.blocks)
+    issues = [one for one in selectors.team_issues(grading) if one.team == its_team]
     context = {
         "grading": grading,
         "target": target,
@@ -71,8 +71,9 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
         "can_have_override": _can_have_override(target),
         "is_published": any(row.old for row in rows),
         "differs": any(row.differs for row in rows),
-        "obstacle": selectors.publication_blocker(grading)
-        or next((str(one) for one in blockers if one.team == its_team), ""),
+        "obstacle": selectors.publication_blocker(grading),
+        "issues": issues,
+        "is_blocked": any(one.blocks for one in issues),
         "key": f"{'team' if is_team else 'student'}-{target.pk}",
         "preview": preview,
         "override": override,
