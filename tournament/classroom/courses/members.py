@@ -64,6 +64,7 @@ def _claim(entry: Enrolment, user: User) -> None:
         person.overrides.filter(grading__in=overridden).delete()
         own.overrides.update(person=person)
         own.override_events.update(person=person)
+        own.accommodations.update(person=person)
         own.merges.update(person=person)
         own.delete()
     person.user = user

@@ -98,6 +98,7 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
     for item in plan.items:
         _merge_rows(plan, item, sides[item.key])
     plan.duplicate.override_events.update(person=plan.kept)
+    plan.duplicate.accommodations.update(person=plan.kept)
     CalculatedGrade.objects.filter(person=plan.duplicate).delete()
     _move_import_matches(course, plan)
     InvitationMail.objects.filter(enrolment=plan.duplicate).delete()

@@ -17,13 +17,14 @@ from tournament.domain.agents.models import Agent, CourseEvent, MergedAccount, T
 from tournament.domain.courses.enrolment import appoint, exclusion_reason, lock
 from tournament.domain.courses.models import FIRST, Course, Enrolment
 from tournament.domain.tournaments.models import AuditEvent
+from tournament.pipeline.planning import accommodations
 
 ROSTER = "Name,Email,Student ID\nRobert Alt,robert@uni.example,0012345\n"
 MOVED = """
     agents.Agent.uploaded_by agents.Choice.chosen_by agents.Invitation.invited_by
     agents.Invitation.invitee agents.Membership.user agents.MergedAccount.person
     grades.Grade.person grades.Override.person grades.OverrideEvent.person notices.Notice.user
-    tournaments.Participant.user
+    tournaments.Accommodation.person tournaments.Participant.user
 """
 DELETED = "courses.InvitationMail.enrolment grades.CalculatedGrade.person"
 OF_THE_ACCOUNT = """
@@ -120,12 +121,13 @@ def test_linking_shows_a_preview_if_the_linked_account_has_been_used(grading, st
 
 @pytest.mark.database
 def test_everything_in_the_course_moves_to_the_kept_account(
-    grading, staff, course, bobs_team, bob, vic, finish_work, mailoutbox
+    grading, staff, course, bobs_team, ada, bob, vic, finish_work, mailoutbox
 ):
     bobs_team.memberships.update(is_lead=True)
     bobs_team.agents.update(uploaded_by=bob)
     publish(grading)
     override(grading, bob, 95)
+    accommodations.grant(holder=person_of(bob), hours=48, reason="", actor=ada)
     notices = set(bob.notices.all())
     assert url_of(vic, bob) in staff.get(f"/people/{person_of(vic).pk}/merge/?q=bob").text
     assert merge(staff, vic, bob).status_code == 302
@@ -137,7 +139,8 @@ def test_everything_in_the_course_moves_to_the_kept_account(
     assert Agent.objects.get(team=bobs_team).uploaded_by == vic
     assert notices
     assert notices < set(vic.notices.all())
-    assert bob.notices.count() == course.events.count() == 1
+    assert bob.notices.count() == course.events.filter(sentence__contains="bob").count() == 1
+    assert person_of(vic).accommodations.get().hours == 48
     assert sorted(mail.to[0] for mail in mailoutbox) == [bob.email, vic.email]
     assert "vic" in exclusion_reason(course, bob)
     assert "bob@uni.example,100" in exported(staff, grading, bob.email)
