@@ -140,9 +140,9 @@ def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
     for grade in Grade.objects.filter(pk__in=differing).select_related("entry"):
         pk, person = grade.grading_id, grade.person_id
         kept = kept_mark(grade, columns.overrides.get(pk) or SchemeOverrides(), maxima[pk])
-        marks = [mark for mark in (current[pk].get(person), kept) if mark]
+        candidates = [mark for mark in (current[pk].get(person), kept) if mark]
         # Publishing again would give the higher of the current grade and the kept one.
-        best = max(marks, key=lambda mark: mark.value, default=None)
+        best = max(candidates, key=lambda mark: mark.value, default=None)
         is_outdated = best is None or (best.value, maxima[pk]) != (grade.value, grade.most)
         is_overridden = best is not None and best.is_overridden
         cells[person][pk] = Cell(grade.value, grade.most, True, is_overridden, is_outdated)
