@@ -8,7 +8,7 @@ response.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
@@ -16,7 +16,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import OuterRef, Subquery
 
 from tournament.domain.agents.models import Membership, Team
-from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
 if TYPE_CHECKING:
     from django.contrib.auth.models import AnonymousUser
@@ -135,6 +135,20 @@ def is_member(user: Person, team: Team) -> bool:
     return Audience.MEMBER in audiences(user, team)
 
 
+def may_see_members(user: Person, team: Team) -> bool:
+    """Return True if `user` may see the names of the team's members."""
+    access = _access_to(user, team)
+    if not access.is_visible:
+        return False
+    is_insider = is_member(user, team) or allowed(user, Resource.STAFF, team)
+    return is_insider or not access.course.hides_names
+
+
+def hidden_courses(user: Person) -> list[int]:
+    """Return the primary keys of the private courses that `user` is not enrolled in."""
+    return [pk for pk, access in course_access(user).items() if not access.is_visible]
+
+
 def require(user: Person, resource: Resource, scope: Scope = None) -> None:
     """Raise SignInNeeded or PermissionDenied unless `user` may access `resource`."""
     if allowed(user, resource, scope):
@@ -149,11 +163,18 @@ class CourseAccess:
     """A user's role and team in one course.
 
     `role` is empty if the user is not enrolled. `team` is the team's primary key, or None.
+    `is_student_view` is true for staff who are treated as a student (see `view_as_student`).
     """
 
     course: Course
     role: str
     team: int | None
+    is_student_view: bool = False
+
+    @property
+    def is_visible(self) -> bool:
+        """False if the course is private and the user is not enrolled in it."""
+        return bool(self.role) or not self.course.is_private
 
 
 def course_access(user: Person) -> dict[int, CourseAccess]:
@@ -169,5 +190,25 @@ def course_access(user: Person) -> dict[int, CourseAccess]:
             team=Subquery(Membership.objects.filter(**own).values("team")),
         )
         found = {one.pk: CourseAccess(one, one.role or "", one.team) for one in courses}
+        if getattr(user, "_views_as_student", False):
+            found = {pk: _as_student(access) for pk, access in found.items()}
         user._course_access = found  # type: ignore[union-attr]
     return found
+
+
+def view_as_student(user: Person) -> None:
+    """Treat this user object as a student without a team in every course where the user is staff.
+
+    Call this before the first permission check, because `course_access` caches its result.
+    """
+    user._views_as_student = True  # type: ignore[union-attr]
+
+
+def is_viewing_as_student(user: Person) -> bool:
+    return any(access.is_student_view for access in course_access(user).values())
+
+
+def _as_student(access: CourseAccess) -> CourseAccess:
+    if access.role not in STAFF:
+        return access
+    return replace(access, role=CourseRole.STUDENT.value, team=None, is_student_view=True)

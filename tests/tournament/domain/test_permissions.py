@@ -127,6 +127,8 @@ ENDPOINTS = [
     Endpoint("/people/{person}/delete/", allow(O), "post"),
     Endpoint("/courses/", allow(A, S, M, I)),
     Endpoint("/courses/first", allow(A, S, M, I)),
+    Endpoint("/view-as-student/", allow(T, I)),
+    Endpoint("/view-as-student/end/", allow(S, M, I), "post"),
     Endpoint("/new-course/", allow(I)),
     Endpoint("/join/", allow(S, M, I), "post"),
     Endpoint("/join/abc/", allow(A, S, M, I)),

@@ -16,6 +16,7 @@ from django.core import signing
 from django.db.models import Count, Q
 from django.utils import timezone
 
+from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.audit import START_FAILED
 from tournament.domain.tournaments.deadlines import minute_of, team_deadline
@@ -37,19 +38,31 @@ class Deadline(NamedTuple):
     is_cancelled: bool = False
 
 
-def feed_url(course: Course, team: int | None) -> str:
+def feed_url(course: Course, user: int | None) -> str:
     """Return the URL of the course's calendar feed.
 
-    With a team's primary key, the feed also includes that team's own deadlines. The URL then
-    contains a signed token, because calendar programs cannot sign in.
+    With a user's primary key, the URL contains a signed key, because calendar programs cannot sign
+    in. While the user is enrolled, the key opens a private course's feed and adds the deadlines of
+    the user's team.
     """
-    own = f"?team={signing.Signer(salt=_SALT).sign(str(team))}" if team else ""
+    own = f"?key={signing.Signer(salt=f'{_SALT}.{course.pk}').sign(str(user))}" if user else ""
     return f"{course.link}calendar.ics{own}"
 
 
+def subscriber(course: Course, key: str) -> User | None:
+    """Return the user whose feed URL contains `key`, if their account is active."""
+    user = _unsign(key, f"{_SALT}.{course.pk}")
+    return User.objects.filter(pk=user, is_active=True).first() if user else None
+
+
 def team_from_token(token: str) -> int | None:
+    """Return the team's primary key from the `?team=` parameter of an older feed URL."""
+    return _unsign(token, _SALT)
+
+
+def _unsign(token: str, salt: str) -> int | None:
     try:
-        return int(signing.Signer(salt=_SALT).unsign(token))
+        return int(signing.Signer(salt=salt).unsign(token))
     except signing.BadSignature:
         return None
 

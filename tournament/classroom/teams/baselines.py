@@ -45,17 +45,21 @@ def retire(*, team: Team, retired: bool = True) -> None:
 def inherit(*, course: Course, former: Course, best: int) -> None:
     """Copy the baseline teams (reference opponents) of the `former` course into `course`.
 
-    The published submissions of the former course's top `best` teams become baselines too.
+    The published submissions of the former course's top `best` teams become baselines too. If the
+    former course is private, those copies get neutral names and their code is not published.
     """
     kept = ready_agents(former).filter(team__is_baseline=True)
     sources = [(agent.team.name, agent) for agent in kept]
-    sources += [(_name_with_course(agent.team), agent) for agent in _published(former)[:best]]
+    for number, agent in enumerate(_published(former)[:best], 1):
+        name = f"Former team {number}" if former.is_private else _name_with_course(agent.team)
+        sources.append((name, agent))
     for name, agent in sources:
         archive = read_archive(store.path(agent.sha256))
         made = add(
             course=course, name=_unused_name(course, name), archive=archive, filename="agent.zip"
         )
-        publishing.publish(agents=[made.pk], published=agent.published)
+        may_publish = not former.is_private or (course.is_private and agent.team.is_baseline)
+        publishing.publish(agents=[made.pk], published=agent.published and may_publish)
 
 
 def _published(course: Course) -> list[Agent]:

@@ -6,6 +6,7 @@ built-in teams and published submissions.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from functools import cache
 
 from django.urls import reverse
@@ -40,11 +41,13 @@ def baseline_of(sha256: str) -> TeamArchive | None:
     return next((team for team in teams if team.sha256 == sha256), None)
 
 
-def is_public(sha256: str) -> bool:
-    """Return True if the archive is a built-in team or a published submission. At most
-    one query.
+def is_public(sha256: str, hidden_courses: Collection[int]) -> bool:
+    """Return True if the archive is a built-in team, or is published outside `hidden_courses`.
+
+    At most one query.
     """
-    return bool(baseline_of(sha256)) or Agent.objects.filter(sha256=sha256, published=True).exists()
+    agents = Agent.objects.filter(sha256=sha256, published=True)
+    return bool(baseline_of(sha256)) or agents.exclude(team__course__in=hidden_courses).exists()
 
 
 def download_url(sha256: str) -> str:

@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils.functional import SimpleLazyObject
 
 from tournament import __version__
-from tournament.domain.permissions import Resource, course_access
+from tournament.domain.permissions import Resource, course_access, is_viewing_as_student
 from tournament.domain.tournaments.progress import live_strip
 from tournament.results.notices.selectors import unread
 from tournament.web.common.access import may
@@ -129,7 +129,8 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
             for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
         ],
         "nav": navigation(request),
-        "strip": live_strip(course_of(request)),
+        "strip": live_strip(course_of(request)) if current_access(request).is_visible else None,
+        "student_view": is_viewing_as_student(request.user),
         "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
         "version": __version__,
         "assets": assets_without(),

@@ -73,6 +73,11 @@ def current_access(request: HttpRequest) -> CourseAccess:
     return found
 
 
+def resolved_access(request: HttpRequest) -> CourseAccess | None:
+    """Return the cached result of `current_access`, or None if the request has not needed it."""
+    return vars(request).get("_course_access")
+
+
 def access_from_prefix(request: HttpRequest) -> CourseAccess | None:
     """Return the user's access to the course in the URL's `/courses/SLUG/` prefix.
 
@@ -103,7 +108,7 @@ def _course_id_of_object(request: HttpRequest) -> int | None:
 def _default_access(request: HttpRequest) -> CourseAccess:
     """Return the user's access to the default course, for a URL that does not identify a course.
 
-    The default course is chosen in this order of preference:
+    A private course that the user cannot see comes last. Otherwise the order of preference is:
 
     - An active course that the user is enrolled in.
     - The course visited last, if it is active.
@@ -115,6 +120,7 @@ def _default_access(request: HttpRequest) -> CourseAccess:
     def preference(access: CourseAccess) -> tuple[bool, ...]:
         is_active, is_enrolled = not access.course.archived_at, bool(access.role)
         return (
+            access.is_visible,
             is_active and is_enrolled,
             is_active and access.course.slug == last,
             is_enrolled,

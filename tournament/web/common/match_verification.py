@@ -18,7 +18,7 @@ from pymw_bridge.interpreter.constants import WASMTIME
 from tournament.core.files.runtime_images import store
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent
-from tournament.domain.permissions import Resource, allowed
+from tournament.domain.permissions import Resource, allowed, hidden_courses
 
 if TYPE_CHECKING:
     from tournament.domain.permissions import Person
@@ -60,4 +60,5 @@ def _archive_url(sha256: str, agents: Sequence[Agent], user: Person) -> str:
     for agent in agents:
         if agent.sha256 == sha256 and allowed(user, Resource.SOURCE, agent.team):
             return reverse("agents:source", args=[agent.pk])
-    return public_sources.download_url(sha256) if public_sources.is_public(sha256) else ""
+    is_public = public_sources.is_public(sha256, hidden_courses(user))
+    return public_sources.download_url(sha256) if is_public else ""

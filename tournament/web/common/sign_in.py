@@ -26,14 +26,14 @@ class SignInMiddleware:
         return self.get_response(request)
 
     def process_exception(self, request: HttpRequest, error: Exception) -> HttpResponse | None:
-        if not isinstance(error, SignInNeeded):
-            return None
-        if request.method in ("GET", "HEAD"):
-            return redirect_to_login(request.get_full_path())
-        messages.warning(
-            request, "You were signed out, so nothing was saved. Sign in and try again."
-        )
-        return redirect_to_login(_return_url(request))
+        return ask_to_sign_in(request) if isinstance(error, SignInNeeded) else None
+
+
+def ask_to_sign_in(request: HttpRequest) -> HttpResponse:
+    if request.method in ("GET", "HEAD"):
+        return redirect_to_login(request.get_full_path())
+    messages.warning(request, "You were signed out, so nothing was saved. Sign in and try again.")
+    return redirect_to_login(_return_url(request))
 
 
 def _return_url(request: HttpRequest) -> str:

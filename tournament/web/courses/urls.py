@@ -3,13 +3,15 @@ from __future__ import annotations
 from django.urls import path
 from django.views.generic import RedirectView
 
-from .views import courses, joining, merging, people, rules
+from .views import courses, joining, merging, people, rules, student_view
 
 app_name = "courses"
 urlpatterns = [
     path("courses/", courses.index, name="list"),
     path("courses/<slug:slug>", RedirectView.as_view(url="/courses/%(slug)s/")),
     path("new-course/", courses.create, name="create"),
+    path("view-as-student/", student_view.start, name="student_view"),
+    path("view-as-student/end/", student_view.end, name="end_student_view"),
     path("join/", joining.resend_invitation, name="send_again"),
     path("join/<slug:token>/", joining.open_invitation, name="join"),
 ]

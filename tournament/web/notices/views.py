@@ -13,7 +13,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
 from tournament.results.notices.selectors import notices_of
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import validated_data
 
 from .forms import EmailSettingsForm
@@ -35,7 +35,7 @@ def index(request: SignedInRequest) -> HttpResponse:
         "form": EmailSettingsForm(
             initial={name: getattr(user, name) for name in EmailSettingsForm.base_fields}
         ),
-        "calendar": feed_url(course, current_access(request).team),
+        "calendar": feed_url(course, request.user.pk),
     }
     return render(request, "notices/list.html", context)
 

@@ -23,7 +23,7 @@ from tournament.core.sandbox_backends import missing_numpy
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent
 from tournament.domain.layouts.selectors import offered_layouts
-from tournament.domain.permissions import Resource, require
+from tournament.domain.permissions import Resource, hidden_courses, require
 from tournament.web.agents.check_progress import STEP_TITLES
 from tournament.web.agents.forms import UploadForm
 from tournament.web.agents.views.trial_matches import TEAM_ONLY_REASON
@@ -90,11 +90,14 @@ def debug_match(request: HttpRequest, find: FindMatch, side: str, **url_args: An
 @requires(Resource.PLAY)
 def team_archive(request: HttpRequest, sha256: str) -> HttpResponse:
     """Send the code of a baseline or a published submission as a zip archive."""
-    if not public_sources.is_public(sha256):
+    if not public_sources.is_public(sha256, hidden_courses(request.user)):
         raise Http404("This team does not exist, or its code has not been published.")
     baseline = public_sources.baseline_of(sha256)
     content = baseline.to_zip() if baseline else store.get(sha256)
-    return HttpResponse(content, content_type="application/zip")
+    response = HttpResponse(content, content_type="application/zip")
+    if not baseline:
+        patch_cache_control(response, private=True)
+    return response
 
 
 def _private_json(document: dict[str, Any]) -> HttpResponse:

@@ -13,7 +13,7 @@ from django.utils.text import slugify
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.core.files import store
-from tournament.domain.permissions import Resource
+from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.replays.gif_rendering import regenerate_gif
@@ -61,9 +61,12 @@ def _serve_image(
 ) -> HttpResponseBase:
     # Serve only digests that belong to a match's images, because the store also contains private
     # files.
-    is_public = Gif.objects.filter(condition, public_jobs("match__job__")).exists()
+    gifs, is_shown = Gif.objects.filter(condition), public_jobs("match__job__")
+    is_public = gifs.filter(is_shown, match__job__tournament__course__is_private=False).exists()
     if not is_public:
-        get_match(request, get_list_or_404(Gif, condition)[0].match_id)
+        gifs = gifs.exclude(match__job__tournament__course__in=hidden_courses(request.user))
+        if not gifs.filter(is_shown).exists():
+            get_match(request, get_list_or_404(gifs)[0].match_id)
     etag = f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()

@@ -12,12 +12,13 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.schedule_text import describe_schedule
-from tournament.domain.permissions import Resource
+from tournament.domain.permissions import Resource, course_access
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.selectors import visible_tournaments
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.private_courses import private_course_page
 from tournament.web.tournaments.views.manage import copied_settings
 
 from .forms import SeriesForm
@@ -136,7 +137,11 @@ def end(request: HttpRequest, pk: int) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def calendar(request: HttpRequest) -> HttpResponse:
-    content = calendar_feed.render_calendar(
-        course_of(request), calendar_feed.team_from_token(request.GET.get("team", ""))
-    )
+    course = course_of(request)
+    subscriber = calendar_feed.subscriber(course, request.GET.get("key", ""))
+    access = course_access(subscriber or request.user)[course.pk]
+    if not access.is_visible:
+        return private_course_page(request)
+    team = access.team if subscriber else calendar_feed.team_from_token(request.GET.get("team", ""))
+    content = calendar_feed.render_calendar(course, team)
     return HttpResponse(content, content_type="text/calendar; charset=utf-8")

@@ -17,7 +17,7 @@ from tournament.domain.permissions import Resource, require
 from tournament.web.agents import offers
 from tournament.web.agents.forms import InviteForm
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.current_course import course_of
+from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.flash_messages import flash_result
 
 from .joining import offer_page
@@ -85,7 +85,7 @@ def open_link(request: HttpRequest, token: str) -> HttpResponseBase:
             "title": "This invitation is no longer valid",
             "lead": "The invitation has already been answered, was revoked, or is more than two"
             " weeks old. Ask the team for a new one.",
-            "team": invitation.team,
+            "team": invitation.team if current_access(request).is_visible else None,
         }
         return render(request, "agents/invalid_offer.html", context)
     # Store the invitation in the session, so that a visitor who signs up from another page still

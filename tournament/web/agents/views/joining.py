@@ -13,7 +13,7 @@ from tournament.classroom.teams import join_links, membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Team
-from tournament.domain.permissions import Resource, require
+from tournament.domain.permissions import Resource, may_see_members, require
 from tournament.web.accounts.forms import SignInForm, SignUpForm
 from tournament.web.agents import offers
 from tournament.web.common.access import SignedInRequest, requires
@@ -28,9 +28,10 @@ def offer_page(request: HttpRequest, offer: offers.Offer) -> HttpResponse:
     An anonymous visitor gets a form that signs them up or in and accepts the offer in one step.
     """
     user = request.user if request.user.is_authenticated else None
+    members = selectors.members(offer.team).filter(user__is_placeholder=False)
     context = {
         "offer": offer,
-        "members": selectors.members(offer.team).filter(user__is_placeholder=False),
+        "members": members if may_see_members(request.user, offer.team) else [],
         "obstacle": membership.join_obstacle(offer.team, user),
         "next": offer.path,
         "form": SignInForm(request, initial={"username": offer.sign_in_name})

@@ -18,7 +18,7 @@ from tournament.domain.agents import selectors
 from tournament.domain.agents.enrolled_people import unclaimed_entries_for
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
-from tournament.domain.permissions import Resource, allowed, require
+from tournament.domain.permissions import Resource, allowed, may_see_members, require
 from tournament.domain.tournaments.team_deadlines import deadlines_for, late_submission
 from tournament.pipeline.submissions import activation
 from tournament.pipeline.submissions.uploads import has_unfinished_check
@@ -81,9 +81,8 @@ def no_team_page(
 ) -> HttpResponse:
     """Render the page on which a user without a team can create or join a team."""
     course = course_of(request)
-    closed = (
-        ARCHIVED.format(course) if course.archived_at else exclusion_reason(course, request.user)
-    )
+    excluded = "" if current_access(request).role else exclusion_reason(course, request.user)
+    closed = ARCHIVED.format(course) if course.archived_at else excluded
     context = {
         "form": form or TeamForm(),
         "link_form": link_form or PastedLinkForm(),
@@ -264,6 +263,7 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
     context = {
         "team": team,
         "members": selectors.members(team),
+        "shows_names": may_see_members(request.user, team),
         "playing": selectors.playing_agent(team),
         "versions": versions,
         "may_debug": is_member_or_staff,

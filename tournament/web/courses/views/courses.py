@@ -26,7 +26,7 @@ from tournament.web.practice.forms import PracticeLimitsForm
 @require_safe
 @requires(Resource.STANDINGS)
 def index(request: HttpRequest) -> HttpResponse:
-    latest_first = reversed(course_access(request.user).values())
+    latest_first = [one for one in reversed(course_access(request.user).values()) if one.is_visible]
     parts = sorted(latest_first, key=lambda one: (bool(one.course.archived_at), not one.role))
     return render(request, "courses/list.html", {"parts": parts})
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
@@ -18,6 +19,7 @@ from django.utils.http import quote_etag
 from django.utils.safestring import SafeString, mark_safe
 
 from tournament.core.cache import cached
+from tournament.domain.permissions import course_access, may_see_members
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.progress import cache_version
 from tournament.results.exports.people import participants
@@ -26,16 +28,22 @@ from tournament.results.standings.selectors import standings, tables
 from tournament.web.standings.cross_table import cross_table, format_rows
 from tournament.web.standings.podium import podium
 
+if TYPE_CHECKING:
+    from tournament.domain.permissions import Person
+
 
 @dataclass(frozen=True)
 class Table:
     """A cacheable HTML table of a tournament. `name` must be unique among the
     tournament's tables.
+
+    `audience` distinguishes versions of an ended tournament's table that name different people.
     """
 
     tournament: Tournament
     name: str
     make: Callable[[], str]
+    audience: str = ""
 
     def html_for(self, team: int | None) -> SafeString:
         """Return the table's HTML for embedding in a page, with the given team highlighted."""
@@ -46,7 +54,7 @@ class Table:
         current.
         """
         version = self._version()
-        etag = quote_etag(f"{version}.{team}")
+        etag = quote_etag(f"{version}.{team}{self.audience}")
         response = get_conditional_response(request, etag=etag)
         if response is None:
             response = HttpResponse(_highlight_team(self._html(version), team))
@@ -67,9 +75,18 @@ class Table:
         return cached(f"{self.name}-{self.tournament.pk}{self._cache_suffix}", version, self.make)
 
 
-def standings_table(tournament: Tournament) -> Table:
+def standings_table(tournament: Tournament, user: Person) -> Table:
+    """Return the standings. Once the tournament has ended, they name the members that `user` may
+    see.
+    """
+
     def make() -> str:
-        people = participants(tournament) if tournament.has_ended else {}
+        entered = participants(tournament) if tournament.has_ended else {}
+        people = {
+            entry: members
+            for entry, members in entered.items()
+            if may_see_members(user, members[0].entry.team)
+        }
         found = tables(tournament)
         luck = plausible_ranks(tournament, (line for lines in found.values() for line in lines))
         context = {
@@ -86,7 +103,9 @@ def standings_table(tournament: Tournament) -> Table:
         }
         return render_to_string("tournaments/_standings.html", context)
 
-    return Table(tournament, "standings", make)
+    access = course_access(user)[tournament.course_id]
+    audience = f".{access.role}.{access.team}" if access.course.hides_names else ""
+    return Table(tournament, "standings", make, audience)
 
 
 def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Table:

@@ -102,7 +102,8 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         render_now(gif=gif)
     first, second = job.first.team.name, job.second.team.name
     may_manage = may(request, Resource.MANAGE)
-    visitor = Visitor(request.user.pk, may_manage)
+    sees_names = may(request, Resource.STAFF) or not current_access(request).course.hides_names
+    visitor = Visitor(request.user.pk, may_manage, sees_names)
     logs, own_team = _logs(request, job), current_access(request).team
     own = next((one.matches for one in logs if one.entry.team_id == own_team), [])
     debug_urls = {log["number"]: log["debug_url"] for log in own}

@@ -64,7 +64,7 @@ def index(request: HttpRequest) -> HttpResponse:
     context["series"] = (
         [(one, describe_schedule(one)) for one in course.series.all()] if drafts else []
     )
-    context["calendar"] = feed_url(course, team)
+    context["calendar"] = feed_url(course, request.user.pk)
     return render(request, "tournaments/list.html", context)
 
 
@@ -83,7 +83,7 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
             "tournaments/draft.html",
             **_draft_context(request, tournament),
         )
-    table = standings_table(tournament).html_for(own_team(request, tournament))
+    table = standings_table(tournament, request.user).html_for(own_team(request, tournament))
     context = {"table": table, "page_assets": _STANDINGS_ASSETS}
     return render_tab(request, tournament, "standings", "tournaments/standings.html", **context)
 
@@ -100,7 +100,9 @@ def live_header(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.STANDINGS)
 def live_standings(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament_with_results(request, slug)
-    return standings_table(tournament).response_for(request, own_team(request, tournament))
+    return standings_table(tournament, request.user).response_for(
+        request, own_team(request, tournament)
+    )
 
 
 @require_safe

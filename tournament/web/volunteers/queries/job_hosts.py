@@ -24,10 +24,14 @@ SERVER_NOTES = {
 
 @dataclass(frozen=True)
 class Visitor:
-    """The person viewing a job's page: their user ID, and whether they manage the job's course."""
+    """The person viewing a job's page: their user ID, and whether they manage the job's course.
+
+    `sees_names` is false if the course hides its members' names from this person.
+    """
 
     user: int | None
     manages: bool
+    sees_names: bool = True
 
 
 @dataclass(frozen=True)
@@ -118,6 +122,8 @@ def _describe_host(host: Host, owner: User | None, viewer: Visitor | None) -> Ho
             return HostDescription(f"your computer {host}", page)
         if viewer.manages:
             return HostDescription(f"computer {host} (owner: {owner})", page)
+        if not viewer.sees_names:
+            owner = None
     return HostDescription(f"a computer owned by {_public_name(owner)}")
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -95,18 +96,21 @@ def hosts_of(user: User) -> QuerySet[Host]:
     return found.select_related("device", "user").order_by("-last_rpc", "-pk")
 
 
-def build_host_rows(hosts: list[Host], *, admitted: bool) -> list[HostRow]:
+def build_host_rows(
+    hosts: list[Host], hidden_courses: Collection[int], *, admitted: bool
+) -> list[HostRow]:
     """Return a display row for each host, with its results in progress. Two queries."""
     running: dict[int, list[ResultRow]] = {host.pk: [] for host in hosts}
-    for line in running_on(hosts):
+    for line in running_on(hosts, hidden_courses):
         running[line.result.host_id or 0].append(line)
     return [build_host_row(host, running[host.pk], admitted=admitted) for host in hosts]
 
 
-def running_on(hosts: list[Host]) -> list[ResultRow]:
+def running_on(hosts: list[Host], hidden_courses: Collection[int]) -> list[ResultRow]:
     """Return the results that the hosts are computing, in the order they were sent. Two queries."""
     rows = Result.objects.filter(host__in=hosts, server_state=ServerState.IN_PROGRESS)
-    return build_result_rows(rows.select_related("workunit").defer("stderr").order_by("sent", "pk"))
+    rows = rows.select_related("workunit").defer("stderr").order_by("sent", "pk")
+    return build_result_rows(rows, hidden_courses)
 
 
 def build_host_row(host: Host, running: list[ResultRow], *, admitted: bool) -> HostRow:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -20,7 +20,10 @@ FAILED_PHASES = (Phase.BROKEN, Phase.REFUSED)
 
 @dataclass(frozen=True)
 class ResultRow:
-    """A BOINC result prepared for display. `job` is None if the task is not a tournament job."""
+    """A BOINC result prepared for display.
+
+    `job` is None if the task is not a tournament job, or if the visitor may not see its course.
+    """
 
     result: Result
     phase: Phase
@@ -76,13 +79,17 @@ def build_result_row(result: Result, job: Job | None = None) -> ResultRow:
     return ResultRow(result, phase, explain_result(result, phase), job)
 
 
-def build_result_rows(results: Iterable[Result]) -> list[ResultRow]:
+def build_result_rows(
+    results: Iterable[Result], hidden_courses: Collection[int]
+) -> list[ResultRow]:
     """Build a table row for each BOINC result, including its tournament job. One query.
+
+    The jobs of `hidden_courses` are left out, so that their teams are not named.
 
     To avoid further queries, the caller must load `results` with `select_related("workunit")`.
     """
     rows = list(results)
-    jobs = jobs_by_key(row.workunit.key for row in rows)
+    jobs = jobs_by_key((row.workunit.key for row in rows), hidden_courses)
     return [build_result_row(row, jobs.get(job_key(row.workunit.key))) for row in rows]
 
 
@@ -91,8 +98,9 @@ def job_key(task_key: str) -> str:
     return task_key.rpartition("#")[0]
 
 
-def jobs_by_key(task_keys: Iterable[str]) -> dict[str, Job]:
+def jobs_by_key(task_keys: Iterable[str], hidden_courses: Collection[int] = ()) -> dict[str, Job]:
     """Return the tasks' jobs, with both teams loaded, in a dict keyed by job key. One query."""
     keys = {job_key(key) for key in task_keys} - {""}
-    jobs = Job.objects.filter(key__in=keys).select_related("first__team", "second__team")
+    jobs = Job.objects.filter(key__in=keys).exclude(tournament__course__in=hidden_courses)
+    jobs = jobs.select_related("first__team", "second__team")
     return {job.key: job for job in jobs.defer("spec")}

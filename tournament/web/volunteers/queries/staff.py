@@ -234,6 +234,9 @@ def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Resul
 def events(course: AnyCourse = FIRST) -> QuerySet[ProjectEvent]:
     outsiders = Volunteer.objects.exclude(visible_to(course)).values("user")
     foreign = Q(user__in=outsiders) | Q(host__user__in=outsiders)
+    # An event about a workunit names its tournament, even after the workunit has been deleted.
+    teaching = Enrolment.objects.filter(course=course, role__in=TEACHING).values("user")
+    foreign |= Q(action__in=("abort", "reissue"), workunit=None) & ~Q(actor__in=teaching)
     found = ProjectEvent.objects.exclude(
         foreign | Q(workunit__batch__in=other_courses_batches(course))
     )

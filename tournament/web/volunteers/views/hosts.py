@@ -14,7 +14,7 @@ from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from tournament.core.plurals import counted
-from tournament.domain.permissions import Resource
+from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.labels import format_duration
 from tournament.volunteers.models import Host
 from tournament.volunteers.selectors import visible_to
@@ -78,7 +78,9 @@ def _list_context(request: SignedInRequest) -> dict[str, Any]:
     is_admitted = own_hosts.is_admitted(
         request.user, own_hosts.volunteer_of(request.user), course_of(request)
     )
-    found = own_hosts.build_host_rows(list(page), admitted=is_admitted)
+    found = own_hosts.build_host_rows(
+        list(page), hidden_courses(request.user), admitted=is_admitted
+    )
     devices = [] if found else own_hosts.devices_of(request.user)
     return {
         "page": page,
@@ -102,8 +104,9 @@ def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
     page = Paginator(own_hosts.last_results(found), RESULTS_PER_PAGE).get_page(
         request.GET.get("page")
     )
-    results = build_result_rows(page)
-    running = own_hosts.running_on([found])
+    hidden = hidden_courses(request.user)
+    results = build_result_rows(page, hidden)
+    running = own_hosts.running_on([found], hidden)
     owner = found.user
     admitted = owner is None or own_hosts.is_admitted(
         owner, own_hosts.volunteer_of(owner), course_of(request)

@@ -18,7 +18,7 @@ from django.template.defaultfilters import pluralize
 from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.domain.permissions import Resource
+from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.volunteers.models import Host, Volunteer
@@ -96,7 +96,8 @@ def results(request: HttpRequest) -> HttpResponse:
     counts[""] = sum(counts.values())
     shown = {value: label for value, label in labels.items() if counts.get(value) or value == show}
     keep_days = settings.VOLUNTEER_KEEP_DAYS
-    context = {"page": page, "lines": build_result_rows(page), "show": show, "keep_days": keep_days}
+    lines = build_result_rows(page, hidden_courses(request.user))
+    context = {"page": page, "lines": lines, "show": show, "keep_days": keep_days}
     return _render_tab(request, "results", filters=_filters(shown, show, counts), **context)
 
 
