@@ -104,6 +104,7 @@ def samples(course, job, bob, bobs_team, eves_team, visitor):
         "teams/sha256": code,
         "images/sha256": "0" * 64,
         "guide/name": "faq",
+        "person": person,
         "side": "red",
         **dict.fromkeys(("number", "first", "second"), 1),
         **dict.fromkeys(("name", "token", "secret", "result", "uidb64", "step_id"), "x"),
@@ -176,7 +177,7 @@ def test_the_student_view_shows_nothing_that_is_for_staff(samples, course, bob, 
     appoint(course=course, user=bob, role="owner")  # who also has a team
     Course.objects.update(is_private=True)
     draft = make_tournament("Secret draft")
-    notify_users(course.pk, {bob.pk: Notification("key", "Staff message", "/")})
+    notify_users(course.pk, {bob.pk: Notification("key", "Staff message", "", "/", "Open")})
     client = client_of(bob)
     client.post("/view-as-student/")
     paths = [path for path in every_path(samples) if not path.startswith("/accounts/")]

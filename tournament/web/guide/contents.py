@@ -35,6 +35,7 @@ PAGES = {
         "run",
         "downloads",
         "course-setup",
+        "privacy",
         "tournaments",
         "reports",
         "grading",
