@@ -57,6 +57,7 @@ PAGES = {
     "import": ("ada", "/instructor/import/"),
     "activity": ("ada", "/instructor/activity/"),
     "upload-for-team": ("ada", "/teams/night-owls/upload/"),
+    "student-view": ("ada", "/view-as-student/"),
     "course": ("ada", "/instructor/course/"),
     "course-rules": ("ada", "/rules/"),
     "edit-course-rules": ("ada", "/instructor/course/rules/"),

@@ -6,6 +6,7 @@ A URL with a new kind of parameter fails these tests until `samples` has a value
 from __future__ import annotations
 
 import pytest
+from django.db import transaction
 from django.test import Client
 from django.urls import path as route
 from django.urls import resolve
@@ -26,9 +27,9 @@ from tournament.classroom.practice.models import Practice
 from tournament.classroom.series.models import Series
 from tournament.classroom.teams.invitations import invite, revoke
 from tournament.core.files import store
-from tournament.domain.agents.models import Agent, Membership
-from tournament.domain.courses.enrolment import appoint
-from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.agents.models import Agent, Check, Membership
+from tournament.domain.courses.enrolment import appoint, lock
+from tournament.domain.courses.models import FIRST, Course, Enrolment
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
 from tournament.results.notices.services import Notification, notify_users
@@ -38,6 +39,7 @@ from tournament.web.common.private_courses import is_open_view
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
+LAYOUT = "%%%%%%%%\n%1 .. 2%\n%3 .. 4%\n%%%%%%%%"
 REAL_NAME = "Quintavius"
 MEMBER = ("quokka", REAL_NAME)
 FILES = ("private picture", "private code")
@@ -59,7 +61,8 @@ def eve(make_user):
 def visitor(make_user):
     """Return a user who is in no course, and whose computer plays the default course's matches."""
     user = make_user("vic")
-    user.enrolments.all().delete()
+    with transaction.atomic():
+        lock(FIRST).enrolments.filter(user=user).delete()
     return user
 
 
@@ -79,8 +82,10 @@ def samples(course, job, bob, bobs_team, eves_team, visitor):
     make_returned_result(make_workunit(job, batch=cup.slug, label=job.key), host)
     invitation = invite(team=bobs_team, by=bob, who="somebody@uni.example")
     revoke(invitation=invitation)
-    plan = {"opponents": [], "boards": [], "conditions": {"length": 40, "limits": {}}, "planned": 2}
-    layout = CourseLayout.objects.create(course=course, name="own", name_key="own", text="%")
+    conditions = {"length": 40, "limits": {}}
+    plan = {"opponents": ["baseline"], "boards": [["own", LAYOUT]], "conditions": conditions}
+    layout = CourseLayout.objects.create(course=course, name="own", name_key="own", text=LAYOUT)
+    Check.objects.bulk_create(Check(agent=one, state="done") for one in Agent.objects.all())
     person = bob.enrolments.get().pk
     return {
         "teams/slug": bobs_team.slug,
@@ -94,7 +99,7 @@ def samples(course, job, bob, bobs_team, eves_team, visitor):
         "layouts/pk": layout.pk,
         "series/pk": Series.objects.create(course=course, name="Spring cup", at="02:00").pk,
         "gradings/pk": Grading.objects.create(tournament=cup, for_points=1).pk,
-        "practice/pk": Practice.objects.create(team=bobs_team, agent=agent, **plan).pk,
+        "practice/pk": Practice.objects.create(team=bobs_team, agent=agent, planned=2, **plan).pk,
         "jobs/pk": job.pk,
         "matches/pk": match.pk,
         "hosts/pk": host.pk,
@@ -141,7 +146,7 @@ def test_the_walk_finds_every_name_in_a_public_course(samples, visitor, client_o
 def test_a_private_course_shows_nothing_to_people_outside_it(who, samples, visitor, client_of):
     Course.objects.update(is_private=True, anyone_joins=False)
     if who == "left":
-        Enrolment.objects.create(course_id=1, user=visitor, has_left=True)
+        Enrolment.objects.create(course_id=FIRST, user=visitor, has_left=True)
     client = Client() if who == "anonymous" else client_of(visitor)
     assert leaks(client, every_path(samples), COURSE + SLUGS) == []
 
