@@ -110,6 +110,8 @@ def samples(course, job, bob, bobs_team, eves_team, visitor):
         "images/sha256": "0" * 64,
         "guide/name": "faq",
         "person": person,
+        "merge/other": person,
+        "teams/team": bobs_team.pk,
         "side": "red",
         **dict.fromkeys(("number", "first", "second"), 1),
         **dict.fromkeys(("name", "token", "secret", "result", "uidb64", "step_id"), "x"),
