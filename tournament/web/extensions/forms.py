@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django import forms
+from django.http import QueryDict
 
 from tournament.classroom.series.run_extensions import FutureRun, future_runs
 from tournament.domain.agents.models import Team
@@ -88,8 +89,8 @@ class AccommodationForm(forms.Form):
     )
     reason = ReasonField(required=False, help_text="Visible only to staff.")
 
-    def __init__(self, *args: Any, course: Course) -> None:
-        super().__init__(*args, prefix="accommodation")
+    def __init__(self, data: QueryDict | None, *, course: Course) -> None:
+        super().__init__(data, prefix="accommodation")
         students = course.enrolments.filter(role=CourseRole.STUDENT, has_left=False)
         people = {f"p{one.pk}": one for one in students.select_related("user")}
         teams = {f"t{one.pk}": one for one in course.teams.filter(is_baseline=False)}
