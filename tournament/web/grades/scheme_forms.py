@@ -99,16 +99,16 @@ class GradingForm(forms.Form):
     )
     late_penalty = DecimalField(
         label="Late penalty per day (%)",
-        help_text="A percentage of the maximum, deducted for each started day of an extension that"
-        " was granted with a late penalty.",
+        help_text="A percentage of the maximum, deducted for each started day that a submission is"
+        " late. It applies only to extensions that were granted with a late penalty.",
         min_value=0,
         max_value=100,
         decimal_places=2,
         required=False,
     )
     best_runs = IntegerField(
-        label="Number of best runs",
-        help_text="The grade is the average of these runs. A missed run is worth 0.",
+        label="Runs that count",
+        help_text="The grade is the average of the best runs. A missed run is worth 0.",
         min_value=1,
         max_value=MAX_BEST_RUNS,
         required=False,

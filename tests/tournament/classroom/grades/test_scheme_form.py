@@ -1,6 +1,7 @@
 """Tests for creating, editing and copying grading schemes."""
 
 import pytest
+from django.db import transaction
 from django.utils import timezone
 
 from tests.tournament.factories import make_tournament
@@ -8,8 +9,9 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import FORM, make_baselines, play_to_completion
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
+from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.enrolment import appoint
+from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline import controls
@@ -53,7 +55,9 @@ def test_a_scheme_outlives_its_draft(staff):
     assert staff.get(grading.get_absolute_url()).status_code == 200
     controls.cancel(tournament=draft, actor=None)
     assert submit(staff, edit_url(grading), name="Kept").status_code == 302
-    draft.delete()
+    with transaction.atomic():
+        lock_rows(lock(draft.course_id).tournaments.all())
+        draft.delete()
     assert (Grading.objects.get().name, Grading.objects.get().tournament) == ("Kept", None)
 
 
