@@ -65,7 +65,8 @@ def _copy_participants() -> None:
 
 def _add_schemes(baselines: list[Team]) -> None:
     """Create milestones, the best runs of each period, a ranking and an unplayed final."""
-    course, runs = Course.objects.get(), list(Tournament.objects.order_by("night"))
+    course = Course.objects.get()
+    runs = list(Tournament.objects.exclude(finished_at=None).order_by("night"))
     Grading.objects.all().delete()
     steps = [[team.pk, str(50 + 20 * number)] for number, team in enumerate(baselines)]
     for number in range(1, MILESTONES + 1):
