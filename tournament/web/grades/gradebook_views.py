@@ -20,7 +20,7 @@ from . import gradebook_display as display
 from .weights_form import WeightsForm
 
 MIN_ROWS, MAX_ROWS = 10, 50
-CELLS_PER_PAGE = 300  # limits the size of the page in a course with many columns
+CELLS_PER_PAGE = 250  # limits the size of the page in a course with many columns
 
 
 @require_safe
