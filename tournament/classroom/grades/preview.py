@@ -163,7 +163,7 @@ def compare(
             old_base, kept = _base_of(old, maximum), kept_mark(old, overrides, maximum)
             if kept and _order(kept, old_base) > _order(mark, base):
                 new = build(pk, old.entry, old_base, kept)
-        graded_with = next((team for one in (new, old) if one and (team := _team_of(one))), None)
+        graded_with = (_team_of(new) if new else None) or (_team_of(old) if old else None)
         team = teams.get(graded_with or current_teams.get(people[pk].user_id, 0))
         rows.append(Change(people[pk], team, old, new, recalculated))
     return rows

@@ -138,7 +138,7 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
             if not entry.team.is_baseline
         ),
         *(TeamIssue(one.team, "extension still open", postpones=True) for one in extended),
-        *(TeamIssue(one.team, "open dispute") for one in disputes),
+        *(TeamIssue(one.team, "open dispute") for one in disputes if one.team),
     ]
     return list(dict.fromkeys(issues))
 
