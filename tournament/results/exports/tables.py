@@ -231,10 +231,11 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
     and no results are hidden. An incremental tournament's secret is never included.
     """
     is_open = tournament.has_ended and not (tournament.cutoff or tournament.incremental)
-    late = tournament.entries.exclude(secret="").values_list("team__name", "secret")
-    replaced = tournament.entries.filter(replaced__isnull=False).values_list(
-        "team__name", "replaced__agent__version", "replaced__secret"
+    late = tournament.entries.exclude(secret="").values_list(
+        "team__name", "secret", "replaced__agent__version", "replaced__secret"
     )
+    secrets = list(late) if is_open else []
+    replaced = [(team, version, secret) for team, _, version, secret in secrets if version]
     document = {
         "tournament": tournament.slug,
         "name": tournament.name,
@@ -250,8 +251,8 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
         "engine_version": tournament.engine_version,
         "rules_version": tournament.rules_version,
         "secret": tournament.secret if is_open else None,
-        "late_secrets": dict(late) if is_open else None,
-        "replaced_secrets": list(replaced) if is_open else None,
+        "late_secrets": {team: secret for team, secret, *_ in secrets} if is_open else None,
+        "replaced_secrets": replaced if is_open else None,
         "system": tournament.system,
         "frozen_at": tournament.cutoff and tournament.cutoff.isoformat(),
     }
