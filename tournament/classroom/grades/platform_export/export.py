@@ -15,6 +15,7 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.team_marks import rounded
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.core.plurals import counted
+from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
@@ -237,6 +238,7 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
         people,
         as_percent=as_percent,
         feedback=feedback,
+        merged=list(merges(source.course_id)),
         no_grade_note=source.no_grade_note,
     )
     listed = {row.person for row in rows}

@@ -16,6 +16,7 @@ from tournament.classroom.grades.team_marks import rounded
 from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
+from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
@@ -58,13 +59,14 @@ def fill(
     *,
     as_percent: bool = False,
     feedback: Feedback = Feedback.ADD,
+    merged: Sequence[MergedAccount] = (),
     no_grade_note: str = NO_GRADE_NOTE,
 ) -> list[Row]:
     """Return a `Row` for each person in the sheet, with that person's grade filled in.
 
     Grades are scaled to `maximum`, or converted to percentages if `as_percent` is set.
     """
-    index, by_person = PersonIndex(people), {one.person: one for one in grades}
+    index, by_person = PersonIndex(people, merged), {one.person: one for one in grades}
     named = (Meaning.FIRST, Meaning.LAST, Meaning.NAME)
     names = [at for at in sheet.copied_columns if sheet.meanings.get(at) in named]
     limit = PERCENT if as_percent else sheet.most(column)

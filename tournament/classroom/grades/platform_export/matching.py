@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Sequence
 
 from tournament.classroom.rosters.headings import Meaning, normalise
-from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
@@ -34,12 +33,10 @@ class PersonIndex:
     The details of a merged account lead to the person who was kept.
     """
 
-    def __init__(self, people: Iterable[Enrolment]) -> None:
+    def __init__(self, people: Iterable[Enrolment], merged: Sequence[MergedAccount] = ()) -> None:
         self._roster: defaultdict[tuple[bool, str], set[Enrolment]] = defaultdict(set)
         self._numbers: defaultdict[tuple[bool, str], dict[Enrolment, str]] = defaultdict(dict)
         self._accounts: defaultdict[str, set[Enrolment]] = defaultdict(set)
-        people = list(people)
-        merged = list(merges(people[0].course_id)) if people else []
         kept = {one.user_id: one.person for one in merged}
         for one in people:
             self._add_roster_details(one, one)
