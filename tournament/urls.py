@@ -33,6 +33,8 @@ COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.series.urls")),
     path("", include("tournament.web.extensions.urls")),
     path("", include("tournament.web.notices.urls")),
+    path("", include("tournament.web.announcements.urls")),
+    path("", include("tournament.web.dashboard.urls")),
     path("", include("tournament.web.disputes.urls")),
     path("", include("tournament.web.grades.urls")),
     path("", include("tournament.web.rosters.urls")),

@@ -25,7 +25,8 @@ from tournament.domain.agents.models import TeamInvitationMail
 from tournament.domain.courses.models import Course, InvitationMail
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.results.notices import mail as notifications
-from tournament.results.notices.models import NoticeMail
+from tournament.results.notices import staff_messages
+from tournament.results.notices.models import NoticeMail, StaffMessageMail
 
 
 @dataclass(frozen=True)
@@ -61,6 +62,13 @@ MAIL_KINDS = (
         "invitation__invitee",
     ),
     MailKind(notifications.KIND, "Notification", NoticeMail, "notice__course", "notice__user"),
+    MailKind(
+        staff_messages.KIND,
+        "Email from the staff",
+        StaffMessageMail,
+        "enrolment__course",
+        "enrolment__user",
+    ),
     MailKind(
         password_resets.KIND,
         "Password reset",
@@ -108,7 +116,7 @@ def send_all_again(emails: list[Email]) -> int:
 
 
 def todo_items(course: Course) -> list[TodoItem]:
-    """Summarise the course's undelivered emails for the instructor overview. Runs one query."""
+    """Summarise the course's undelivered emails for the dashboard. Runs one query."""
     first, *others = (
         source.rows(course).values_list("state", "handed_over") for source in MAIL_KINDS
     )

@@ -28,7 +28,8 @@ from tournament.domain.tournaments.visibility import public_jobs
 from tournament.pipeline import timeout_searches
 from tournament.pipeline.submissions import checks, trials
 from tournament.results.notices import mail as notifications
-from tournament.results.notices.models import NoticeMail
+from tournament.results.notices import staff_messages
+from tournament.results.notices.models import NoticeMail, StaffMessageMail
 from tournament.results.ratings import queue, recompute
 from tournament.results.ratings.models import Refresh
 from tournament.results.replays import gif_rendering as gifs
@@ -76,6 +77,9 @@ def register_work() -> None:
         notifications.compose,
         label="notification emails",
         only=public_jobs("notice__"),  # An email about hidden results waits until they are public.
+    )
+    mail.register(
+        staff_messages.KIND, StaffMessageMail, staff_messages.compose, label="emails from the staff"
     )
 
 

@@ -10,14 +10,16 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
-from django.db.models import Count, QuerySet
+from django.db.models import Count, QuerySet, Subquery
 
 from tournament.core.background.work import WorkState
+from tournament.core.cache import cached
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
-from tournament.domain.tournaments.models import Entry, Fault, Job
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import AuditEvent, Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
-from tournament.domain.tournaments.visibility import not_hidden, public_jobs
+from tournament.domain.tournaments.visibility import SETTLED, not_hidden, public_jobs
 from tournament.results.standings.aggregates import COUNTED_FAULTS, COUNTS_FOR
 
 CHECK_FAILED, FAILING = "unchecked", "failing"
@@ -29,6 +31,7 @@ that the submission often forfeits matches.
 MAX_FORFEIT_SHARE = 0.1
 """A submission counts as failing if it forfeits more than this share of its matches."""
 MATCHES_PER_JOB = 3
+MAX_HIDDEN_TOURNAMENTS = 3
 Counts = tuple[int, int, int]  # (submission ID, matches played, matches forfeited)
 
 
@@ -54,10 +57,48 @@ def failing_ids(agents: Iterable[Agent]) -> frozenset[int]:
 
     Takes two queries, and three more while any of the submissions is in a live tournament.
     """
-    keys = [agent.pk for agent in agents if agent.state == AgentState.READY]
+    return failing_in_public([agent.pk for agent in agents if agent.state == AgentState.READY])
+
+
+def failing_in_public(keys: list[int]) -> frozenset[int]:
+    """Return the submissions among `keys` that often forfeit, according to public results."""
+    return _failing([*_in_trials(keys), *_in_tournaments(keys)])
+
+
+def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
+    """Return the submissions among `keys` that often forfeit, according to hidden results too.
+
+    Never show the result to students. It is cached until the course has new results.
+    """
+    if not keys:
+        return frozenset()
+    name = f"failing-{course}-{hash(frozenset(keys))}"
+    started = Tournament.objects.filter(course=course, state__in=STARTED_STATES)
+
+    def compute() -> frozenset[int]:
+        # Hidden results have no stored totals, so only the latest ones are counted.
+        withheld = started.exclude(SETTLED).exclude(shown_until=None).order_by("-started_at")
+        recent = list(withheld.values_list("pk", flat=True)[:MAX_HIDDEN_TOURNAMENTS])
+        entries = Entry.objects.filter(tournament__in=recent, agent__in=keys).order_by()
+        hidden = _in_jobs(dict(entries.values_list("pk", "agent")), only_public=False)
+        return failing_in_public(keys) | _failing(hidden)
+
+    return cached(name, _results_version(course), compute)
+
+
+def _results_version(course: int) -> object:
+    """Return a value that changes with a course's trial matches and tournament results."""
+    trials = Trial.objects.order_by("-finished_at").values("finished_at")
+    events = AuditEvent.objects.order_by("-pk").values("pk")
+    faults = Fault.objects.order_by("-pk").values("pk")
+    latest = [Subquery(rows[:1]) for rows in (trials, events, faults)]
+    return Course.objects.filter(pk=course).values_list(*latest).get()
+
+
+def _failing(counts: Iterable[Counts]) -> frozenset[int]:
     matches: Counter[int] = Counter()
     forfeits: Counter[int] = Counter()
-    for key, played, forfeited in (*_in_trials(keys), *_in_tournaments(keys)):
+    for key, played, forfeited in counts:
         matches[key] += played
         forfeits[key] += forfeited
     return frozenset(
@@ -87,18 +128,23 @@ def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
             live[entry] = key
         else:
             yield key, jobs * MATCHES_PER_JOB, faults
-    if not live:
+    yield from _in_jobs(live, only_public=True)
+
+
+def _in_jobs(entries: dict[int, int], *, only_public: bool) -> Iterator[Counts]:
+    """Yield counts from the jobs of `entries`, which maps entry IDs to submission IDs."""
+    if not entries:
         return
-    for entry, number in _count_by_entry(
-        Fault.objects.filter(COUNTED_FAULTS, public_jobs("match__job__"), entry__in=live), "entry"
-    ):
-        yield live[entry], 0, number
+    faults = Fault.objects.filter(COUNTED_FAULTS, entry__in=entries)
+    jobs = Job.objects.filter(outcome__gt="", annulled="")
+    if only_public:
+        faults, jobs = faults.filter(public_jobs("match__job__")), jobs.filter(public_jobs())
+    for entry, number in _count_by_entry(faults, "entry"):
+        yield entries[entry], 0, number
     for side in ("first", "second"):
-        done = Job.objects.filter(
-            public_jobs(), COUNTS_FOR[side], outcome__gt="", annulled="", **{f"{side}__in": live}
-        )
-        for entry, number in _count_by_entry(done, side):
-            yield live[entry], number * MATCHES_PER_JOB, 0
+        own = jobs.filter(COUNTS_FOR[side], **{f"{side}__in": entries})
+        for entry, number in _count_by_entry(own, side):
+            yield entries[entry], number * MATCHES_PER_JOB, 0
 
 
 def _count_by_entry(rows: QuerySet[Any], entry: str) -> Iterator[tuple[int, int]]:

@@ -36,7 +36,7 @@ from tournament.domain.tournaments.models import (
     PlannedExtension,
     Tournament,
 )
-from tournament.results.notices.models import Notice
+from tournament.results.notices.models import Notice, StaffMessage
 from tournament.volunteers.models import ProjectEvent, Result, Volunteer
 from tournament.volunteers.services.abandoned_results import abandon_results
 
@@ -98,6 +98,7 @@ def _delete(pk: int) -> str:
     ).delete()
     user.merges.update(user=None)
     user.enrolments.all().delete()
+    StaffMessage.objects.filter(mails=None).delete()  # their last recipient is gone
     user.notices.all().delete()
     for team, old in renamed.items():
         _replace_names(Notice.objects.filter(course=team.course_id), {old: team.name})

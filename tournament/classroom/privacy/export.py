@@ -25,6 +25,7 @@ from tournament.domain.tournaments.models import (
     Tournament,
 )
 from tournament.domain.tournaments.visibility import SETTLED, public_jobs
+from tournament.results.notices.models import Announcement, StaffMessage
 from tournament.volunteers.models import ProjectEvent, Volunteer
 
 
@@ -70,6 +71,11 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         "grades": (Grade.objects.filter(pk__in=grades), "grading__name value most reason"),
         "overrides": (published_overrides(grades), "grading__name kind value comment changed_at"),
         "notices": (user.notices.filter(public_jobs()), "told_at title sentence"),
+        "announcements": (Announcement.objects.filter(author=user), "posted_at title text"),
+        "staff_emails": (
+            StaffMessage.objects.filter(Q(sender=user) | Q(mails__enrolment__user=user)).distinct(),
+            "sent_at subject text",
+        ),
         "extensions": (
             Extension.objects.filter(team__members=user),
             "tournament__name until reason is_penalised",

@@ -35,11 +35,6 @@ class Backlog:
         return any(kind.name == self.kind and issubclass(kind.model, Mail) for kind in work.kinds())
 
 
-def backlogs() -> list[Backlog]:
-    """Return the kinds of work that have failed tasks or are delayed by an error. One query."""
-    return [backlog for backlog in unfinished() if backlog.failed or backlog.reason]
-
-
 def unfinished() -> list[Backlog]:
     """Return the kinds of work that have queued, running or failed tasks. One query."""
     first, *others = map(_counts, work.kinds())

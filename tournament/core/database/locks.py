@@ -58,6 +58,7 @@ ORDER = (
     "agents.TeamInvitationMail",
     "agents.Invitation",
     "courses.InvitationMail",
+    "notices.StaffMessageMail",
     "accounts.Attempts",
     # The stored totals of the standings are updated at the end of every change to a tournament.
     "standings.SiteTotals",
@@ -76,6 +77,8 @@ GUARDED = {
     "agents.CourseEvent": "courses.Course",
     "agents.ImportedSubmitter": "courses.Course",
     "agents.MergedAccount": "courses.Course",
+    "notices.Announcement": "courses.Course",
+    "notices.StaffMessage": "courses.Course",
     "series.Series": "courses.Course",
     "grades.Grading": "courses.Course",
     "grades.Grade": "courses.Course",

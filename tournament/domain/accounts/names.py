@@ -154,3 +154,8 @@ def unique_slug(name: str, taken: set[str], fallback: str, max_length: int = 50)
     slugs = (f"{stem}-{number}" if number > 1 else stem for number in count(1))
     taken.add(slug := next(one for one in slugs if one not in taken))
     return slug
+
+
+def natural_sort_key(name: str) -> str:
+    """Return a sort key that orders numbers by value, so that Team 2 precedes Team 10."""
+    return re.sub(r"\d+", lambda number: number[0].zfill(9), name.casefold())

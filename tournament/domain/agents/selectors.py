@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from django.db.models import Count, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Concat, Trim
 from django.utils import timezone
 
@@ -156,14 +156,6 @@ def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:
         .select_related("agent__team")
         .defer("report")
         .order_by("-finished_at")
-    )
-
-
-def check_counts() -> dict[str, int]:
-    """Return the numbers of queued and running checks as "waiting" and "running". One query."""
-    return Check.objects.aggregate(
-        waiting=Count("pk", filter=Q(state=WorkState.QUEUED)),
-        running=Count("pk", filter=Q(state=WorkState.RUNNING)),
     )
 
 

@@ -1,15 +1,18 @@
-"""Models for users' notifications and for the emails that deliver them."""
+"""Models for notifications, announcements, staff messages and the emails that deliver them."""
 
 from __future__ import annotations
 
 from django.conf import settings
 from django.db import models
+from django.urls import reverse
 from django.utils import timezone
 
 from tournament.core.background.mail import Mail
 from tournament.core.database.fields import ExactField
 
 MAX_SENTENCE = 600
+MAX_SUBJECT = 120
+MAX_TEXT = 5000
 
 
 class Notice(models.Model):
@@ -65,3 +68,59 @@ class NoticeMail(Mail):
     @property
     def address(self) -> str:
         return self.notice.user.address
+
+
+class Announcement(models.Model):
+    """A post by the staff for everyone in a course. `text` is Markdown."""
+
+    course = models.ForeignKey("courses.Course", models.PROTECT, related_name="announcements")
+    title = models.CharField(max_length=MAX_SUBJECT)
+    text = models.TextField()
+    # Identifies the form that created the row, so that submitting it twice posts once.
+    form_key = models.UUIDField(unique=True, editable=False)
+    author = models.ForeignKey(
+        settings.AUTH_USER_MODEL, models.SET_NULL, null=True, related_name="+"
+    )
+    posted_at = models.DateTimeField(default=timezone.now)
+    edited_at = models.DateTimeField(null=True)
+    revision = models.PositiveIntegerField(default=0)
+
+    class Meta:
+        ordering = ["-posted_at", "-pk"]
+
+    def __str__(self) -> str:
+        return self.title
+
+    def get_absolute_url(self) -> str:
+        return reverse("announcements:detail", args=[self.pk])
+
+
+class StaffMessage(models.Model):
+    """The subject and plain text of an email from the staff to a list of students."""
+
+    course = models.ForeignKey("courses.Course", models.PROTECT, related_name="+")
+    subject = models.CharField(max_length=MAX_SUBJECT)
+    text = models.TextField()
+    # Identifies the form that created the row, so that submitting it twice sends once.
+    form_key = models.UUIDField(unique=True, editable=False)
+    sender = models.ForeignKey(
+        settings.AUTH_USER_MODEL, models.SET_NULL, null=True, related_name="+"
+    )
+    sent_at = models.DateTimeField(default=timezone.now)
+
+    def __str__(self) -> str:
+        return self.subject
+
+
+class StaffMessageMail(Mail):
+    """One recipient's copy of a `StaffMessage`."""
+
+    message = models.ForeignKey(StaffMessage, models.CASCADE, related_name="mails")
+    enrolment = models.ForeignKey("courses.Enrolment", models.CASCADE, related_name="staff_mails")
+
+    def __str__(self) -> str:
+        return f"email of message {self.message_id} to enrolment {self.enrolment_id}"
+
+    @property
+    def address(self) -> str:
+        return self.enrolment.address

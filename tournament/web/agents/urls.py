@@ -4,6 +4,7 @@ from django.urls import path
 
 from tournament.web.common import match_viewer
 from tournament.web.courses.views import people
+from tournament.web.dashboard.views import dashboard, retry_failed_work
 from tournament.web.play.views import debug_match
 
 from .views import (
@@ -61,8 +62,8 @@ urlpatterns = [
     path(f"{_MATCH}notes-<str:side>.json", match_viewer.debug_log, _FIND, name="match_notes"),
     path(f"{_MATCH}proof.json", match_viewer.verification, _FIND, name="match_proof"),
     path(f"{_MATCH}debug/<str:side>/", debug_match, _FIND, name="match_debug"),
-    path("instructor/", instructor.overview, name="instructor"),
-    path("instructor/work/again/", instructor.retry_failed_work, name="work_again"),
+    path("instructor/", dashboard, name="instructor"),
+    path("instructor/work/again/", retry_failed_work, name="work_again"),
     path("instructor/teams/", instructor.teams, name="teams"),
     path("instructor/teams/draw/", team_management.assign_randomly, name="draw"),
     path("instructor/baselines/", baselines.index, name="baselines"),

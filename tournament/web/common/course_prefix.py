@@ -31,6 +31,8 @@ _READ_ONLY_WHEN_ARCHIVED = {
     "extensions",
     "contests",
     "practice",
+    "announcements",
+    "dashboard",
 }
 _COURSE_APPS = _READ_ONLY_WHEN_ARCHIVED | {
     "course",

@@ -32,6 +32,7 @@ _MODELS_BY_SEGMENT = {
     "tournaments": ("tournaments.Tournament", "course"),
     "series": ("series.Series", "course"),
     "gradings": ("grades.Grading", "course"),
+    "announcements": ("notices.Announcement", "course"),
     "practice": ("practice.Practice", "team__course"),
     "jobs": ("tournaments.Job", "tournament__course"),
     "matches": ("tournaments.Match", "job__tournament__course"),

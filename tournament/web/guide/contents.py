@@ -36,6 +36,7 @@ PAGES = {
         "downloads",
         "course-setup",
         "privacy",
+        "dashboard",
         "tournaments",
         "reports",
         "grading",

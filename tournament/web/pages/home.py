@@ -11,6 +11,7 @@ from django.templatetags.static import static
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
+from tournament.core.background.backlog import unfinished
 from tournament.domain.agents import selectors as agents
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import progress
@@ -64,7 +65,7 @@ def home(request: HttpRequest) -> HttpResponse:
             request.user, session_invitation_id(request), course
         )
     if may(request, Resource.MANAGE):
-        context["needs"] = [*todo_items(course), *failures()]
+        context["needs"] = [*todo_items(course, unfinished()), *failures()]
     return render(request, "home_signed_in.html", context)
 
 

@@ -52,12 +52,13 @@ def record_sweep() -> None:
     QueueSweep.objects.filter(kind__in=empty).update(empty_at=now)
 
 
-def stalls() -> list[Stall]:
+def stalls(backlogs: list[Backlog] | None = None) -> list[Stall]:
     """Return a `Stall` for each background queue that is making no progress.
 
-    This takes one query if all queues are empty.
+    `backlogs` is the result of `unfinished`, if the caller already has it. Nothing else is queried
+    if all queues are empty.
     """
-    backlogs = unfinished()
+    backlogs = unfinished() if backlogs is None else backlogs
     if not backlogs:
         return []
     blocked = {backlog.kind: _blocked(backlog) for backlog in backlogs if backlog.reason}

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 
 from django.utils import timezone
 
+from tournament.core.background.backlog import Backlog
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import GRACE, end_of
 from tournament.domain.tournaments.master_lease import current_master
@@ -51,11 +52,11 @@ def site_stalls() -> list[Stall]:
     return found
 
 
-def course_stalls(course: Course) -> list[Stall]:
+def course_stalls(course: Course, queues: list[Backlog]) -> list[Stall]:
     """Return a course's stuck work, including stalls in the background queues shared by all
-    courses.
+    courses. `queues` is the result of `backlog.unfinished`.
     """
-    return [*background.stalls(), *master_stalls(course)]
+    return [*background.stalls(queues), *master_stalls(course)]
 
 
 def master_stalls(course: Course) -> list[Stall]:

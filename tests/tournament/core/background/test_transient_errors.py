@@ -12,7 +12,7 @@ from django.utils import timezone
 from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
 from tournament.core.background import work
-from tournament.core.background.backlog import Backlog, backlogs
+from tournament.core.background.backlog import Backlog, unfinished
 from tournament.core.background.transient_errors import transient_cause, transient_cause_in_text
 from tournament.core.background.work import WorkState
 
@@ -74,10 +74,10 @@ def test_a_transient_cause_is_recognised_anywhere_in_a_message():
 
 def test_the_backlog_lists_waiting_and_failed_work(fake_queue: Chores):
     fake_queue.set_runner(work.finish)
-    assert backlogs() == []
+    assert [one for one in unfinished() if one.failed or one.reason] == []
     work.back_off(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
     work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", permanent=True)
-    assert backlogs() == [Backlog("chores", "chores", 1, 1, "The disk is full.")]
+    assert unfinished() == [Backlog("chores", "chores", 1, 1, "The disk is full.")]
 
 
 def test_all_failed_work_can_be_retried_at_once(fake_queue: Chores):

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from tests.tournament.web.test_no_server_instructions import SERVER_COMMAND_OR_SETTING
+from tournament.core.background.backlog import unfinished
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import master_lease
 from tournament.web.stalls import report
@@ -24,7 +25,7 @@ def stalls(course: Course, clock: Any) -> Callable[[], list[Stall]]:
     """
 
     def find() -> list[Stall]:
-        found = report.course_stalls(course)
+        found = report.course_stalls(course, unfinished())
         for stall in found:
             assert stall.advice
             assert stall.hint

@@ -1,0 +1,1 @@
+"""Pages for reading, posting and editing a course's announcements. Start with `views.py`."""

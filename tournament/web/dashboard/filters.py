@@ -1,0 +1,69 @@
+"""The dashboard's lists. The query parameter `show` selects one by its key."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+READY, CRASHING, MISSING, CHECKING = "ready", "crashing", "missing", "checking"
+ALL, EXTENDED, ALONE = "all", "extended", "alone"
+
+
+@dataclass(frozen=True)
+class Filter:
+    """One list. `label` follows its count, and `subject` and `text` prefill an email to it."""
+
+    key: str
+    label: str
+    heading: str
+    empty: str
+    subject: str = ""
+    text: str = ""
+
+
+_FILTERS = (
+    Filter(ALL, "in total", "All teams", "There are no teams yet."),
+    Filter(
+        READY,
+        "ready",
+        "Ready teams",
+        "No team is ready.",
+        "Your team is ready to play",
+        "Your team's active submission has passed the check and is ready to play.",
+    ),
+    Filter(
+        CRASHING,
+        "crashing",
+        "Crashing teams",
+        "No team is crashing.",
+        "Your team's agent is crashing",
+        "Your team's active submission is forfeiting matches because of errors. Please fix them"
+        " and submit again.",
+    ),
+    Filter(
+        MISSING,
+        "no submission",
+        "Teams without a submission",
+        "Every team has submitted.",
+        "Your team has no submission yet",
+        "Your team has no submission that can play yet. Please submit your agent and make sure"
+        " that it passes the check.",
+    ),
+    Filter(CHECKING, "being checked", "Teams waiting for a check", "No team is waiting."),
+    Filter(
+        EXTENDED,
+        "extended",
+        "Teams with an extension",
+        "No team has an extension.",
+        "Your team's extension",
+        "Your team has an extension. The My team page shows your deadline.",
+    ),
+    Filter(
+        ALONE,
+        "without a team",
+        "Students without a team",
+        "Every student is in a team.",
+        "You are not in a team yet",
+        "You are not in a team yet, and you need one to submit an agent.",
+    ),
+)
+FILTERS = {one.key: one for one in _FILTERS}

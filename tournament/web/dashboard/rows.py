@@ -1,0 +1,56 @@
+"""The people and submissions that belong to the rows of the dashboard's lists."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from django.db.models import Count, F, Q, QuerySet
+
+from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
+from tournament.domain.agents.models import Agent, Membership
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+
+from .progress import TeamStatus
+
+
+@dataclass(frozen=True)
+class TeamRow:
+    """`agent` is the submission that would play, or else the team's latest submission."""
+
+    team: TeamStatus
+    people: list[Enrolment]
+    agent: Agent | None
+
+
+def team_rows(course: Course, teams: Sequence[TeamStatus]) -> list[TeamRow]:
+    """Return a row for each of `teams`, in the same order. Two queries."""
+    members = members_of(course, [team.pk for team in teams])
+    shown = Q(pk__in=[team.agent for team in teams if team.agent])
+    shown |= Q(team__in=[team.pk for team in teams if not team.agent])
+    agents = Agent.objects.filter(shown).only("team", "version", "state", "uploaded_at")
+    latest = {agent.team_id: agent for agent in agents.order_by("version")}
+    return [TeamRow(team, members[team.pk], latest.get(team.pk)) for team in teams]
+
+
+def members_of(course: Course, teams: Collection[int]) -> defaultdict[int, list[Enrolment]]:
+    """Map the primary keys of `teams` to their members' enrolments. One query."""
+    found = Enrolment.objects.filter(course=course, user__memberships__team__in=teams)
+    members: defaultdict[int, list[Enrolment]] = defaultdict(list)
+    for person in found.annotate(team=F("user__memberships__team")).select_related("user"):
+        members[person.team].append(person)
+    return members
+
+
+def students_without_team(course: Course) -> QuerySet[Enrolment]:
+    return people(course, "alone").filter(NOT_CLOSED)
+
+
+def count_people(course: Course) -> dict[str, int]:
+    """Count the students without a team ("alone") and unregistered people ("absent")."""
+    in_team = Membership.objects.filter(course=course).values("user")
+    return Enrolment.objects.filter(NOT_CLOSED, course=course, has_left=False).aggregate(
+        alone=Count("pk", filter=Q(role=CourseRole.STUDENT) & ~Q(user__in=in_team)),
+        absent=Count("pk", filter=Q(user__is_placeholder=True)),
+    )
