@@ -14,6 +14,7 @@ from django.db.models import Count, QuerySet, Subquery
 
 from tournament.core.background.work import WorkState
 from tournament.core.cache import cached
+from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
@@ -68,7 +69,7 @@ def failing_in_public(keys: list[int]) -> frozenset[int]:
 def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
     """Return the submissions among `keys` that often forfeit, according to hidden results too.
 
-    Never show the result to students. It is cached until the course has new results.
+    Never show the result to students. It is cached until there are new faults or rulings.
     """
     if not keys:
         return frozenset()
@@ -83,16 +84,16 @@ def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
         hidden = _in_jobs(dict(entries.values_list("pk", "agent")), only_public=False)
         return failing_in_public(keys) | _failing(hidden)
 
-    return cached(name, _results_version(course), compute)
+    return cached(name, fetch_prepared(_latest_results, course), compute)
 
 
-def _results_version(course: int) -> object:
-    """Return a value that changes with a course's trial matches and tournament results."""
+def _latest_results(course: int) -> QuerySet[Course, Any]:
+    """Return a query for one row that changes with every trial, fault and tournament event."""
     trials = Trial.objects.order_by("-finished_at").values("finished_at")
     events = AuditEvent.objects.order_by("-pk").values("pk")
     faults = Fault.objects.order_by("-pk").values("pk")
     latest = [Subquery(rows[:1]) for rows in (trials, events, faults)]
-    return Course.objects.filter(pk=course).values_list(*latest).get()
+    return Course.objects.filter(pk=course).values_list(*latest)
 
 
 def _failing(counts: Iterable[Counts]) -> frozenset[int]:

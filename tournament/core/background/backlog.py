@@ -10,6 +10,7 @@ from django.db.models import Count, Max, Q, QuerySet, Value
 from tournament.core.background import work
 from tournament.core.background.mail import Mail
 from tournament.core.background.work import WorkState
+from tournament.core.database.prepared import fetch_prepared
 
 
 @dataclass(frozen=True)
@@ -37,8 +38,13 @@ class Backlog:
 
 def unfinished() -> list[Backlog]:
     """Return the kinds of work that have queued, running or failed tasks. One query."""
-    first, *others = map(_counts, work.kinds())
-    return [Backlog(*row[:-1]) for row in sorted(first.union(*others)) if row[-1]]
+    rows = fetch_prepared(_all_counts, *work.kinds())
+    return [Backlog(*row[:-1]) for row in sorted(rows) if row[-1]]
+
+
+def _all_counts(*kinds: work.Kind) -> QuerySet[Any, Any]:
+    first, *others = map(_counts, kinds)
+    return first.union(*others)
 
 
 def _counts(kind: work.Kind) -> QuerySet[Any, Any]:

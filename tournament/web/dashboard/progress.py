@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 
+from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.accounts.names import natural_sort_key
 from tournament.domain.agents.active_version import by_priority
 from tournament.domain.agents.models import Agent, Membership, Team
@@ -53,9 +54,9 @@ class CourseProgress:
 def course_progress(course: Course) -> CourseProgress:
     upcoming, last = _next_and_last(course)
     is_native = upcoming is None or upcoming.backend == Backend.NATIVE
-    rows = list(_team_rows(course.pk, is_native))
+    rows = fetch_prepared(_team_rows, course.pk, is_native)
     crashing = failing_for_staff(course.pk, [agent for *_, agent, _ in rows if agent])
-    extended = _extensions(course, upcoming)
+    extended = _extensions(course)
 
     def status(agent: int | None, is_checking: bool) -> str:
         if agent is None:
@@ -81,7 +82,7 @@ def _next_and_last(course: Course) -> tuple[Tournament | None, Tournament | None
     return None if course.archived_at else upcoming, last
 
 
-def _team_rows(course: int, is_native: bool) -> QuerySet[Team, tuple[int, str, str, int, bool]]:
+def _team_rows(course: int, is_native: bool) -> QuerySet[Team, Any]:
     """Return each competing team's key, name, slug, active submission and if a check is pending."""
     own = Agent.objects.filter(team=OuterRef("pk"))
     ready = own.filter(Q() if is_native else Q(native_only=False), state=AgentState.READY)
@@ -94,8 +95,8 @@ def _team_rows(course: int, is_native: bool) -> QuerySet[Team, tuple[int, str, s
     ).values_list("pk", "name", "slug", "active", "is_checking")
 
 
-def _extensions(course: Course, upcoming: Tournament | None) -> Mapping[int, datetime]:
-    """Return the end of each team's next extension."""
+def _extensions(course: Course) -> Mapping[int, datetime]:
+    """Return the end of each team's next extension, including those from accommodations."""
     found = active_extensions().filter(tournament__course=course, until__gte=earliest_open())
     found = found.exclude(tournament__state=TournamentState.CANCELLED)
     return dict(found.order_by("-until").values_list("team", "until"))

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from django.db.models import Count, F, Q, QuerySet
 
+from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import Agent, Membership
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
@@ -47,10 +49,21 @@ def students_without_team(course: Course) -> QuerySet[Enrolment]:
     return people(course, "alone").filter(NOT_CLOSED)
 
 
-def count_people(course: Course) -> dict[str, int]:
-    """Count the students without a team ("alone") and unregistered people ("absent")."""
+def count_people(course: Course) -> tuple[int, int]:
+    """Return the numbers of students without a team and of people who have not registered."""
+    ((alone, absent),) = fetch_prepared(_people_counts, course.pk) or [(0, 0)]
+    return alone, absent
+
+
+def _people_counts(course: int) -> QuerySet[Enrolment, Any]:
     in_team = Membership.objects.filter(course=course).values("user")
-    return Enrolment.objects.filter(NOT_CLOSED, course=course, has_left=False).aggregate(
-        alone=Count("pk", filter=Q(role=CourseRole.STUDENT) & ~Q(user__in=in_team)),
-        absent=Count("pk", filter=Q(user__is_placeholder=True)),
+    enrolled = Enrolment.objects.filter(NOT_CLOSED, course=course, has_left=False)
+    counts = (
+        enrolled.order_by()
+        .values("course")
+        .annotate(
+            alone=Count("pk", filter=Q(role=CourseRole.STUDENT) & ~Q(user__in=in_team)),
+            absent=Count("pk", filter=Q(user__is_placeholder=True)),
+        )
     )
+    return counts.values_list("alone", "absent")

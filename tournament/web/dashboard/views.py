@@ -34,8 +34,9 @@ MAX_FAILED_CHECKS = 20
 def dashboard(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     shown = FILTERS.get(request.GET.get("show", ""), FILTERS[ALL])
-    progress, people = course_progress(course), rows.count_people(course)
-    counts = {key: len(progress.teams_in(key)) for key in FILTERS} | {ALONE: people["alone"]}
+    progress = course_progress(course)
+    alone, absent = rows.count_people(course)
+    counts = {key: len(progress.teams_in(key)) for key in FILTERS} | {ALONE: alone}
     context = {
         "progress": progress,
         "shown": shown,
@@ -44,7 +45,7 @@ def dashboard(request: HttpRequest) -> HttpResponse:
             for key, one in FILTERS.items()
             if key != CHECKING or counts[key] or one is shown
         ],
-        "absent": people["absent"],
+        "absent": absent,
         "tab": "overview",
         **_attention_context(request),
     }
