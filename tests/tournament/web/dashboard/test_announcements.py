@@ -37,8 +37,8 @@ def test_students_see_an_announcement_and_are_notified(staff, bob, bobs_team, vi
 
 
 def test_people_outside_the_course_see_nothing(staff, bob, client_of, client):
-    url = post(staff).get_absolute_url()
     bob.enrolments.update(has_left=True)
+    url = post(staff).get_absolute_url()
     for visitor in (client, client_of(bob)):
         for path in ("/", "/my-team/", "/announcements/", url):
             assert "Room change" not in visitor.get(path).text

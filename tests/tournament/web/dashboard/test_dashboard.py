@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
-from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.tournaments.models import HIDDEN, Extension
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
@@ -37,7 +37,7 @@ def staff(client_of, ada):
 def hidden_crash(bobs_team, eves_team):
     """Return a finished tournament with hidden results, in which bob's team crashed."""
     for team in (bobs_team, eves_team):
-        add_agent(team)
+        Check.objects.create(agent=add_agent(team), state="done")
     cup = make_tournament(state="finished", shown_until=HIDDEN)
     finish_job(enter_teams(cup, [bobs_team, eves_team])[0], faults=["crash"])
     return cup
