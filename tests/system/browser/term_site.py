@@ -1,0 +1,136 @@
+"""A site in one process, with a movable clock and made-up results, for a term in a browser.
+
+    python -m tests.system.browser.term_site PORT
+
+The process reads the name of a step from each line of its input, runs the step and answers
+"done". The test cannot run these steps itself, because Django rejects database
+access while Playwright's event loop is running.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import threading
+from datetime import UTC, datetime, timedelta
+
+import django
+import time_machine
+
+from tests.seed_site import PASSWORD
+
+DEADLINE = datetime(2027, 3, 2, 12, tzinfo=UTC)
+HOUR, DAY = timedelta(hours=1), timedelta(days=1)
+ROSTER = """Name,Email,Login,Team
+Ana Alt,ana.alt@uni.example,st01,
+Ed Eng,ed@uni.example,st02,Hares
+Flo Fry,flo@uni.example,st03,Hares
+Cy Chen,cy@uni.example,st04,Larks
+Di Diaz,di@uni.example,st05,Foxes
+"""
+
+
+class Term:
+    """The events of the term that do not happen in the instructor's browser."""
+
+    def __init__(self) -> None:
+        self.clock = time_machine.travel(DEADLINE - DAY).start()
+
+    def set_up(self) -> None:
+        """Create the class. Ana plays as `ana`, but accepts her invitation as `ana2`."""
+        from django.test import Client
+
+        from tests.tournament.classroom.rosters.import_helpers import import_roster
+        from tests.tournament.pipeline.real_tournament import LAYOUTS
+        from tournament.classroom import accounts
+        from tournament.classroom.courses.members import claim_roster_entry
+        from tournament.classroom.teams.membership import create_team
+        from tournament.domain.courses.models import Enrolment
+        from tournament.pipeline.planning.drafts import create_tournament
+
+        users = {
+            name: accounts.sign_up(username=name, email=f"{name}@home.example", password=PASSWORD)
+            for name in ("ada", "ana", "ana2", "ed", "flo", "cy", "di")
+        }
+        ada, staff = accounts.make_instructor(name="ada"), Client()
+        create_team(user=users["ana"], name="Owls")
+        staff.force_login(ada)
+        import_roster(staff, ROSTER)
+        for number, name in enumerate(("ana2", "ed", "flo", "cy", "di"), 1):
+            claim_roster_entry(entry=Enrolment.objects.get(login=f"st0{number}"), user=users[name])
+        self._submit("Owls", "Hares")
+        for name, deadline in (("Qualifier", DEADLINE), ("Final", DEADLINE + 7 * DAY)):
+            create_tournament(
+                name=name, actor=ada, layouts=LAYOUTS, rounds=1, submissions_close_at=deadline
+            )
+
+    def play_qualifier(self) -> None:
+        """The Owls beat the Hares. Two teams submit 30 hours late and win all their pairings."""
+        from tests.tournament.simulated_term import play_to_completion
+
+        self._play("Qualifier", DEADLINE + HOUR)
+        self.clock.move_to(DEADLINE + 30 * HOUR)
+        self._submit("Larks", "Foxes")
+        for days in (3, 4):
+            self.clock.move_to(DEADLINE + days * DAY)
+            play_to_completion(upset=True)
+
+    def play_final(self) -> None:
+        """The teams finish in the order Owls, Hares, Larks, Foxes."""
+        from tests.tournament.simulated_term import play_to_completion
+
+        self._play("Final", DEADLINE + 7 * DAY + HOUR)
+        self.clock.move_to(DEADLINE + 10 * DAY)
+        play_to_completion()
+
+    def calculate_grades(self) -> None:
+        from tournament.classroom.grades import calculated
+        from tournament.core.background import work
+
+        for grading in calculated.schemes_to_check():
+            calculated.enqueue_if_outdated(grading)
+        for pk in calculated.Recalculation.objects.filter(state="queued").values_list("pk"):
+            work.run(calculated.KIND, pk[0])
+
+    def _submit(self, *teams: str) -> None:
+        from tests.tournament.factories import add_agent
+        from tournament.domain.agents.models import Check, Team
+
+        for name in teams:
+            Check.objects.create(agent=add_agent(Team.objects.get(name=name)), state="done")
+
+    def _play(self, name: str, at: datetime) -> None:
+        from tests.tournament.simulated_term import play_to_completion
+        from tournament.domain.tournaments.models import Tournament
+        from tournament.pipeline.planning.start import start_tournament
+
+        self.clock.move_to(at)
+        start_tournament(tournament=Tournament.objects.get(name=name), actor=None)
+        play_to_completion()
+
+
+def main(port: int) -> None:
+    from django.conf import settings
+    from django.core.servers.basehttp import ThreadedWSGIServer, WSGIRequestHandler
+    from django.core.wsgi import get_wsgi_application
+    from django.test.utils import setup_test_environment
+
+    from tournament import celery_app
+
+    setup_test_environment()
+    settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
+    settings.WHITENOISE_AUTOREFRESH = True
+    celery_app.conf.update(broker_url="memory://", broker_transport_options={})
+    server = ThreadedWSGIServer(("127.0.0.1", port), WSGIRequestHandler)
+    server.set_app(get_wsgi_application())
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    term = Term()
+    for line in sys.stdin:
+        getattr(term, line.strip())()
+        print("done", flush=True)
+
+
+if __name__ == "__main__":
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
+    django.setup()
+    main(int(sys.argv[1]))
