@@ -49,7 +49,7 @@ def enter(
     if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
         raise Refusal(why)
     controls.reopen(tournament, pair=True)
-    entry.one_sided = not counts_for_all
+    entry.one_sided = not (counts_for_all or agent.team.is_baseline)
     entry.joined_late = entry.one_sided and (entry.joined_late or not existing)
     others_stand = " The other teams' results stand." if entry.one_sided else ""
     if not existing:
