@@ -93,10 +93,9 @@ def account_name(person: Enrolment) -> str:
 def plan_merge(kept: Enrolment, duplicate: Enrolment) -> Plan:
     """Compare the two enrolments. Raises Refusal if they cannot be merged in this direction."""
     _check(kept, duplicate)
-    teams = [str(team_of(one) or "") for one in (kept, duplicate)]
     items = [
         _item(ROSTER, "Roster details", _roster_details(kept), _roster_details(duplicate)),
-        _item(TEAM, "Team", *teams),
+        _item(TEAM, "Team", str(team_of(kept) or ""), str(team_of(duplicate) or "")),
         *_participations(kept, duplicate),
         *_grades(kept, duplicate),
         *_overrides(kept, duplicate),
@@ -142,7 +141,8 @@ def _participations(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
         entry__tournament__course=kept.course_id, user__in=[kept.user_id, duplicate.user_id]
     )
     by_tournament: dict[int, dict[int, Participant]] = defaultdict(dict)
-    for one in found.select_related("entry__team", "entry__tournament").order_by("entry"):
+    oldest_first = found.order_by("entry__tournament__started_at", "entry_id")
+    for one in oldest_first.select_related("entry__team", "entry__tournament"):
         by_tournament[one.entry.tournament_id][one.user_id] = one
     groups: dict[tuple[str, str], list[Participant]] = defaultdict(list)
     for pair in by_tournament.values():
