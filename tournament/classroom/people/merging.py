@@ -103,6 +103,7 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
     _move_import_matches(course, plan)
     InvitationMail.objects.filter(enrolment=plan.duplicate).delete()
     plan.duplicate.staff_mails.update(enrolment=plan.kept)
+    plan.duplicate.staff_mails.update(enrolment=plan.kept)
     known = list(new.notices.values_list("key", flat=True))
     Notice.objects.filter(course=course, user=old, key__in=known).delete()
     Notice.objects.filter(course=course, user=old).update(user=new)

@@ -24,7 +24,7 @@ MOVED = """
     agents.Agent.uploaded_by agents.Choice.chosen_by agents.Invitation.invited_by
     agents.Invitation.invitee agents.Membership.user agents.MergedAccount.person
     grades.Grade.person grades.Override.person grades.OverrideEvent.person notices.Notice.user
-    tournaments.Accommodation.person tournaments.Participant.user
+    notices.StaffMessageMail.enrolment tournaments.Accommodation.person tournaments.Participant.user
 """
 DELETED = "courses.InvitationMail.enrolment grades.CalculatedGrade.person"
 OF_THE_ACCOUNT = """
@@ -36,6 +36,7 @@ OF_THE_ACCOUNT = """
 AUTHORS_OF_ACTIONS = """
     agents.Agent.added_by agents.CourseEvent.actor courses.Enrolment.invited_by
     grades.Override.actor layouts.CourseLayout.added_by tournaments.AuditEvent.actor
+    notices.Announcement.author notices.StaffMessage.sender
     tournaments.Tournament.created_by volunteers.ProjectEvent.actor volunteers.Volunteer.admitted_by
 """
 
