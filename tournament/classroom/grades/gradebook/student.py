@@ -43,9 +43,9 @@ def report_for(user_id: int, course: Course) -> Report:
     grades = {one.grading_id: one for one in selectors.own_grades(user_id, course)}
     schemes = list(course.gradings.select_related("tournament", "series"))
     rules = description.describe_all(one for one in schemes if one.is_shown_to_students)
-    graded = [one for one in schemes if one.pk in grades]
+    graded = [one for one in reversed(schemes) if one.pk in grades]
     announced = [one for one in schemes if one.pk in rules and one.pk not in grades]
-    listed = [*reversed(graded), *announced]
+    listed = [*graded, *announced]
     items = [Item(one, grades.get(one.pk), rules.get(one.pk, [])) for one in listed]
     if weight_sum(schemes) != FULL_WEIGHT:
         return Report(items, None, Decimal())
