@@ -1,11 +1,11 @@
-// Updates the total of a grading scheme while the user types the values of its parts, and shows
-// the settings of a series only while a series is chosen.
+// Updates the sum of a grading scheme's parts, or of the gradebook's weights, while the user types.
+// Shows the settings of a series only while a series is chosen.
 const section = document.querySelector("[data-scheme]");
 const source = document.querySelector("[name=source]");
 const seriesSettings = document.querySelector("[data-series]");
 
 function valuesOf(selector) {
-  return [...section.querySelectorAll(selector)].map((input) => input.value.trim());
+  return [...section.querySelectorAll(selector)].map((input) => input.value.replace(/%\s*$/, "").trim());
 }
 
 function toNumber(text) {
@@ -13,7 +13,7 @@ function toNumber(text) {
 }
 
 function showTotal() {
-  const parts = valuesOf("[name^=for_]");
+  const parts = valuesOf("[name^=for_], [name^=weight_]");
   const thresholds = valuesOf("[name^=threshold_]");
   // Only the server decides what an ambiguous number such as 1,000 means.
   const isPlain = [...parts, ...thresholds].every((text) => /^\d*([.,]\d{0,2})?$/.test(text));

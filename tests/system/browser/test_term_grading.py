@@ -158,6 +158,7 @@ def export_total(page: Page) -> str:
     follow(page, "Edit weights", "link")
     page.get_by_label("Qualifier").fill("40")
     page.get_by_label("Final").fill("60")
+    expect(page.locator("output")).to_have_text("100")
     follow(page, "Save weights")
     screenshot(page, "term-gradebook")
     follow(page, "Export total", "link")
