@@ -108,7 +108,8 @@ class Pairer:
         rows = tournament.jobs.values_list(*_ExistingJob._fields)
         self.jobs = list(map(_ExistingJob._make, rows))
         self._last_extra = {job[:3]: job.extra for job in self.jobs if job.extra}
-        self.has_open_jobs = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exists()
+        open_jobs = tournament.jobs.filter(state__in=OPEN_JOB_STATES)
+        self.has_open_jobs = bool(self.jobs) and open_jobs.exists()
 
     def next_step(self) -> PairingStep:
         missing = list(self._missing_pairings())

@@ -292,7 +292,7 @@ def _create_entries(
     """Create one tournament `Entry` row per submission, and return the rows ordered by their
     `number`.
     """
-    Entry.objects.bulk_create(
+    entries = Entry.objects.bulk_create(
         Entry(
             tournament=tournament,
             team=agent.team,
@@ -302,8 +302,9 @@ def _create_entries(
         )
         for number, agent in enumerate(agents, 1)
     )
-    # Read the rows back, because not every database returns primary keys from a bulk insert.
-    return list(tournament.entries.order_by("number"))
+    # MySQL does not return primary keys from a bulk insert.
+    has_keys = all(entry.pk for entry in entries)
+    return entries if has_keys else list(tournament.entries.order_by("number"))
 
 
 def record_participants(entries: Iterable[Entry]) -> None:
