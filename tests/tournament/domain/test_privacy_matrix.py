@@ -5,6 +5,8 @@ A URL with a new kind of parameter fails these tests until `samples` has a value
 
 from __future__ import annotations
 
+from uuid import uuid4
+
 import pytest
 from django.db import transaction
 from django.test import Client
@@ -32,6 +34,7 @@ from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import FIRST, Course, Enrolment
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
+from tournament.results.notices.models import Announcement
 from tournament.results.notices.services import Notification, notify_users
 from tournament.results.replays.models import Gif
 from tournament.urls import COURSE_URLS, SITE_URLS
@@ -87,6 +90,9 @@ def samples(course, job, bob, bobs_team, eves_team, visitor):
     layout = CourseLayout.objects.create(course=course, name="own", name_key="own", text=LAYOUT)
     Check.objects.bulk_create(Check(agent=one, state="done") for one in Agent.objects.all())
     person = bob.enrolments.get().pk
+    with transaction.atomic():
+        lock(FIRST)
+        post = Announcement.objects.create(course=course, title=cup.name, form_key=uuid4())
     return {
         "teams/slug": bobs_team.slug,
         "tournaments/slug": cup.slug,
@@ -96,6 +102,7 @@ def samples(course, job, bob, bobs_team, eves_team, visitor):
         "invitations/pk": invitation.pk,
         "invitations/token": invitation.link.rstrip("/").rpartition("/")[2],
         "people/pk": person,
+        "announcements/pk": post.pk,
         "layouts/pk": layout.pk,
         "series/pk": Series.objects.create(course=course, name="Spring cup", at="02:00").pk,
         "gradings/pk": Grading.objects.create(tournament=cup, for_points=1).pk,

@@ -39,7 +39,9 @@ from tournament.volunteers.states import ServerState
 
 pytestmark = pytest.mark.database
 ROBOTICS_URL = "/courses/robotics/"
-SITE_URLS = re.compile(r"/(static|accounts|guide|runtime|get-started|new-course)/|/courses/$")
+SITE_URLS = re.compile(
+    r"/(static|accounts|guide|runtime|get-started|new-course|view-as-student)/|/courses/$"
+)
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ from django.test.utils import CaptureQueriesContext
 
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
-from tournament.classroom.grades import calculated
+from tournament.classroom.grades import calculated, schemes
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading, Recalculation
 from tournament.core.background import work
@@ -107,9 +107,9 @@ def test_a_failing_calculation_is_not_queued_again_at_once(grading, monkeypatch)
     assert Recalculation.objects.get().state == "failed"
 
 
-def test_the_calculation_of_a_deleted_scheme_ends_without_an_error(grading):
+def test_the_calculation_of_a_deleted_scheme_ends_without_an_error(grading, ada):
     calculated.enqueue(grading.course_id)
-    grading.delete()
+    schemes.remove(grading=grading, actor=ada)
     run_background_work()
     assert Recalculation.objects.get().state == "done"
 
