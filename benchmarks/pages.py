@@ -28,7 +28,6 @@ NIGHTS = os.environ.get("TERM_NIGHTS", "61")
 STUDENTS = os.environ.get("TERM_STUDENTS", "500")
 MAX_STAFF_COST = 10.0
 """Maximum cost of the dashboard and the gradebook in a large course, in guide pages."""
-UNCACHED = "gradebook, first request after a change"
 MAX_GROWTH = 2.0
 """Maximum factor by which a page may get slower between one tournament and a whole term.
 
@@ -58,7 +57,7 @@ def large_course() -> Iterator[dict[str, Any]]:
         costs = json.loads(python("-m", "benchmarks.load.page_costs", "staff"))
     for name, ratio in costs.items():
         figure = {"name": f"{name}, {STUDENTS} students", "value": ratio, "unit": "guide pages"}
-        yield figure if name == UNCACHED else {**figure, "at_most": MAX_STAFF_COST}
+        yield {**figure, "at_most": MAX_STAFF_COST}
 
 
 def _cost(nights: str) -> dict[str, float]:
