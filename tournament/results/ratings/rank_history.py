@@ -48,7 +48,10 @@ class RatedTournaments:
         return keys
 
     def outdated(self) -> RatedTournaments | None:
-        """Return the tournaments for the next fit that the trends lack, if there is one."""
+        """Return the tournaments up to the first one whose cached ratings are out of date.
+
+        Only the tournaments in a trend are checked. Returns None if all of them are up to date.
+        """
         for count, tournament in self.in_trend:
             if self.outcomes[tournament.pk].ratings_key != self.cache_keys[count - 1]:
                 return self.first(count)
