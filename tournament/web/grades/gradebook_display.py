@@ -136,7 +136,7 @@ def chart(
 ) -> dict[str, Any] | None:
     """Return the histogram of the chosen column, or None if nothing has been graded.
 
-    The default column is the total, or else the newest scheme that has grades.
+    The default column is the total, or else the newest graded scheme.
     """
     if not book.graded:
         return None
@@ -167,7 +167,7 @@ def _url_pattern(name: str, arguments: int = 1) -> str:
     return reverse(name, args=[_ID_PLACEHOLDER] * arguments).replace(str(_ID_PLACEHOLDER), "{}")
 
 
-# The two functions below must not include text that users wrote, because they do not escape it.
+# The two functions below do not escape their output, so it must not include text from users.
 
 
 def _cell(book: Gradebook, scheme: Grading, cell: Cell | None, url: str) -> str:

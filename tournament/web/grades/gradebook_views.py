@@ -10,7 +10,7 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing, weights
-from tournament.classroom.grades.gradebook.table import Columns, Gradebook, load_rows
+from tournament.classroom.grades.gradebook.table import Columns, load_rows
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
@@ -30,10 +30,10 @@ def index(request: HttpRequest) -> HttpResponse:
     columns = Columns.of(course)
     if not (schemes := columns.schemes):
         return render(request, "grades/gradebook.html")
-    summary = listing.summary_of(columns)
-    book = Gradebook(schemes, summary.graded)
-    options = display.Options.of(request.GET, book)
     everyone = people = listing.find_students(course)
+    summary = listing.summary_of(columns, everyone)
+    book = summary.book
+    options = display.Options.of(request.GET, book)
     has_left = options.show == display.LEFT
     if options.q or has_left:
         people = listing.find_students(course, has_left=has_left, search=options.q)
@@ -75,7 +75,7 @@ def edit_weights(request: SignedInRequest) -> HttpResponse:
         else:
             messages.success(request, "Weights saved.")
             return redirect("grades:gradebook")
-    # A conflict stays undetected until the fields are valid, so the old digest is kept until then.
+    # Keep the old digest while a field is invalid, because `save` has not checked it yet.
     context = {
         "form": form,
         "problem": problem,

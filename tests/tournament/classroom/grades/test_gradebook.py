@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
-from django.db import connection
+from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 from python_calamine import CalamineWorkbook
@@ -15,9 +15,11 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.feedback import teachers_comment
+from tournament.classroom.grades.gradebook import listing
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.table import Columns, load_cells
 from tournament.classroom.grades.models import Grading, Override
+from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
@@ -89,6 +91,12 @@ def table(staff):
 
 def totals(staff):
     return {name: row.get("total") for name, row in table(staff).items()}
+
+
+def sorting_totals(staff):
+    """Return the lowest and the highest of the totals that are used for sorting and the chart."""
+    histogram = staff.get(BOOK, {"chart": "total"}).context["chart"]["histogram"]
+    return [histogram.lowest, histogram.highest]
 
 
 def save_weights(client, weights, seen=None):
@@ -178,6 +186,68 @@ def test_an_unplayed_scheme_is_left_out_of_everyones_total(staff, rank):
     assert "Final" in page.context["source_warnings"][0]
     assert rows["bob"][0] == "100.00"
     assert "Final, 40%" in rows["bob"][1]
+
+
+@pytest.mark.database
+@pytest.mark.parametrize("is_published", [False, True])
+def test_an_override_in_an_unplayed_scheme_changes_no_total(staff, rank, eve, is_published):
+    final = make_scheme("Final", for_points=10, weight=40)
+    before = totals(staff), sorting_totals(staff), names(staff, show="missing")
+    override(final, 5, eve)
+    if is_published:
+        publish(staff, final)
+    assert (totals(staff), sorting_totals(staff), names(staff, show="missing")) == before
+    assert (before[0]["bob"], cell(final, eve)[0]) == ("60.0", 5)
+    assert export_total(staff)[1]["bob"][0] == "100.00"
+
+
+def test_a_scheme_of_overrides_counts_once_most_students_have_a_grade(staff, cup, bob, eve):
+    report = make_scheme("Report", for_points=10, weight=100)
+    override(report, 5, eve)
+    override(report, 8, bob)
+    assert totals(staff) == {"bob": "80.0", "eve": "50.0", "vic": ""}
+    assert (sorting_totals(staff), names(staff, show="missing")) == ([50, 80], ["vic"])
+
+
+def test_published_results_count_after_the_calculated_grades_are_gone(staff, cup, eve):
+    scheme = make_scheme("Rank", tournament=cup, for_place=20, weight=100)
+    publish(staff, scheme)
+    with transaction.atomic():
+        lock(scheme.course)
+        scheme.calculated.all().delete()
+        scheme.grades.filter(person__user=eve).delete()
+    assert totals(staff) == {"bob": "100.0", "eve": "", "vic": ""}
+
+
+def test_half_a_hundredth_is_rounded_up(staff, cup, bob):
+    scheme = make_scheme("Thirds", tournament=cup, for_place=30, weight=Decimal("16.5"))
+    make_scheme("Final", for_points=10, weight=Decimal("83.5"))
+    override(scheme, Decimal("0.1"), bob)  # adds exactly 0.055
+    assert (totals(staff)["bob"], sorting_totals(staff)) == ("0.06", [0, 0.06])
+
+
+@pytest.mark.database
+def test_only_the_changed_column_is_reloaded(staff, rank, entry, eve, vic, monkeypatch):
+    def load(columns):
+        loaded.append(columns.schemes)
+        return load_cells(columns)
+
+    loaded = []
+    publish(staff, rank)
+    assert sorting_totals(staff) == [40, 100]
+    monkeypatch.setattr(listing, "load_cells", load)
+    rank.grades.filter(person__user=eve).update(value=10)
+    assert sorting_totals(staff) == [70, 100]
+    override(entry, 0, eve)
+    assert sorting_totals(staff) == sorting_totals(staff) == [30, 100]
+    assert loaded == [[rank], [entry]]
+
+
+def test_sorting_notices_that_a_grade_of_zero_moved_to_another_student(staff, rank, eve, vic):
+    publish(staff, rank)
+    assert names(staff, show="missing") == ["vic"]
+    rank.grades.filter(person__user=eve).update(person=vic.enrolments.get())
+    assert names(staff, show="missing") == []
 
 
 def test_deleting_a_weighted_scheme_removes_the_total(staff, rank, entry, bob, client_of):

@@ -77,9 +77,9 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     if incomplete:
         names = ", ".join(str(row.person) for row in incomplete[:_NAMES_LISTED])
         more = f" and {rest} more" if (rest := len(incomplete) - _NAMES_LISTED) > 0 else ""
-        effect = "count as 0 for" if missing_as_zero else "leave no total for"
+        effect = "count as 0" if missing_as_zero else "prevent a total"
         warnings.append(
-            f"Missing grades {effect} {counted(len(incomplete), 'student')}: {names}{more}."
+            f"Missing grades {effect} for {counted(len(incomplete), 'student')}: {names}{more}."
         )
     return Source(
         course_id=course.pk,
@@ -94,9 +94,11 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
 def _load(course: Course) -> tuple[Gradebook, list[Row]]:
     columns = Columns.of(course)
     cells = load_cells(columns)
-    book = Gradebook.of(columns.schemes, cells)
+    current = list(students(course))
+    enrolled = [one.pk for one in current]
+    book = Gradebook.of(columns, enrolled, lambda pk, person: pk in cells.get(person, {}))
     former = [one for one in students(course, has_left=True) if one.pk in cells]
-    return book, rows_of(book, [*students(course), *former], cells)
+    return book, rows_of(book, [*current, *former], cells)
 
 
 def _stale_schemes(book: Gradebook, rows: list[Row]) -> list[Grading]:
@@ -134,6 +136,8 @@ def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
                 notes.append("not yet recalculated")
             if cell.most != scheme.most:
                 notes.append(f"out of {format_number(cell.most)}")
+            if scheme in book.pending:
+                notes.append("not yet part of the total")
         else:
             notes = ["no grade" if scheme.pk in book.graded else "not graded yet"]
         if notes:

@@ -1,24 +1,27 @@
 """The gradebook's rows in the order of one column, for a course of any size.
 
-Sorting and the histogram need a number for every student, so these numbers are cached. The rows
-that a page displays are always read from the database.
+Sorting and the histogram need a number for every student, so these numbers are cached. Each column
+has its own version, and is reloaded only when that version changes. The rows that a page displays
+are always read from the database.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from decimal import Decimal
 
+from django.core.cache import cache
 from django.db.models import Count, F, FloatField, Max, Q, Sum
 
-from tournament.classroom.grades.models import Grade
-from tournament.core.cache import cached
+from tournament.classroom.grades.models import Grade, Grading
 from tournament.domain.courses.models import Course
 
-from .table import Columns, Gradebook, load_cells, students
-from .totals import share
+from .table import Cell, Cells, Columns, Gradebook, load_cells, students
+from .totals import points_of, share
 
 NAME, TOTAL = "name", "total"
+_CACHE_SECONDS = 3600
 
 
 @dataclass
@@ -26,6 +29,7 @@ class Numbers:
     """A column's values by enrolment ID, and how many of them need the instructor's attention."""
 
     values: dict[int, float] = field(default_factory=dict)
+    points: dict[int, int] = field(default_factory=dict)  # added to the total, in hundredths
     unpublished: int = 0
     outdated: int = 0
 
@@ -38,11 +42,19 @@ class Summary:
     """
 
     columns: dict[str, Numbers]
-    graded: frozenset[int]  # IDs of the schemes in which anyone has a grade
+    book: Gradebook
 
 
-def summary_of(columns: Columns) -> Summary:
-    return cached(f"gradebook-{columns.course.pk}", _version(columns), lambda: _summarise(columns))
+def summary_of(columns: Columns, enrolled: Sequence[int]) -> Summary:
+    """Return the numbers in all columns. `enrolled` has the current students' enrolment IDs."""
+    numbers = _cached_numbers(columns)
+    book = Gradebook.of(columns, enrolled, lambda pk, person: person in numbers[pk].values)
+    totals = Numbers()
+    if not book.total_obstacle:
+        parts = [numbers[one.pk].points for one in book.counted]
+        complete = set(parts[0]).intersection(*parts)
+        totals.values = {pk: sum([part[pk] for part in parts]) / 100 for pk in complete}
+    return Summary({TOTAL: totals} | {str(pk): one for pk, one in numbers.items()}, book)
 
 
 def find_students(course: Course, *, has_left: bool = False, search: str = "") -> list[int]:
@@ -57,8 +69,8 @@ def find_students(course: Course, *, has_left: bool = False, search: str = "") -
 
 
 def with_missing_grades(people: Sequence[int], summary: Summary) -> list[int]:
-    """Return the people who have no grade in a scheme in which others have one."""
-    columns = [summary.columns[str(pk)].values.keys() for pk in summary.graded]
+    """Return the people who have no grade in at least one of the graded schemes."""
+    columns = [summary.columns[str(pk)].values.keys() for pk in summary.book.graded]
     complete = set(people).intersection(*columns)
     return [pk for pk in people if pk not in complete]
 
@@ -69,38 +81,50 @@ def sort(people: Sequence[int], values: Mapping[int, float], *, descending: bool
     return valued + [pk for pk in people if pk not in values]
 
 
-def _summarise(source: Columns) -> Summary:
-    schemes, cells = source.schemes, load_cells(source)
-    book = Gradebook.of(schemes, cells)
-    columns = {key: Numbers() for key in (TOTAL, *(str(one.pk) for one in schemes))}
-    for scheme in schemes:
-        column, most = columns[str(scheme.pk)], scheme.most
-        for person, own in cells.items():
-            if cell := own.get(scheme.pk):
+def _cached_numbers(columns: Columns) -> dict[int, Numbers]:
+    """Return the numbers by scheme ID. The columns that have changed are reloaded together."""
+    key = f"gradebook-{columns.course.pk}"
+    # The versions are read first, so that a column is never older than its version.
+    versions = _versions(columns)
+    stored: dict[int, tuple[list[object], Numbers]] = cache.get(key, {})
+    found = {pk: one for pk, (version, one) in stored.items() if version == versions.get(pk)}
+    if changed := [one for one in columns.schemes if one.pk not in found]:
+        cells = load_cells(replace(columns, schemes=changed))
+        found |= {one.pk: _numbers_of(one, cells) for one in changed}
+        cache.set(key, {pk: (versions[pk], one) for pk, one in found.items()}, _CACHE_SECONDS)
+    return found
+
+
+def _numbers_of(scheme: Grading, cells: Cells) -> Numbers:
+    column, most, weight = Numbers(), scheme.most, scheme.weight or Decimal()
+    known: dict[Cell, tuple[float, int]] = {}  # teammates usually have equal cells
+    for person, own in cells.items():
+        if cell := own.get(scheme.pk):
+            if cell not in known:
                 # A grade may have been published before the scheme's maximum changed.
                 value = cell.value if cell.most == most else share(cell) * most
-                column.values[person] = float(value)
-                column.unpublished += not cell.is_published
-                column.outdated += cell.is_outdated
-    for person, own in cells.items():
-        if (total := book.total(own)) and not total.missing:
-            columns[TOTAL].values[person] = float(total.value)
-    return Summary(columns, book.graded)
+                known[cell] = float(value), int(points_of(cell, weight) * 100)
+            column.values[person], column.points[person] = known[cell]
+            column.unpublished += not cell.is_published
+            column.outdated += cell.is_outdated
+    return column
 
 
-def _version(columns: Columns) -> list[object]:
-    """Return a value that changes with the schemes, their overrides and their stored grades."""
-    version: list[object] = [
-        (one.pk, one.weight, one.most, one.calculated_from, one.published_at)
-        for one in columns.schemes
-    ]
-    for own in columns.overrides.values():
-        version.append(own.members)
-        version += [
-            (key, one.pk, one.value, one.changed_at)
-            for key, one in (*own.people.items(), *own.teams.items())
-        ]
+def _versions(columns: Columns) -> dict[int, list[object]]:
+    """Return a value for each scheme that changes with the scheme, its overrides and its grades."""
     # Published grades are also changed one at a time, and moved when accounts are merged.
-    published = Grade.objects.filter(grading__in=columns.schemes)
-    checksum = Sum(F("value") * F("person"), output_field=FloatField())
-    return [*version, published.aggregate(Count("id"), Max("id"), checksum=checksum)]
+    checksum = Sum((F("value") + 1) * F("person"), output_field=FloatField())
+    grades = Grade.objects.filter(grading__in=columns.schemes).values_list("grading")
+    published = {row[0]: row for row in grades.annotate(Count("id"), Max("id"), checksum=checksum)}
+    versions = {}
+    for scheme in columns.schemes:
+        version: list[object] = [scheme.weight, scheme.most, scheme.calculated_from]
+        version += [scheme.published_at, published.get(scheme.pk)]
+        if own := columns.overrides.get(scheme.pk):
+            version.append(own.members)
+            version += [
+                (key, one.pk, one.value, one.changed_at)
+                for key, one in (*own.people.items(), *own.teams.items())
+            ]
+        versions[scheme.pk] = version
+    return versions

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 from typing import NamedTuple
 
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
@@ -46,7 +46,7 @@ Cells = Mapping[int, Mapping[int, Cell]]
 
 @dataclass(frozen=True)
 class Columns:
-    """A course's grading schemes with their overrides."""
+    """A course's grading schemes, or some of them, with their overrides."""
 
     course: Course
     schemes: list[Grading]
@@ -62,11 +62,25 @@ class Gradebook:
     """A course's schemes, and which of them count towards the total so far."""
 
     schemes: Sequence[Grading]
-    graded: frozenset[int]  # IDs of the schemes in which anyone has a grade
+    graded: frozenset[int]  # IDs of the schemes in which every student is expected to have a grade
 
     @classmethod
-    def of(cls, schemes: Sequence[Grading], cells: Cells) -> Gradebook:
-        return cls(schemes, frozenset(pk for own in cells.values() for pk in own))
+    def of(
+        cls, columns: Columns, enrolled: Sequence[int], has_grade: Callable[[int, int], bool]
+    ) -> Gradebook:
+        """Find the graded schemes. `has_grade` takes a scheme's ID and an enrolment ID.
+
+        A scheme is graded if it has grades from results. A scheme that has only overrides is graded
+        once more than half of the `enrolled` students have a grade in it. An early override thus
+        leaves the other students' totals alone, and a scheme that staff fill in by hand counts.
+        """
+        graded = _schemes_with_results(columns.course)
+        for one in columns.schemes:
+            if one.pk not in graded:
+                with_grade = sum(has_grade(one.pk, person) for person in enrolled)
+                if 2 * with_grade > len(enrolled):
+                    graded.add(one.pk)
+        return cls(columns.schemes, frozenset(one.pk for one in columns.schemes) & graded)
 
     @cached_property
     def counted(self) -> list[Grading]:
@@ -166,6 +180,16 @@ def load_rows(
     return rows_of(book, (found[pk] for pk in keys if pk in found), load_cells(columns, keys))
 
 
+def _schemes_with_results(course: Course) -> set[int]:
+    """Return the IDs of the schemes with a grade that does not come from overrides alone."""
+    calculated = CalculatedGrade.objects.filter(grading=OuterRef("pk"))
+    published = Grade.objects.filter(
+        Q(base_reason=None) | Q(base_value__isnull=False), grading=OuterRef("pk")
+    )
+    found = course.gradings.filter(Exists(calculated) | Exists(published))
+    return set(found.values_list("pk", flat=True))
+
+
 def _current_marks(columns: Columns, only: Sequence[int] | None) -> dict[int, dict[int, Mark]]:
     """Return the calculated grades after overrides, by scheme ID and then by enrolment ID."""
     calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in columns.schemes}
@@ -178,5 +202,11 @@ def _current_marks(columns: Columns, only: Sequence[int] | None) -> dict[int, di
         calculated[pk][person] = Mark(value, team)
     for one in columns.schemes:
         if own := columns.overrides.get(one.pk):
-            calculated[one.pk] = overrides.apply(own, calculated[one.pk], one.most)
+            marks = calculated[one.pk]
+            affected = {
+                person: mark
+                for person, mark in marks.items()
+                if person in own.people or person in own.members or mark.team in own.teams
+            }
+            marks.update(overrides.apply(own, affected, one.most))
     return calculated

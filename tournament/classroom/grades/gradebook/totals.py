@@ -90,9 +90,15 @@ def total_of(
     for scheme in counted:
         if weight := scheme.weight:
             grade = grades.get(scheme.pk)
-            points = None if grade is None else rounded(weight * share(grade))
+            points = None if grade is None else points_of(grade, weight)
             parts.append(Part(scheme, weight, grade, points))
     return Total(parts, [Part(one, one.weight, None, None) for one in pending if one.weight])
+
+
+def points_of(grade: Marks, weight: Decimal) -> Decimal:
+    """Return the points that a grade adds to the total."""
+    # Dividing last keeps a result such as 0.125 exact, so that it is rounded up.
+    return rounded(weight * grade.value / grade.most) if grade.most else Decimal("0.00")
 
 
 def share(grade: Marks) -> Decimal:
