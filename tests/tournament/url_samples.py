@@ -18,8 +18,9 @@ from django.utils.regex_helper import normalize
 def sample_paths(patterns: list[Any], samples: Mapping[str, Any]) -> list[str]:
     """Return a path for each pattern, and for each alternative such as `csv|xlsx` in a pattern.
 
-    `samples` has the values of the URL parameters. A key is the parameter's name, or "SEGMENT/name"
-    for a value that applies only after that path segment. Fail if a parameter has no sample.
+    `samples` has the values of the URL parameters. A key is the parameter's name, "SEGMENT/name"
+    for a value that applies only after that path segment, or "SEGMENT/name/NEXT" for one that
+    applies only between two segments. Fail if a parameter has no sample.
     """
     paths = []
     for regex in _regexes(patterns):
@@ -40,19 +41,21 @@ def _regexes(patterns: list[Any], prefix: str = "") -> Iterator[str]:
 def _values(regex: str, template: str, name: str, samples: Mapping[str, Any]) -> list[Any]:
     if listed := re.search(rf"\(\?P<{name}>([\w|-]+)\)", regex):
         return listed[1].split("|")
-    segment = template.partition(f"%({name})s")[0].rstrip("/").rpartition("/")[2]
-    key = next((key for key in (f"{segment}/{name}", name) if key in samples), None)
+    before, _, after = template.partition(f"%({name})s")
+    segment, following = before.rstrip("/").rpartition("/")[2], after.strip("/").partition("/")[0]
+    keys = (f"{segment}/{name}/{following}", f"{segment}/{name}", name)
+    key = next((key for key in keys if key in samples), None)
     assert key, f"Add a sample for {segment}/{name}, which /{template} needs."
     return [samples[key]]
 
 
-def fetch(client: Client, path: str, method: str = "get") -> tuple[Any, str]:
+def fetch(client: Client, path: str, method: str = "get", data: Any = None) -> tuple[Any, str]:
     """Request `path` and roll back. Return the response, and its headers and content as text.
 
     The text includes the files inside an archive or a workbook.
     """
     with transaction.atomic():
-        response = getattr(client, method)(path)
+        response = getattr(client, method)(path, data)
         content = response.getvalue()
         transaction.set_rollback(True)
     if is_zipfile(BytesIO(content)):

@@ -1,53 +1,37 @@
 """Tests that request every URL of the site, and look for names that the visitor may not see.
 
-A URL with a new kind of parameter fails these tests until `samples` has a value for it.
+A URL with a new kind of parameter fails these tests until `fill_course` has a value for it.
 """
 
 from __future__ import annotations
-
-from uuid import uuid4
 
 import pytest
 from django.db import transaction
 from django.test import Client
 from django.urls import path as route
 from django.urls import resolve
-from django.utils import timezone
 
-from tests.tournament.factories import enter_teams, make_tournament, store_totals
+from tests.tournament.domain.filled_course import PUBLISHED, RESTRICTED, fill_course
+from tests.tournament.factories import make_tournament
 from tests.tournament.url_samples import fetch, sample_paths
-from tests.tournament.volunteers.boinc_factories import (
-    make_host,
-    make_returned_result,
-    make_sent_result,
-    make_volunteer,
-    make_workunit,
-)
 from tournament.classroom.courses.lifecycle import create_course
-from tournament.classroom.grades.models import Grading
-from tournament.classroom.practice.models import Practice
-from tournament.classroom.series.models import Series
-from tournament.classroom.teams.invitations import invite, revoke
-from tournament.core.files import store
-from tournament.domain.agents.models import Agent, Check, Membership
 from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import FIRST, Course, Enrolment
-from tournament.domain.layouts.models import CourseLayout
-from tournament.domain.tournaments.models import Tournament
-from tournament.results.notices.models import Announcement
 from tournament.results.notices.services import Notification, notify_users
-from tournament.results.replays.models import Gif
 from tournament.urls import COURSE_URLS, SITE_URLS
 from tournament.web.common.private_courses import is_open_view
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
-LAYOUT = "%%%%%%%%\n%1 .. 2%\n%3 .. 4%\n%%%%%%%%"
 REAL_NAME = "Quintavius"
 MEMBER = ("quokka", REAL_NAME)
-FILES = ("private picture", "private code")
-COURSE = (*MEMBER, *FILES, "axolotl", "Night Owls", "Early Birds", "Spring cup", "Autumn cup")
+NAMES = ("axolotl", "Night Owls", "Early Birds", "Spring cup", "Autumn cup")
+COURSE = (*MEMBER, *NAMES, *PUBLISHED, *RESTRICTED)
 SLUGS = ("night-owls", "early-birds", "spring-cup", "autumn-cup")
+SELF_CHECKING_VIEWS = {"replays:gif", "replays:still", "play:team", "series:calendar"}
+"""The views that the middleware leaves open, and that must refuse outsiders themselves."""
+IMPORT_STEPS = {"submission_import:review", "submission_import:assign"}
+"""The pages that redirect to the upload form, unless the visitor has just uploaded a file."""
 
 
 @pytest.fixture
@@ -70,59 +54,21 @@ def visitor(make_user):
 
 
 @pytest.fixture
-def samples(course, job, bob, bobs_team, eves_team, visitor):
-    """Fill the default course, and return a value for each URL parameter."""
-    cup, match, agent = job.tournament, job.matches.get(number=1), bobs_team.agents.get()
-    Tournament.objects.update(state="finished", finished_at=timezone.now())
-    store_totals(cup)
-    [running] = enter_teams(make_tournament("Autumn cup", state="running"), [bobs_team, eves_team])
-    picture, code = (store.put(text.encode()) for text in FILES)
-    Gif.objects.create(match=match, state="done", sha256=picture, still_sha256=picture)
-    Agent.objects.filter(pk=agent.pk).update(sha256=code, published=True, uploaded_by=bob)
-    volunteer, host = make_volunteer(visitor), make_host(visitor, "laptop")
-    workunit = make_workunit(running, batch="autumn-cup", label=running.key)
-    make_sent_result(workunit, host)
-    make_returned_result(make_workunit(job, batch=cup.slug, label=job.key), host)
-    invitation = invite(team=bobs_team, by=bob, who="somebody@uni.example")
-    revoke(invitation=invitation)
-    conditions = {"length": 40, "limits": {}}
-    plan = {"opponents": ["baseline"], "boards": [["own", LAYOUT]], "conditions": conditions}
-    layout = CourseLayout.objects.create(course=course, name="own", name_key="own", text=LAYOUT)
-    Check.objects.bulk_create(Check(agent=one, state="done") for one in Agent.objects.all())
-    person = bob.enrolments.get().pk
-    with transaction.atomic():
-        lock(FIRST)
-        post = Announcement.objects.create(course=course, title=cup.name, form_key=uuid4())
-    return {
-        "teams/slug": bobs_team.slug,
-        "tournaments/slug": cup.slug,
-        "courses/slug": course.slug,
-        "agents/pk": agent.pk,
-        "memberships/pk": Membership.objects.get(user=bob).pk,
-        "invitations/pk": invitation.pk,
-        "invitations/token": invitation.link.rstrip("/").rpartition("/")[2],
-        "people/pk": person,
-        "announcements/pk": post.pk,
-        "layouts/pk": layout.pk,
-        "series/pk": Series.objects.create(course=course, name="Spring cup", at="02:00").pk,
-        "gradings/pk": Grading.objects.create(tournament=cup, for_points=1).pk,
-        "practice/pk": Practice.objects.create(team=bobs_team, agent=agent, planned=2, **plan).pk,
-        "jobs/pk": job.pk,
-        "matches/pk": match.pk,
-        "hosts/pk": host.pk,
-        "keys/pk": volunteer.pk,
-        "workunits/pk": workunit.pk,
-        "gifs/sha256": picture,
-        "teams/sha256": code,
-        "images/sha256": "0" * 64,
-        "guide/name": "faq",
-        "person": person,
-        "merge/other": person,
-        "teams/team": bobs_team.pk,
-        "side": "red",
-        **dict.fromkeys(("number", "first", "second"), 1),
-        **dict.fromkeys(("name", "token", "secret", "result", "uidb64", "step_id"), "x"),
-    }
+def invitee(make_user):
+    return make_user("ivy")
+
+
+@pytest.fixture
+def samples(course, job, bob, eve, invitee, visitor):
+    return fill_course(course, job, member=bob, rival=eve, invitee=invitee, volunteer=visitor)
+
+
+@pytest.fixture
+def insiders(course, bob, invitee, make_user, client_of):
+    """Return clients for the course's owner, a team's member and an invited student."""
+    owner = make_user("oda")
+    appoint(course=course, user=owner, role="owner")
+    return [client_of(user) for user in (owner, bob, invitee)]
 
 
 def every_path(samples, prefix=""):
@@ -141,6 +87,21 @@ def leaks(client, paths, names):
     return found
 
 
+def working_method(clients, path):
+    """Return the HTTP method with which `path` answers one of `clients`, or None."""
+    works = {302} if resolve(path).view_name in IMPORT_STEPS else {200}
+    for client in clients:
+        status = fetch(client, path)[0].status_code
+        if status in works:
+            return "get"
+        # An action redirects, or shows its form again. One action needs a kind of background work.
+        if status == 405:
+            response, _ = fetch(client, path, "post", {"kind": "gifs"})
+            if response.status_code in (200, 302, 422):
+                return "post"
+    return None
+
+
 def test_a_pattern_without_a_sample_fails():
     with pytest.raises(AssertionError, match="things/pk"):
         sample_paths([route("things/<int:pk>/", print)], {"teams/pk": 1})
@@ -148,7 +109,30 @@ def test_a_pattern_without_a_sample_fails():
 
 def test_the_walk_finds_every_name_in_a_public_course(samples, visitor, client_of):
     found = leaks(client_of(visitor), every_path(samples), COURSE)
-    assert {one.partition(": ")[2] for one in found} >= set(COURSE) - {REAL_NAME}
+    assert {one.partition(": ")[2] for one in found} == set(COURSE) - {REAL_NAME, *RESTRICTED}
+
+
+def test_the_walk_finds_every_name_for_the_owner_of_a_private_course(samples, insiders):
+    Course.objects.update(is_private=True)
+    found = leaks(insiders[0], sample_paths(COURSE_URLS, samples), COURSE)
+    assert {one.partition(": ")[2] for one in found} == set(COURSE)
+
+
+def test_every_url_that_is_refused_to_an_outsider_works_for_an_insider(
+    samples, insiders, visitor, client_of
+):
+    Course.objects.update(is_private=True, anyone_joins=False)
+    outsider, wrong = client_of(visitor), []
+    for path in sample_paths(COURSE_URLS, samples):
+        view = resolve(path)
+        if path == "/" or (is_open_view(view) and view.view_name not in SELF_CHECKING_VIEWS):
+            continue
+        method = working_method(insiders, path)
+        if method is None:
+            wrong.append(f"{path} works for nobody")
+        elif fetch(outsider, path, method)[0].status_code not in (403, 404):
+            wrong.append(f"{path} is not refused")
+    assert wrong == []
 
 
 @pytest.mark.parametrize("who", ["anonymous", "outsider", "left"])
