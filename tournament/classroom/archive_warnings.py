@@ -20,9 +20,10 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             until = f" until {format_moment(at, course.zone)}" if at else ""
             message = f"The results of {tournament} are {status}{until}."
             warnings.append(TodoItem(message, tournament.get_absolute_url()))
-    for extension in active_extensions().filter(
+    extensions = active_extensions().filter(
         tournament__course=course, tournament__state__in=STARTED_STATES
-    ):
+    )
+    for extension in extensions.select_related("team", "tournament"):
         message = (
             f"{extension.team} has an extension for {extension.tournament}. The team's submission"
             " cannot be entered while the course is archived."

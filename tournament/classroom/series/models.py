@@ -80,7 +80,7 @@ class Series(models.Model):
         )
 
     def _publications_around(self, moment: datetime) -> list[datetime]:
-        """Return the rule's times in the nearby weeks, with daylight saving as for deadlines."""
+        """Return the rule's times in the five weeks around `moment`, in chronological order."""
         if self.publish_weekday is None or self.publish_time is None:
             return []
         zone = self.course.zone

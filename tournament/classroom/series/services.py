@@ -5,6 +5,7 @@ Each tournament is created exactly once, even if its deadline passed while the s
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from copy import copy
 from datetime import date, datetime
 from itertools import count
@@ -19,7 +20,7 @@ from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.models import GRANTED, AuditEvent, Tournament
+from tournament.domain.tournaments.models import GRANTED, AuditEvent, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
@@ -88,7 +89,7 @@ def customised_drafts(series: Series) -> list[Tournament]:
     scheme. Such a draft is not deleted when the series ends or its date is removed from the
     schedule.
     """
-    drafts = series.nights.filter(state=TournamentState.DRAFT).order_by("night")
+    drafts = _annotated(series.nights.filter(state=TournamentState.DRAFT)).order_by("night")
     return [one for one in drafts if _is_customised(one, series)]
 
 
@@ -97,10 +98,11 @@ def drafts_with_overrides(series: Series) -> list[Tournament]:
 
     A draft that differs only in its deadline is not included.
     """
+    drafts = _open_drafts().filter(series=series).order_by("night").prefetch_related("teams")
+    by_day = {draft.night: draft for draft in drafts if draft.night}
+    planned = _fields_by_day(series, by_day)
     return [
-        draft
-        for draft in _open_drafts().filter(series=series).order_by("night")
-        if draft.night and _overridden(draft, _tournament_fields(series, draft.night)) - {_DEADLINE}
+        draft for day, draft in by_day.items() if _overridden(draft, planned[day]) - {_DEADLINE}
     ]
 
 
@@ -142,7 +144,7 @@ def _reschedule(
     drafts = _open_drafts().filter(series=series)
     lock_rows(drafts)
     dropped = []
-    for draft in drafts:
+    for draft in _annotated(drafts):
         if draft.night not in days and not _is_customised(draft, before):
             dropped.append(draft.pk)
         elif draft.night and since:
@@ -167,19 +169,24 @@ def _reschedule(
     _create_tournaments(series)
 
 
+def _annotated(drafts: QuerySet[Tournament]) -> QuerySet[Tournament]:
+    """Add the annotations that `_was_moved` and `_is_customised` read."""
+    later = Tournament.objects.filter(series=OuterRef("series"), night__gt=OuterRef("night"))
+    return drafts.annotate(
+        is_latest=~Exists(later),
+        is_extended=Exists(Extension.objects.filter(GRANTED, tournament=OuterRef("pk"))),
+        is_graded=Exists(Tournament.objects.filter(pk=OuterRef("pk"), gradings__isnull=False)),
+    )
+
+
 def _was_moved(draft: Tournament, series: Series) -> bool:
     # After a change of time zone, only `next_at` still has the planned deadline.
     planned = (series.moment(draft.night) if draft.night else None, series.next_at)
-    is_next = not series.nights.filter(night__gt=draft.night).exists()
-    return draft.submissions_close_at not in (planned if is_next else planned[:1])
+    return draft.submissions_close_at not in (planned if vars(draft)["is_latest"] else planned[:1])
 
 
 def _is_customised(draft: Tournament, series: Series) -> bool:
-    return (
-        _was_moved(draft, series)
-        or draft.extensions.filter(GRANTED).exists()
-        or draft.gradings.exists()
-    )
+    return bool(_was_moved(draft, series) or vars(draft)["is_extended"] or vars(draft)["is_graded"])
 
 
 def _merged(draft: Tournament, old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
@@ -228,12 +235,22 @@ def _create_tournaments(series: Series) -> None:
 
 
 def _tournament_fields(series: Series, day: date) -> dict[str, Any]:
-    others = series.course.tournaments.exclude(series=series, night=day)
-    names = (series.name_of(day) + (f" ({n})" if n > 1 else "") for n in count(1))
-    return {
-        **series.pattern,
-        "name": next(one for one in names if not others.filter(name_key=same_name_key(one))),
-        "teams": series.course.teams.filter(pk__in=series.teams),
-        _DEADLINE: series.moment(day),
-        "starts_itself": True,
-    }
+    return _fields_by_day(series, [day])[day]
+
+
+def _fields_by_day(series: Series, days: Iterable[date]) -> dict[date, dict[str, Any]]:
+    """Return the settings that the series gives its run on each of `days`."""
+    existing = list(series.course.tournaments.values_list("name_key", "series", "night"))
+    teams = series.course.teams.filter(pk__in=series.teams)
+    fields: dict[date, dict[str, Any]] = {}
+    for day in days:
+        taken = {key for key, owner, night in existing if (owner, night) != (series.pk, day)}
+        names = (series.name_of(day) + (f" ({n})" if n > 1 else "") for n in count(1))
+        fields[day] = {
+            **series.pattern,
+            "name": next(one for one in names if same_name_key(one) not in taken),
+            "teams": teams,
+            _DEADLINE: series.moment(day),
+            "starts_itself": True,
+        }
+    return fields

@@ -68,8 +68,8 @@ class CourseForm(forms.Form):
 class CourseSettingsForm(CourseForm):
     """The settings of an existing course.
 
-    Browsers omit unticked boxes. A post without the `complete` marker, such as one from an earlier
-    release's form, therefore leaves alone the fields of this subclass that it does not contain.
+    An earlier release's form lacks the fields that this class adds, and must not reset them.
+    Browsers also omit unticked boxes, so the hidden field `complete` tells the two cases apart.
     """
 
     complete = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)

@@ -100,10 +100,9 @@ class SeriesForm(TournamentForm):
         del self.fields["submissions_close_at"], self.fields["starts_itself"]
         self.fields["at"].help_text = f"The deadline for each tournament. Time zone: {course.zone}."
         self.fields["publish_time"].help_text = f"Time zone: {course.zone}."
-        self.fields["public_at"].label = "Publish everything at"
-        self.fields[
-            "public_at"
-        ].help_text = (
+        public_at = self.fields["public_at"]
+        public_at.label = "Publish everything at"
+        public_at.help_text = (
             f"All runs are public from then on, including later ones. Time zone: {course.zone}."
         )
 
