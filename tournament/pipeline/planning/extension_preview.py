@@ -36,7 +36,8 @@ def possible_changes(tournament: Tournament, team: Team) -> list[PossibleChange]
     entries = [line.entry for line in lines]
     own = next((entry for entry in entries if entry.team_id == team.pk), None)
     at_stake: dict[int, Tally] = {}
-    if own and not own.joined_late:
+    # In a Swiss tournament, even a team that joined late can be a later team's make-up opponent.
+    if own and (tournament.system == System.SWISS or not own.joined_late):
         pairings = _existing_pairings(own)
         results = aggregates.counted_results(tournament)
         at_stake = aggregates.tallies(job for job in results if own.pk in (job.first, job.second))

@@ -124,6 +124,7 @@ def _handle_missed_start(
 def _grant_extension(tournament: Tournament, team: Team, settled: Extension | None) -> None:
     until = deadlines.team_deadline(tournament, settled.until if settled else None)
     fields = {"until": until, "reason": settled.reason if settled else REASON, "outcome": ""}
+    # A new row counts for all teams, because the submission was on time.
     tournament.extensions.update_or_create(team=team, defaults=fields)
     message = (
         f"{team} submitted on time, but the tournament had already started. The submission"

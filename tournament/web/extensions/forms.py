@@ -31,7 +31,8 @@ class ExtensionForm(forms.Form):
     counts_for_all = forms.BooleanField(
         label="Count the new results for all teams",
         required=False,
-        help_text="Shows a preview first. Otherwise, the other teams' results stand.",
+        help_text="If you tick this, you see a preview first. Otherwise, the other teams keep"
+        " their points, but their ranks and ratings can still change.",
     )
 
     def __init__(self, *args: Any, course: Course, **options: Any) -> None:
@@ -87,7 +88,7 @@ class AccommodationForm(forms.Form):
         max_value=MAX_EXTRA_HOURS,
         help_text="Added to every later deadline, without a penalty.",
     )
-    reason = ReasonField(required=False, help_text="Visible only to staff.")
+    reason = ReasonField(required=False, help_text="Visible only to instructors.")
 
     def __init__(self, data: QueryDict | None, *, course: Course) -> None:
         super().__init__(data, prefix="accommodation")

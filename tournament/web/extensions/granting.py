@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django.contrib import messages
+from django.db.models import Q
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
 
@@ -46,7 +47,8 @@ def grant(
 
 
 def has_published_code(tournament: Tournament) -> bool:
-    return tournament.entries.filter(team__is_baseline=False, agent__published=True).exists()
+    is_published = Q(agent__published=True) | Q(replaced__agent__published=True)
+    return tournament.entries.filter(is_published, team__is_baseline=False).exists()
 
 
 def _preview(

@@ -22,9 +22,11 @@ from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch.claims import claim_jobs
 from tournament.pipeline.dispatch.result_storage import Claim, assimilate
+from tournament.pipeline.planning.extension_preview import possible_changes
 from tournament.pipeline.planning.extensions import extend
 from tournament.results.ratings.models import TeamRating
 from tournament.results.standings.selectors import head_to_head, standings
+from tournament.web.extensions.granting import has_published_code
 from tournament.web.standings.cross_table import cells_of
 
 
@@ -183,3 +185,29 @@ def test_counting_for_all_needs_a_preview_that_contains_the_outcome(db, client_o
     staff.post(url, given | {"confirm": ""})
     play_to_completion()
     assert [line.tally.points for line in standings(cup)] == [6, 3, 0]
+
+
+def test_the_preview_lists_a_late_team_that_made_up_a_round_against_another_late_team(db):
+    earlier, later, *teams = make_teams(5)
+    cup = tournament_of(teams, System.SWISS)
+    play_to_completion(play_quickly)
+    for team in (earlier, later):
+        enter(cup, team)
+        play_to_completion(play_quickly)
+    assert cup.jobs.filter(first__team=later, second__team=earlier).exists()
+    add_agent(earlier)
+    expected = {one.line.entry.team: one.highest for one in possible_changes(cup, earlier)}
+    enter(cup, earlier, counts_for_all=True)
+    play_to_completion(play_quickly)
+    points = {line.entry.team: line.tally.points for line in standings(cup)}
+    assert expected == {later: points[later]}
+
+
+def test_the_instructor_is_warned_if_only_a_replaced_submission_is_public(db):
+    teams = make_teams(2)
+    cup = started_tournament(teams)
+    play_to_completion(play_quickly)
+    teams[0].agents.update(published=True)
+    add_agent(teams[0])
+    enter(cup, teams[0])
+    assert has_published_code(cup)
