@@ -2,21 +2,29 @@
 
     python -m tests.seed_site people
     python -m tests.seed_site teams (USER NAME TEAM)...
+    python -m tests.seed_site upload USER TEAM
     python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS]]
+    python -m tests.seed_site add-scheme NAME
+    python -m tests.seed_site remove-scheme NAME
 
 - `people` creates the users ada (an instructor), bob, eve and kim, all with `PASSWORD`.
 - `teams` creates the team NAME for USER and uploads TEAM, a sample team or a folder. With the
   prefix `slow-`, the sample takes seconds to play. The prefix `pensive-` gives a shorter delay.
+- `upload` uploads TEAM as a new submission of USER's team.
 - `start` starts a tournament between all submissions that are ready. WHO selects where it is
   computed: `server`, `trusted`, `volunteers` or `deadline`.
+- `add-scheme` creates an unpublished grading scheme for the tournament NAME, with a weight of 100.
+  `remove-scheme` deletes it.
 """
 
 from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Callable
 
 import django
+from django.db import transaction
 
 PASSWORD = "correct horse battery"
 SLOW_MOVES = {"slow": 4, "pensive": 2}  # slow moves per team and match
@@ -67,12 +75,18 @@ def teams(*arguments: str) -> None:
 def team(user: str, name: str, sample: str) -> None:
     from tournament.classroom.teams import membership
     from tournament.domain.accounts.models import User
+
+    membership.create_team(user=User.objects.get(username=user), name=name)
+    upload(user, sample)
+
+
+def upload(user: str, sample: str) -> None:
+    from tournament.domain.agents.models import Membership
     from tournament.pipeline.submissions import uploads
 
-    member = User.objects.get(username=user)
-    created = membership.create_team(user=member, name=name)
+    member = Membership.objects.get(user__username=user)
     filename = f"{os.path.basename(sample)}.zip"
-    uploads.upload(team=created, user=member, filename=filename, data=archive(sample))
+    uploads.upload(team=member.team, user=member.user, filename=filename, data=archive(sample))
 
 
 def archive(sample: str) -> bytes:
@@ -107,7 +121,34 @@ def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "
     start_tournament(tournament=draft, actor=ada)
 
 
+def add_scheme(name: str) -> None:
+    from tournament.classroom.grades import calculated
+    from tournament.classroom.grades.models import Grading
+    from tournament.domain.tournaments.models import Tournament
+
+    graded = Tournament.objects.get(name=name)
+    scheme = Grading.objects.create(
+        course=graded.course, tournament=graded, name=name, for_points=100, weight=100
+    )
+    with transaction.atomic():
+        calculated.refresh(scheme)
+
+
+def remove_scheme(name: str) -> None:
+    from tournament.classroom.grades.models import Grading
+
+    Grading.objects.filter(name=name).delete()
+
+
 if __name__ == "__main__":
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     django.setup()
-    {"people": people, "teams": teams, "start": start}[sys.argv[1]](*sys.argv[2:])
+    commands: dict[str, Callable[..., None]] = {
+        "people": people,
+        "teams": teams,
+        "upload": upload,
+        "start": start,
+        "add-scheme": add_scheme,
+        "remove-scheme": remove_scheme,
+    }
+    commands[sys.argv[1]](*sys.argv[2:])
