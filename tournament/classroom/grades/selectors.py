@@ -16,12 +16,11 @@ from tournament.domain.agents.enrolled_people import people
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.audit import PARTICIPANTS
-from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 
-from . import calculated, overrides
+from . import calculated, missing_baselines, overrides
 from .calculation import calculate_grades, source_tournaments
 from .models import Grade, Grading
 from .preview import Change, Preview, compare
@@ -104,23 +103,14 @@ def preview_of(grading: Grading, grades: list[Grade] | None = None) -> Preview:
 
 def publication_blocker(grading: Grading) -> str:
     """Return the reason why none of the grades can be published now, or "" if there is none."""
-    sources, graded = source_tournaments(grading), grading.tournament
+    sources = source_tournaments(grading)
     for tournament in sources:
         if tournament.state != TournamentState.FINISHED:
             return f"{tournament} has not finished."
-    for tournament in [graded] if graded else sources:
+    for tournament in sources:
         if tournament.withholds:
             return f"The results of {tournament} are not public, and grades would reveal them."
-    if not graded:
-        return ""
-    playing = graded.entries.filter(team__is_baseline=True, state=EntryState.ACTIVE)
-    if graded.system == System.BASELINES and not playing.exists():
-        return "All baselines were removed from the tournament, so no result counts. Reinstate one."
-    if grading.for_baselines and not playing.filter(team__in=grading.baselines).exists():
-        return "All the chosen baselines were removed from the tournament. Edit the grading scheme."
-    if grading.thresholds and not playing.filter(team__in=list(grading.threshold_marks)).exists():
-        return "No baseline with a threshold is in the tournament. Edit the grading scheme."
-    return ""
+    return missing_baselines.blocker(grading, sources)
 
 
 def team_issues(grading: Grading) -> list[TeamIssue]:
@@ -206,7 +196,7 @@ def own_grades(user: int, course: Course) -> list[Grade]:
     """Return a student's published grades, except those that would reveal hidden results."""
     found = Grade.objects.filter(person__user=user, person__course=course).order_by("-grading")
     grades = list(found.select_related("grading__tournament", "entry__team", "entry__tournament"))
-    series = {one.grading.series_id for one in grades} - {None}
+    series = {_series_used(one.grading) for one in grades} - {None}
     runs = Tournament.objects.filter(series__in=series).exclude(shown_until=None)
     hidden = [run for run in runs if run.withholds]
     return [one for one in grades if not _reveals_results(one, hidden)]
@@ -248,16 +238,25 @@ def todo_items(course: Course) -> list[TodoItem]:
     ]
 
 
+def _series_used(grading: Grading) -> int | None:
+    """Return the ID of the series of which the scheme may use several runs, or None."""
+    if grading.tournament and grading.nights > 1:
+        return grading.tournament.series_id
+    return grading.series_id
+
+
 def _reveals_results(grade: Grade, hidden_runs: list[Tournament]) -> bool:
     grading = grade.grading
     used = (grading.tournament, grade.entry.tournament if grade.entry else None)
+    if any(one.withholds for one in used if one):
+        return True
     at = grade.published_at or grading.published_at
     # A run that started after the grade was published had no part in it.
-    return any(one.withholds for one in used if one) or any(
-        run.series_id == grading.series_id
-        and run.night
-        and (grading.first_day or date.min) <= run.night <= (grading.last_day or date.max)
+    earlier = {
+        run
+        for run in hidden_runs
+        if run.series_id == _series_used(grading)
         and run.started_at
         and (not at or run.started_at <= at)
-        for run in hidden_runs
-    )
+    }
+    return bool(earlier and earlier.intersection(source_tournaments(grading)))

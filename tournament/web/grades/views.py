@@ -7,11 +7,12 @@ from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
+from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_safe
 
-from tournament.classroom.grades import description, selectors, services
+from tournament.classroom.grades import description, missing_baselines, selectors, services
 from tournament.classroom.grades.models import Grading
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
@@ -19,7 +20,7 @@ from tournament.web.common.flash_messages import flash_result
 
 from .export_forms import UploadForm
 
-PER_PAGE = 50
+PER_PAGE = 25  # keeps the pages under 150 kB, of which shared styles and scripts take about 100
 
 
 @require_safe
@@ -31,6 +32,10 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
     preview = context["preview"]
     values = [one.value for one in preview.grades]
     todo = selectors.todo_items(grading.course)
+    graded = [row for row in preview.rows if row.new]
+    page = Paginator(graded, PER_PAGE).get_page(request.GET.get("page"))
+    if grading.series_id:  # each row links to the matches of a run
+        prefetch_related_objects([row.new.entry for row in page if row.new.entry], "tournament")
     context |= {
         "lead": f"Grades for {grading.source_name}" if grading.source_name else "No tournament yet",
         "is_on_todo_list": any(item.url == grading.get_absolute_url() for item in todo),
@@ -38,9 +43,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
         "ungraded": selectors.ungraded(grading, preview.grades),
         "spread": values
         and {"lowest": min(values), "median": median(values), "highest": max(values)},
-        "page": Paginator([row for row in preview.rows if row.new], PER_PAGE).get_page(
-            request.GET.get("page")
-        ),
+        "page": page,
         "form": UploadForm(),
     }
     return render(request, "grades/detail.html", context)
@@ -67,6 +70,9 @@ def publish(request: SignedInRequest, pk: int) -> HttpResponse:
         if only is None:
             return redirect(grading)
     context = _preview_context(grading)
+    if not context["obstacle"]:
+        for warning in missing_baselines.warnings(grading):
+            messages.warning(request, warning)
     groups = selectors.groups_of(context["preview"], context["issues"])
     if only is None:
         clear = request.GET.get("select") == "none"
@@ -74,6 +80,8 @@ def publish(request: SignedInRequest, pk: int) -> HttpResponse:
     # After a refusal the grades may differ from those that the user chose to lower.
     is_current = data.get("seen") == context["preview"].digest
     context |= {"groups": groups, "only": set(only), "lower": set(lower if is_current else ())}
+    kept = Paginator(context["preview"].kept, PER_PAGE)
+    context["kept_page"] = kept.get_page(request.GET.get("kept"))
     return render(request, "grades/publish.html", context, status=422 if data else 200)
 
 

@@ -6,6 +6,7 @@ from decimal import Decimal
 import pytest
 from django.utils import timezone
 
+from tests.tournament.classroom.grades.publishing import preview, publish
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
@@ -13,9 +14,10 @@ from tournament.classroom.grades.calculation import calculate_grades, source_tou
 from tournament.classroom.grades.description import describe
 from tournament.classroom.grades.feedback import teachers_comment
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.selectors import own_grades
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Membership
-from tournament.domain.tournaments.models import Extension, Participant, Tournament
+from tournament.domain.tournaments.models import HIDDEN, Extension, Participant, Tournament
 from tournament.pipeline import controls
 
 
@@ -150,3 +152,40 @@ def test_each_started_day_of_lateness_costs_a_share_of_the_maximum(
     )
     assert values(grading) == {"bob": expected, "eve": 50}
     assert ("2 days" in grades(grading)["bob"].reason) == (expected < 50)
+
+
+def test_grades_follow_the_visibility_of_the_earlier_runs_that_they_use(
+    series, rivals, client_of, ada, bob
+):
+    (baseline,) = make_baselines(1)
+    unused, earlier, last = (play_run(series, day, [*rivals, baseline]) for day in (1, 2, 3))
+    grading = Grading.objects.create(
+        tournament=last, for_baselines=10, baselines=[baseline.pk], nights=2
+    )
+    for run in (unused, earlier):
+        controls.set_visibility(tournament=run, actor=None, shown_until=HIDDEN)
+    assert not publish(client_of(ada), grading)
+    controls.set_visibility(tournament=earlier, actor=None, shown_until=None)
+    assert publish(client_of(ada), grading)
+    assert own_grades(bob.pk, series.course)
+    controls.set_visibility(tournament=earlier, actor=None, shown_until=HIDDEN)
+    assert not own_grades(bob.pk, series.course)
+
+
+@pytest.mark.parametrize("part", ["thresholds", "baselines"])
+def test_a_series_without_its_baseline_is_refused_and_a_run_without_it_is_named(
+    series, rivals, client_of, ada, part
+):
+    staff, without = client_of(ada), play_run(series, 1, rivals)
+    (baseline,) = make_baselines(1)
+    rules = {"for_baselines": 70, "baselines": [baseline.pk]}
+    rules = {"thresholds": [[baseline.pk, "70"]]} if part == "thresholds" else rules
+    grading = Grading.objects.create(course=series.course, series=series, **rules)
+    assert not publish(staff, grading)
+    complete = play_run(series, 2, [*rivals, baseline])
+    preview(staff, grading)
+    page = staff.get(f"/gradings/{grading.pk}/publish/")
+    (warning,) = map(str, page.context["messages"])
+    assert (str(without) in warning, str(complete) in warning) == (True, False)
+    assert warning in page.text
+    assert publish(staff, grading)
