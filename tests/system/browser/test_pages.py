@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
 from itertools import pairwise, product
 
 import pytest
@@ -88,6 +90,14 @@ PAGES = {
     "settings": ("ada", f"{CUP}settings/"),
     "not-found": ("", "/no-such-page/"),
 }
+GRADE_PAGES = {
+    "scheme": "/gradings/{scheme}/",
+    "override": "/gradings/{scheme}/students/2/",
+    "team-override": "/gradings/{scheme}/teams/{team}/",
+    "publish": "/gradings/{scheme}/publish/",
+    "filled-gradebook": "/instructor/gradebook/",
+}
+"""The instructor's pages that need a grading scheme."""
 MAX_PAGE_BYTES = 150_000
 """Maximum bytes for a page, including its styles and scripts but not its GIFs."""
 MAX_EDITOR_PAGE_BYTES = 750_000  # includes the scripts of both Web Workers, which may have started
@@ -113,7 +123,37 @@ def visit(page: Page, url: str) -> None:
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_is_responsive_accessible_and_small(open_page: OpenPage, name: str):
     user, url = PAGES[name]
-    page = open_page(user, width=360)
+    check_page(open_page(user, width=360), name, url)
+
+
+@pytest.fixture(scope="module")
+def scheme_keys(site: Site) -> Iterator[dict[str, int]]:
+    """Add a grading scheme to the shared site. Yield its primary key and that of a graded team."""
+    site.run("-m", "tests.seed_site", "add-scheme", "Warm-up cup")
+    yield {
+        "scheme": site.value("SELECT MAX(id) FROM grades_grading"),
+        "team": site.value("SELECT id FROM agents_team WHERE slug = 'night-owls'"),
+    }
+    site.run("-m", "tests.seed_site", "remove-scheme", "Warm-up cup")
+
+
+@pytest.mark.parametrize("name", GRADE_PAGES)
+def test_a_grading_page_is_responsive_accessible_and_small(
+    open_page: OpenPage, scheme_keys: dict[str, int], name: str
+):
+    page = open_page("ada", width=360)
+    check_page(page, name, GRADE_PAGES[name].format(**scheme_keys))
+    expect(page.locator("main")).to_contain_text(re.compile("Night Owls|bob"))
+
+
+@pytest.mark.usefixtures("scheme_keys")
+def test_the_gradebook_shows_grades_without_scrolling(open_page: OpenPage):
+    page = open_page("ada")
+    visit(page, "/instructor/gradebook/")
+    expect(page.locator(".gradebook tbody tr").first).to_be_in_viewport(ratio=1)
+
+
+def check_page(page: Page, name: str, url: str) -> None:
     visit(page, url)
     page.wait_for_load_state("networkidle")
     found = page.evaluate(INSPECT_PAGE)

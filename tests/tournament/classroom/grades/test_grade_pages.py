@@ -1,0 +1,58 @@
+"""Tests for how pages show the grades of a series, and long lists of grades."""
+
+import re
+from datetime import date
+
+import pytest
+
+from tests.tournament.classroom.grades.publishing import override, page_of, preview, publish
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import play_to_completion
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
+from tournament.web.grades import views
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+@pytest.fixture
+def grading(course, rivals):
+    """A scheme that counts the best two of three runs."""
+    series = Series.objects.create(course=course, name="Weekly", at="02:00")
+    for day in (1, 2, 3):
+        started_tournament(rivals, name=f"Run {day}", series=series, night=date(2026, 10, day))
+        play_to_completion()
+    return Grading.objects.create(
+        course=course, series=series, name="Weekly", best_runs=2, for_points=80, for_playing=20
+    )
+
+
+def test_the_explanation_of_a_series_grade_is_grouped_by_run(grading, staff, client_of, eve):
+    override(staff, grading, eve, 50)
+    publish(staff, grading)
+    for page in (client_of(eve).get("/my-team/grades/"), staff.get(page_of(grading, eve))):
+        explanation = page.text.split('class="explanation"')[1].split("</ul>")[0]
+        kinds = re.findall(r'<li(?: class="(\w+)")?>', explanation)
+        assert kinds == ["", "run", "", "", "run", "", "", "whole", "whole"]
+
+
+def test_the_table_of_a_series_has_overrides_and_links_but_no_runs(grading, staff, rivals, eve):
+    override(staff, grading, eve, 50, comment="Viva")
+    preview(staff, grading)
+    table = staff.get(grading.get_absolute_url()).text.split("<tbody>")[1]
+    assert f"/tournaments/run-3/jobs/?team={rivals[1].slug}" in table
+    assert "Viva" in table
+    assert "Oct 2026" not in table
+
+
+def test_the_grades_to_lower_are_paginated(grading, staff, monkeypatch):
+    monkeypatch.setattr(views, "PER_PAGE", 1)
+    publish(staff, grading)
+    grading.grades.update(value=101)
+    kept = [[row.key] for row in preview(staff, grading).kept]
+    pages = [staff.get(f"/gradings/{grading.pk}/publish/?kept={n}").text for n in (1, 2)]
+    assert [re.findall(r'name="lower" value="(student-\d+)"', page) for page in pages] == kept
+    assert "?kept=2" in pages[0]
