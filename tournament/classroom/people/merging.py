@@ -38,7 +38,7 @@ from tournament.results.notices.mail import MERGE_PREFIX
 from tournament.results.notices.models import Notice
 from tournament.results.notices.services import Notification, notify_users
 from tournament.volunteers.services.abandoned_results import lock_hosts
-from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
+from tournament.volunteers.services.conflicts_of_interest import accounts_of, exclude_from_jobs
 
 from .merge_plan import ROSTER, TEAM, Item, Plan, Side, account_name, plan_merge
 from .participants import update_grades
@@ -78,10 +78,13 @@ def merge(
 
 
 def _lock(course: Course, kept: Enrolment, duplicate: Enrolment) -> None:
-    """Take the locks that come before the users', so that no tournament starts during the merge."""
-    lock_hosts(user=kept.user)
-    if team := team_of(duplicate):
-        exclude_from_team_jobs(user=kept.user, team=team)
+    """Exclude both accounts' hosts from their teams' jobs, and lock the tournaments and teams.
+
+    These locks come before the users' locks. No tournament can start during the merge.
+    """
+    accounts = accounts_of([kept.user_id, duplicate.user_id], course.pk)
+    lock_hosts(user__in=accounts)
+    exclude_from_jobs(accounts, [team for one in (kept, duplicate) if (team := team_of(one))])
     lock_rows(course.tournaments.all())
     lock_rows(course.teams.all())
 
@@ -102,7 +105,6 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
     CalculatedGrade.objects.filter(person=plan.duplicate).delete()
     _move_import_matches(course, plan)
     InvitationMail.objects.filter(enrolment=plan.duplicate).delete()
-    plan.duplicate.staff_mails.update(enrolment=plan.kept)
     plan.duplicate.staff_mails.update(enrolment=plan.kept)
     known = list(new.notices.values_list("key", flat=True))
     Notice.objects.filter(course=course, user=old, key__in=known).delete()

@@ -1,4 +1,4 @@
-"""The data about a course that an import is planned from, loaded with five queries."""
+"""The data about a course that an import is planned from, loaded with six queries."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tournament.classroom.rosters.headings import normalise
 from tournament.classroom.rosters.team_cells import team_key
 from tournament.classroom.submission_downloads.contents import FoundTeam
 from tournament.domain.accounts.names import same_name_key
-from tournament.domain.agents.enrolled_people import NOT_CLOSED
+from tournament.domain.agents.enrolled_people import NOT_CLOSED, merges
 from tournament.domain.agents.models import Agent, ImportedSubmitter, Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
@@ -21,6 +21,7 @@ class CourseState:
     def __init__(self, course: Course) -> None:
         self.course = course
         self.people = list(course.enrolments.filter(NOT_CLOSED).select_related("user"))
+        self.merges = list(merges(course))
         self.students = {
             one.pk: one
             for one in self.people

@@ -124,7 +124,7 @@ class Plan:
 def plan_import(course: Course, download: Download, answers: Mapping[str, str]) -> Plan:
     """Plan the import of a download, given the instructor's answers so far. Saves nothing."""
     state, questions = CourseState(course), Questions(answers)
-    index = PeopleIndex(state.people)
+    index = PeopleIndex(state.people, state.merges)
     plan = Plan(state, [], questions.asked)
     for found in download.teams:
         matches = [] if found.baseline else index.match(found)

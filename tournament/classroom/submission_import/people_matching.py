@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from tournament.classroom.rosters.headings import normalised_words
 from tournament.classroom.rosters.row_parser import without_leading_zeros
 from tournament.classroom.submission_downloads.contents import FoundTeam, Person
 from tournament.domain.accounts.names import clean_email
+from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import CourseRole, Enrolment
 
 # Letters that Unicode does not split into a base letter and an accent.
@@ -37,12 +38,19 @@ class PersonMatch:
 
 
 class PeopleIndex:
-    """Index of a course's people by their identifiers and names."""
+    """Index of a course's people by their identifiers and names.
 
-    def __init__(self, people: Iterable[Enrolment]) -> None:
+    The identifiers of a merged account lead to the person who was kept, unless someone else now has
+    them.
+    """
+
+    def __init__(self, people: Iterable[Enrolment], merges: Sequence[MergedAccount] = ()) -> None:
         self._index: dict[tuple[str, str], list[Enrolment]] = defaultdict(list)
         self._names: dict[Enrolment, list[str]] = {}
+        duplicates = {merge.user_id for merge in merges}
         for one in people:
+            if one.user_id in duplicates:
+                continue
             words = self._names[one] = _words(one.full_name)
             keys = {
                 *_identifiers(one.email, one.login, one.number).items(),
@@ -54,6 +62,14 @@ class PeopleIndex:
             for key in keys:
                 if key[1]:
                     self._index[key].append(one)
+        taken = set(self._index)
+        for merge in merges:
+            keys = {*_identifiers(merge.email, merge.login, merge.number).items()}
+            if merge.user:
+                keys |= {("account", merge.user.address), ("username", merge.user.username)}
+            for key in keys - taken:
+                if key[1] and merge.person in self._names:
+                    self._index[key].append(merge.person)
 
     def match(self, found: FoundTeam) -> list[PersonMatch]:
         """Return one match for each of the team's submitters."""

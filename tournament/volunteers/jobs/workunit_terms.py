@@ -15,7 +15,7 @@ from pacman_engine.pinned_runtime import image_for
 from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.task import Task
-from tournament.domain.agents.models import Membership
+from tournament.domain.agents.models import Membership, MergedAccount
 from tournament.domain.tournaments.deadlines import end_of
 from tournament.domain.tournaments.labels import STILL_PRIVATE, uses_external_project
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
@@ -33,14 +33,15 @@ DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
 def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
     """Return the scheduling options and resource limits (`Terms`) for each task, in the same order.
 
-    An item is None if only this server may compute the task. Takes four queries.
+    An item is None if only this server may compute the task. Takes five queries.
     """
     jobs = _jobs([task.call.args[0]["job"] for task in tasks])
-    members = _members(jobs.values())
+    members, duplicates = _members(jobs.values()), _duplicates(jobs.values())
+    excluded = {key: _conflicted_users(job, members, duplicates) for key, job in jobs.items()}
     seconds = _mean_job_seconds({job.tournament for job in jobs.values()})
     now = timezone.now()
     return [
-        _terms(task.call.args[0], jobs.get(task.call.args[0]["job"]), members, seconds, now)
+        _terms(task.call.args[0], jobs.get(task.call.args[0]["job"]), excluded, seconds, now)
         for task in tasks
     ]
 
@@ -65,7 +66,7 @@ def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
 def _terms(
     spec: dict[str, Any],
     job: Job | None,
-    members: dict[int, set[int]],
+    excluded: dict[str, set[int]],
     seconds: dict[int, float],
     now: datetime,
 ) -> Terms | None:
@@ -76,10 +77,9 @@ def _terms(
         reach = Reach.TRUSTED
     estimate = seconds.get(job.tournament_id) or _default_estimate(spec)
     estimate = min(MAX_ESTIMATE_SECONDS, max(MIN_ESTIMATE_SECONDS, estimate))
-    excluded = _conflicted_users(job, members)
     return Terms(
         reach=reach,
-        excluded=tuple(sorted(excluded)),
+        excluded=tuple(sorted(excluded[job.key])),
         delay_bound=max(settings.VOLUNTEER_DEADLINE, DEADLINE_FACTOR * estimate),
         seconds_estimate=estimate,
         memory_bound=MEMORY_BOUND,
@@ -94,15 +94,19 @@ def _terms(
     )
 
 
-def _conflicted_users(job: Job, members: dict[int, set[int]]) -> set[int]:
+def _conflicted_users(
+    job: Job, members: dict[int, set[int]], duplicates: dict[tuple[int, int], set[int]]
+) -> set[int]:
     """Return the IDs of the users whose hosts must not compute the job.
 
-    These are the members of both teams and the uploaders of both submissions.
+    These are the members of both teams, the uploaders of both submissions, and the accounts that
+    were merged into theirs.
     """
     entries = (job.first, job.second)
     uploaders = (agent.uploaded_by_id for agent in (job.first_agent, job.second_agent))
     authors = {uploader for uploader in uploaders if uploader is not None}
-    return authors.union(*(members.get(entry.team_id, set()) for entry in entries))
+    users = authors.union(*(members.get(entry.team_id, set()) for entry in entries))
+    return users.union(*(duplicates.get((job.tournament.course_id, user), ()) for user in users))
 
 
 def _jobs(keys: Sequence[str]) -> dict[str, Job]:
@@ -128,6 +132,16 @@ def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
     for team, user in rows:
         members.setdefault(team, set()).add(user)
     return members
+
+
+def _duplicates(jobs: Collection[Job]) -> dict[tuple[int, int], set[int]]:
+    """Return the user IDs of merged accounts, by the course ID and the kept account's user ID."""
+    courses = {job.tournament.course_id for job in jobs}
+    merges = MergedAccount.objects.filter(person__course__in=courses).exclude(user=None)
+    duplicates: dict[tuple[int, int], set[int]] = {}
+    for course, kept, user in merges.values_list("person__course", "person__user", "user"):
+        duplicates.setdefault((course, kept), set()).add(user)
+    return duplicates
 
 
 def _mean_job_seconds(tournaments: Collection[Tournament]) -> dict[int, float]:

@@ -62,7 +62,8 @@ def revoke_admission(*, user: User, actor: User, course: AnyCourse = FIRST) -> N
                 abandon_results(user=user)
             elif not Volunteer.objects.filter(admitted_to(course), user=user).exists():
                 had = Workunit.objects.filter(results__user=user)
-                exclude_from_workunits(user, had.exclude(batch__in=other_courses_batches(course)))
+                in_course = had.exclude(batch__in=other_courses_batches(course))
+                exclude_from_workunits({user.pk}, in_course)
             message = f"Revoked approval for {user}."
             record(action="unadmit", sentence=message, actor=actor, user=user)
 
