@@ -29,8 +29,15 @@ OWN_FAULTS = Q(
 )
 """Filter that leaves out the faults of replaced submissions and of a late entry's opponents."""
 COUNTED_FAULTS = OWN_FAULTS & Q(match__job__annulled="", match__ruling="")
-COUNTS_FOR = {"first": Q(first_replaced=None), "second": Q(second_replaced=None, one_sided=False)}
-"""Filters for the jobs that belong to the results of their first and of their second team."""
+COUNTS_FOR = {
+    "first": ~Q(first_replaced__isnull=False),
+    "second": ~Q(second_replaced__isnull=False) & Q(one_sided=False),
+}
+"""Filters for the jobs that belong to the results of their first and of their second team.
+
+The double negation is deliberate. For a plain `IS NULL`, SQLite uses the column's index, which
+matches almost every job of the site.
+"""
 _PLAYED = tuple(field.name for field in fields(JobResult))
 
 
