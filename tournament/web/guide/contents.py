@@ -51,6 +51,7 @@ PAGES = {
         "single-sign-on",
         "machines",
         "validation",
+        "backups",
         "maintenance",
         "upgrading",
     ),

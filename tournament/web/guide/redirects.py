@@ -117,7 +117,7 @@ MOVED_SECTIONS = {
         "settings-for-common-providers": "single-sign-on.md#settings-for-common-providers",
         "create-a-saml-key": "single-sign-on.md#create-a-saml-key",
         "behind-nginx": "installation.md#6-set-up-nginx-and-https",
-        "backup-and-restore": "maintenance.md#back-up-the-site",
+        "backup-and-restore": "backups.md#back-up-the-site",
         "upgrade": "upgrading.md",
     },
     "machines": {
@@ -233,6 +233,11 @@ MOVED_SECTIONS = {
         "pause": "volunteers.md#pause-and-resume",
         "leave": "volunteers.md#stop-volunteering",
         "when-no-work-comes": "volunteers.md#not-receiving-work",
+    },
+    "maintenance": {
+        "back-up-the-site": "backups.md#back-up-the-site",
+        "restore-a-backup": "backups.md#restore-a-backup",
+        "regenerate-missing-files": "backups.md#regenerate-missing-files",
     },
 }
 """Maps each page name to the page's former anchors and their current locations."""
