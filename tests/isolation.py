@@ -17,7 +17,7 @@ from typing import Any
 
 import pytest
 
-EXTERNAL = ("browser", "numpy", "stack", "system")
+EXTERNAL = ("browser", "conda", "numpy", "stack", "system")
 BASIC_PROGRAMS = """
     awk basename bash cat chmod cp cut dirname env false getconf git grep gzip head id ldconfig ln
     ls make mkdir mktemp mv nice rm sed sh sha256sum sleep sort tar tee touch tr true uname
