@@ -66,6 +66,11 @@ def number(name: str, default: int, *, minimum: int = 0, maximum: int = 2**31) -
     return int(value)
 
 
+def optional_number(name: str, *, minimum: int, maximum: int) -> int | None:
+    """Read an integer variable like `number`, or return None if it is unset or empty."""
+    return number(name, minimum, minimum=minimum, maximum=maximum) if text(name).strip() else None
+
+
 def choice(name: str, default: str, choices: Sequence[str]) -> str:
     """Read a variable that must be one of `choices`, ignoring case."""
     value = text(name, default).strip().lower()

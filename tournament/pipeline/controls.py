@@ -19,7 +19,7 @@ from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents import publishing
-from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.audit import VISIBILITY_CHANGED, record
 from tournament.domain.tournaments.deadlines import active_extensions, earliest_open, format_moment
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import (
@@ -67,6 +67,7 @@ UNPLAYED_FIELDS: dict[str, Any] = {
     "hosts": [],
     "first_logs": "",
     "second_logs": "",
+    "pruned_after_days": None,
 }
 NO_REASON = "no reason was given."
 STOPPED_FIELDS = {"owner": "", "lease_until": None, "progress": 0.0}
@@ -134,7 +135,7 @@ def set_visibility(
         record(
             tournament=row,
             actor=actor,
-            action="show",
+            action=VISIBILITY_CHANGED,
             sentence=f"Results are now {visibility}{until}.",
         )
 

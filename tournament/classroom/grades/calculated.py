@@ -23,6 +23,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.lateness import days_late
+from tournament.domain.tournaments.audit import PRUNED
 from tournament.domain.tournaments.models import AuditEvent, Participant, Tournament
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES
@@ -169,12 +170,13 @@ def _digest(grading: Grading) -> str:
     sources, course = source_tournaments(grading), grading.course_id
     graded = grading.tournament
     people = Enrolment.objects.filter(course=course).order_by("pk")
+    events = AuditEvent.objects.filter(tournament__in=sources)
     inputs = (
         CALCULATION_VERSION,
         [getattr(grading, name) for name in (*RULES, *SOURCE)],
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
-        AuditEvent.objects.filter(tournament__in=sources).exclude(action="grade").count(),
+        events.exclude(action__in=("grade", PRUNED)).count(),
         Participant.objects.filter(entry__tournament__in=sources).aggregate(
             rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
         ),

@@ -55,6 +55,8 @@ class Practice(models.Model):
     partner_publishes = models.BooleanField(default=False)
     created_at = models.DateTimeField(default=timezone.now)
     progressed_at = models.DateTimeField(null=True, editable=False)  # when the latest match ended
+    # The retention period after which the matches' replays and logs were removed, or None.
+    pruned_after_days = models.PositiveIntegerField(null=True, editable=False, db_index=True)
 
     class Meta:
         ordering = ["-pk"]
@@ -101,7 +103,8 @@ class PracticeMatch(models.Model):
     fingerprint = models.CharField(max_length=16)
     opponent_forfeited = models.BooleanField()
     seconds = models.FloatField()
-    # Keys in the file store. Logs are stored for the requesting team and for a partner team.
+    # Keys in the file store, which are empty after pruning. Logs are stored for the requesting
+    # team and for a partner team.
     replay_sha256 = models.CharField(max_length=64)
     logs = models.CharField(max_length=64)
     partner_logs = models.CharField(max_length=64, blank=True, default="")

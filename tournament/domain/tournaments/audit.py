@@ -10,6 +10,10 @@ MAX_MESSAGE_LENGTH = 500
 START_FAILED = "no_start"
 # The action that is logged when staff correct who took part for a team.
 PARTICIPANTS = "participants"
+# The action that is logged when results are published, frozen or hidden.
+VISIBILITY_CHANGED = "show"
+# The action that is logged when a run's replays, logs and GIFs have expired and are removed.
+PRUNED = "prune"
 
 
 def record(

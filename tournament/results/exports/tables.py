@@ -116,7 +116,7 @@ def matches_rows(tournament: Tournament) -> Iterator[Row]:
                 "digest": match.digest,
                 "evidence_digest": match.evidence_digest,
                 **_fuel(match),
-                "replay": match.replay_sha256,
+                "replay": match.replay_sha256 or match.pruned_replay_digest,
                 "ruling": match.ruling,
                 "reason": match.reason,
             }

@@ -83,6 +83,8 @@ class Job(models.Model):
     # File store digests of each team's private output and tracebacks.
     first_logs = models.CharField(max_length=64, blank=True, default="")
     second_logs = models.CharField(max_length=64, blank=True, default="")
+    # The retention period after which the job's replays, logs and GIF were removed, or None.
+    pruned_after_days = models.PositiveIntegerField(null=True, editable=False)
 
     class Meta:
         ordering = ["pk"]
@@ -90,6 +92,7 @@ class Job(models.Model):
             models.Index(fields=["state", "id"], name="job_queue"),
             models.Index(fields=["tournament", "state"], name="job_by_tournament"),
             models.Index(fields=["state", "finished_at"], name="job_latest"),
+            models.Index(fields=["pruned_after_days", "tournament"], name="job_unpruned"),
         ]
         constraints = [
             models.UniqueConstraint(

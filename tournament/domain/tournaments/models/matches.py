@@ -54,7 +54,9 @@ class Match(models.Model):
     evidence_digest = models.CharField(max_length=64)
     # Equal for matches with identical moves. Empty for matches that were stored without one.
     fingerprint = models.CharField(max_length=16, blank=True, default="", db_default="")
+    # Pruning moves the replay's digest to `pruned_replay_digest`, which refers to no stored file.
     replay_sha256 = models.CharField(max_length=64)
+    pruned_replay_digest = models.CharField(max_length=64, blank=True, default="", db_default="")
     # Fuel used by each side: {"total", "largest", "largest_move"}. None if the backend does not
     # measure fuel.
     fuel = models.JSONField(null=True, default=None)
