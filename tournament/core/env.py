@@ -7,6 +7,7 @@ value raises ImproperlyConfigured immediately, with a message that describes the
 from __future__ import annotations
 
 import os
+import re
 import secrets
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -119,6 +120,17 @@ def export(name: str, value: str) -> None:
     """Set an environment variable for libraries that read it directly and for child processes."""
     os.environ[name] = value
     os.environ.pop(f"{name}_FILE", None)
+
+
+def bearer_token(name: str) -> str:
+    """Read an optional secret that clients send in an HTTP Authorization header."""
+    value = text(name).strip()
+    if value and not re.fullmatch(r"[!-~]{16,}", value):
+        raise ImproperlyConfigured(
+            f"{name} must be at least 16 ASCII characters long, without spaces. "
+            "To generate one, run: openssl rand -hex 32"
+        )
+    return value
 
 
 def secret_key(name: str, path: Path) -> str:

@@ -1,28 +1,14 @@
-"""The `doctor` command's checks for unapplied migrations and missing programs and packages."""
+"""The `doctor` command's checks for missing programs and packages."""
 
 from __future__ import annotations
 
 import importlib.util
 import shutil
 
-from django.db import DatabaseError, connection
-from django.db.migrations.executor import MigrationExecutor
-
 _PROGRAMS = {
     "mariadbd": "the MariaDB tests (Debian package: mariadb-server-core)",
     "chromium-headless-shell": "the browser tests (Debian package: chromium-headless-shell)",
 }
-
-
-def pending_migrations() -> list[str]:
-    """Return a list with one message if the database is unreachable or has unapplied migrations."""
-    try:
-        executor = MigrationExecutor(connection)
-    except DatabaseError as error:
-        return [f"cannot access the database: {error}"]
-    if executor.migration_plan(executor.loader.graph.leaf_nodes()):
-        return ["the database has unapplied migrations; run `manage.py migrate`"]
-    return []
 
 
 def missing_tools() -> list[str]:

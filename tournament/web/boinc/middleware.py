@@ -37,7 +37,7 @@ class BoincMiddleware:
             return self._get_response(request)
         set_socket_timeout(request)
         try:
-            match = resolve(request.path_info)
+            match = request.resolver_match = resolve(request.path_info)
             response: HttpResponseBase = match.func(request, *match.args, **match.kwargs)
         except Http404:
             response = plain_response("Not found.", status=404)

@@ -10,10 +10,11 @@ from django.template.defaultfilters import pluralize
 
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 from tournament.core import sandbox_backends
+from tournament.core.database.status import pending_migrations
 from tournament.pipeline.submissions.checks import regenerate_gif
 from tournament.processes import doctor
 from tournament.processes.doctor.lost_files import checks_without_gif, lost_files, regenerate
-from tournament.processes.doctor.prerequisites import missing_tools, pending_migrations
+from tournament.processes.doctor.prerequisites import missing_tools
 from tournament.web.stalls import report
 from tournament.web.stalls.stall import Stall
 
