@@ -7,6 +7,8 @@ import re
 import sys
 from typing import NoReturn
 
+from tournament.core.logs.uncaught import log_uncaught_exceptions
+
 _ADVICE = {
     "is locked|Lock wait timeout": (
         "Another program, such as a backup or a shell with an open transaction, has locked the "
@@ -47,6 +49,8 @@ def main() -> None:
         from tournament.processes.run import cli
 
         sys.exit(cli.main(sys.argv[2:], program=_program_name()))
+    if sys.argv[1:2] in (["up"], ["master"], ["worker"]):
+        log_uncaught_exceptions()
     try:
         execute_from_command_line(sys.argv)
     except ImproperlyConfigured as error:

@@ -6,6 +6,7 @@ while the child keeps failing.
 
 from __future__ import annotations
 
+import logging
 import selectors
 import signal
 import socket
@@ -14,7 +15,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from types import FrameType
 
+from tournament.core.logs.error_report import SAFE_ARGUMENTS
 from tournament.processes.child_process import Child, describe_exit
+
+log = logging.getLogger(__name__)
 
 WriteLine = Callable[[str, str], None]
 """An output callback that takes a process label and one line of text without its newline."""
@@ -97,10 +101,9 @@ class Supervisor:
         """Clean up after a child that exited unexpectedly, and schedule its restart."""
         if child.age >= STABLE_UPTIME:
             service.restart_delay = INITIAL_RESTART_DELAY
-        code = self._reap(service, child)
-        self._write(
-            service.name, f"{describe_exit(code)}; restarting in {service.restart_delay:.0f} s"
-        )
+        ending = describe_exit(self._reap(service, child))
+        log.error("The %s process %s", service.name, ending, extra=SAFE_ARGUMENTS)
+        self._write(service.name, f"{ending}; restarting in {service.restart_delay:.0f} s")
         service.restart_at = time.monotonic() + service.restart_delay
         service.restart_delay = min(2 * service.restart_delay, MAX_RESTART_DELAY)
 

@@ -1,0 +1,1 @@
+"""Log lines, and error reports for the site's operators."""
