@@ -52,6 +52,7 @@ PAGES = {
         "machines",
         "validation",
         "backups",
+        "logging",
         "maintenance",
         "upgrading",
     ),
