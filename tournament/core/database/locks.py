@@ -69,6 +69,7 @@ ORDER = (
     "ratings.VersionRating",
     "ratings.TeamRating",
     "grades.Recalculation",
+    "files.ReleasedFile",
 )
 """Labels of the models whose rows get locked, in the required locking order."""
 

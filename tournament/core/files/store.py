@@ -1,83 +1,210 @@
 """Content-addressed file store, in which each file is named by the SHA-256 digest of its content.
 
-Writes are atomic, so concurrent or killed writers never leave a partial file visible. Only the
-site's own system user can read the store.
+A file is stored as it is, or gzipped with the suffix `.gz`, or in both forms. The digest is always
+that of the uncompressed content. Writes are atomic, so concurrent or killed writers never leave a
+partial file visible. Only the site's own system user can read the store.
+
+A file's modification time is the last time that it was stored. `delete` spares recent files,
+because the row that refers to such a file may not have been committed yet.
 """
 
 from __future__ import annotations
 
 import contextlib
+import fcntl
+import gzip
 import hashlib
 import os
 import re
 import time
+import zlib
+from collections.abc import Iterator
 from pathlib import Path
 
 from django.conf import settings
 
 from pymw_bridge.atomic_file import TEMP_PREFIX, write_atomically
+from pymw_bridge.boinc.transfer.compression import SUFFIX
 
 _STALE_AFTER = 3600.0  # seconds; no write takes an hour
-_FILE_NAME_LENGTH = 62  # hex digits left after the two that name the folder
 _NAME = re.compile(r"[0-9a-f]{64}")
+_FOLDER_NAME = re.compile(r"[0-9a-f]{2}")
+_FILE_NAME = re.compile(rf"([0-9a-f]{{62}})(?:{re.escape(SUFFIX)})?")
+_DAMAGED = (gzip.BadGzipFile, EOFError, zlib.error)
+# The lock file is inside the store, so that machines that share the store share the lock too.
+_LOCK_FILE = "deletion.lock"
 
 
 class Missing(Exception):
     """The store has no file with the requested digest."""
 
 
-def put(data: bytes) -> str:
-    """Store `data` and return its SHA-256 hex digest. Storing the same data again has no effect."""
+class DeletionBlocked(Exception):
+    """A backup, a restore or another pruning run is using the store."""
+
+
+def root() -> Path:
+    return Path(settings.VAR, "store")
+
+
+def put(data: bytes, *, compress: bool = False) -> str:
+    """Store `data` and return its SHA-256 hex digest. The same data is stored only once.
+
+    Pass `compress` for JSON. `path` does not work for a compressed file.
+    """
     name = hashlib.sha256(data).hexdigest()
-    target = _path_for(name)
-    if not target.exists():
-        target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        _delete_stale_files(target.parent)
-        write_atomically(target, data)
+    plain, packed = _forms(name)
+    if not touch(name) or not (compress or plain.exists()):
+        plain.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        for left in abandoned_files(plain.parent):
+            left.unlink(missing_ok=True)
+        if compress:
+            write_atomically(packed, gzip.compress(data, compresslevel=6, mtime=0))
+        else:
+            write_atomically(plain, data)
     return name
 
 
+def touch(sha256: str) -> bool:
+    """Protect a file from deletion as if it had just been stored. Return False if it is missing."""
+    is_stored = False
+    for form in _forms(sha256):
+        with contextlib.suppress(FileNotFoundError), _locked(form, fcntl.LOCK_SH):
+            os.utime(form)  # by name, which fails if `delete` had the lock first
+            is_stored = True
+    return is_stored
+
+
 def get(sha256: str) -> bytes:
-    """Return the content of the stored file with this digest. Raises Missing."""
-    return path(sha256).read_bytes()
+    """Return the uncompressed content of the stored file with this digest. Raises Missing."""
+    plain, packed = _forms(sha256)
+    with contextlib.suppress(FileNotFoundError):
+        return plain.read_bytes()
+    try:
+        return gzip.decompress(packed.read_bytes())
+    except FileNotFoundError:
+        raise Missing(f"file {sha256} is missing from the store") from None
+    except _DAMAGED as error:
+        raise Missing(f"file {sha256} in the store is damaged") from error
 
 
 def path(sha256: str) -> Path:
-    """Return the path of the stored file with this digest, for reading only. Raises Missing."""
-    target = _path_for(sha256)
+    """Return the path of an uncompressed file, for reading only. Raises Missing."""
+    target = _forms(sha256)[0]
     if not target.is_file():
         raise Missing(f"file {sha256} is missing from the store")
     return target
 
 
+def paths(sha256: str) -> list[Path]:
+    """Return the paths of the forms in which this file is stored. A missing file has none."""
+    return [form for form in _forms(sha256) if form.is_file()]
+
+
 def has(sha256: str) -> bool:
     """Return True if the store has a file with this digest. An empty digest returns False."""
-    return bool(sha256) and _path_for(sha256).is_file()
+    return bool(sha256) and any(form.is_file() for form in _forms(sha256))
 
 
 def names() -> set[str]:
     """Return the digests of all stored files. This only lists directories, so it is fast."""
-    root = settings.VAR / "store"
-    if not root.is_dir():
-        return set()
-    return {
-        folder.name + file.name
-        for folder in os.scandir(root)
-        if folder.is_dir()
-        for file in os.scandir(folder)
-        if len(file.name) == _FILE_NAME_LENGTH
-    }
+    return {name for name, _ in _entries()}
 
 
-def _path_for(name: str) -> Path:
+def files() -> Iterator[tuple[str, Path]]:
+    """Yield the digest and path of every stored file, once for each form in which it is stored."""
+    return ((name, Path(entry.path)) for name, entry in _entries())
+
+
+def is_intact(sha256: str, file: Path) -> bool:
+    """Return True if `file`, which is gzipped if its name ends in `.gz`, has this digest."""
+    try:
+        with gzip.open(file) if file.suffix == SUFFIX else file.open("rb") as content:
+            digest = hashlib.sha256()
+            while chunk := content.read(1 << 20):
+                digest.update(chunk)
+    except (FileNotFoundError, *_DAMAGED):
+        return False
+    return digest.hexdigest() == sha256
+
+
+def folders() -> list[Path]:
+    """Return the subfolders that hold the stored files."""
+    return sorted(one for one in root().glob("??") if _FOLDER_NAME.fullmatch(one.name))
+
+
+def abandoned_files(folder: Path) -> Iterator[Path]:
+    """Yield the old temporary files that killed writers left in `folder`."""
+    for left in folder.glob(f"{TEMP_PREFIX}*"):
+        with contextlib.suppress(FileNotFoundError):
+            if left.is_file() and left.stat().st_mtime < time.time() - _STALE_AFTER:
+                yield left
+
+
+def deletion_blocked() -> contextlib.AbstractContextManager[None]:
+    """Stop every process from deleting stored files. Waits for a running deletion to end."""
+    return _locked(_lock_file(), fcntl.LOCK_SH)
+
+
+@contextlib.contextmanager
+def deleting() -> Iterator[None]:
+    """Hold the exclusive right to call `delete`. Raises DeletionBlocked instead of waiting."""
+    with contextlib.ExitStack() as stack:
+        try:
+            stack.enter_context(_locked(_lock_file(), fcntl.LOCK_EX | fcntl.LOCK_NB))
+        except BlockingIOError:
+            raise DeletionBlocked from None
+        yield
+
+
+def delete(sha256: str, *, stored_before: float) -> bool:
+    """Delete a file unless it was stored at or after the given time. Return True if it is gone.
+
+    Call this inside `deleting`, with a time before the search for references began.
+    """
+    for form in paths(sha256):
+        with contextlib.suppress(FileNotFoundError), _locked(form, fcntl.LOCK_EX):
+            if form.stat().st_mtime >= stored_before:
+                return False
+            form.unlink()
+    return True
+
+
+def _forms(name: str) -> tuple[Path, Path]:
+    """Return the paths of the uncompressed and the compressed file."""
     if not _NAME.fullmatch(name):
         raise Missing(f"{name!r} is not a hexadecimal SHA-256 hash")
-    return settings.VAR / "store" / name[:2] / name[2:]
+    folder = root() / name[:2]
+    return folder / name[2:], folder / (name[2:] + SUFFIX)
 
 
-def _delete_stale_files(directory: Path) -> None:
-    """Delete old temporary files that killed writers left in `directory`."""
-    for left in directory.glob(f"{TEMP_PREFIX}*"):
-        with contextlib.suppress(FileNotFoundError):
-            if left.stat().st_mtime < time.time() - _STALE_AFTER:
-                left.unlink()
+def _entries() -> Iterator[tuple[str, os.DirEntry[str]]]:
+    for folder in filter(Path.is_dir, folders()):
+        for entry in list(os.scandir(folder)):
+            if (match := _FILE_NAME.fullmatch(entry.name)) and entry.is_file():
+                yield folder.name + match[1], entry
+
+
+def _lock_file() -> Path:
+    file = root() / _LOCK_FILE
+    if not file.exists():
+        root().mkdir(mode=0o700, parents=True, exist_ok=True)
+        os.close(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW, 0o600))
+        if os.geteuid() == 0:  # A backup that root runs must not lock the site out of its store.
+            owner = root().parent.stat()
+            with contextlib.suppress(PermissionError):
+                for created in (file, root()):
+                    os.chown(created, owner.st_uid, owner.st_gid, follow_symlinks=False)
+    return file
+
+
+@contextlib.contextmanager
+def _locked(file: Path, operation: int) -> Iterator[None]:
+    """Hold a lock on an existing file. The system releases the lock if this process dies."""
+    # NFS grants an exclusive lock only on a file that is open for writing.
+    with file.open("r+b" if operation & fcntl.LOCK_EX else "rb") as opened:
+        fcntl.flock(opened, operation)
+        try:
+            yield
+        finally:
+            fcntl.flock(opened, fcntl.LOCK_UN)  # A forked child may still have the file open.

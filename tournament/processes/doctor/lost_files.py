@@ -9,42 +9,24 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from django.db.models import Model, QuerySet
+from django.db.models import QuerySet
 
-from tournament.classroom.practice.models import PracticeMatch
 from tournament.core.files import store
-from tournament.domain.agents.models import Agent, Check
+from tournament.domain.agents.models import Check
+from tournament.domain.files.references import missing_files
 from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import requeue
 from tournament.results.replays.gif_rendering import regenerate_gif
 from tournament.results.replays.models import Gif
-from tournament.volunteers.models import AppFile
 
-FILES: dict[str, tuple[type[Model], tuple[str, ...]]] = {
-    "submissions": (Agent, ("sha256",)),
-    "replays": (Match, ("replay_sha256",)),
-    "agent logs": (Job, ("first_logs", "second_logs")),
-    "match GIFs and stills": (Gif, ("sha256", "still_sha256")),
-    "check GIFs": (Check, ("gif_sha256",)),
-    "practice replays and logs": (PracticeMatch, ("replay_sha256", "logs", "partner_logs")),
-    "volunteer apps": (AppFile, ("sha256",)),
-}
-"""The model and the columns that refer to stored files, keyed by a label for the kind of file."""
 REQUEUE_REASON = "Replay or log files were missing from the server."
 
 
 def lost_files() -> dict[str, int]:
     """Return the number of missing files by kind, omitting kinds with no missing files."""
-    stored = store.names()
-    counts = {kind: len(_referenced_files(*columns) - stored) for kind, columns in FILES.items()}
-    return {kind: count for kind, count in counts.items() if count}
-
-
-def _referenced_files(model: type[Model], columns: Iterable[str]) -> set[str]:
-    rows = model._default_manager.order_by()
-    return {name for column in columns for name in rows.values_list(column, flat=True) if name}
+    return {kind: len(lost) for kind, lost in missing_files(store.names()).items()}
 
 
 @dataclass(frozen=True)
@@ -86,7 +68,7 @@ def checks_without_gif() -> list[Check]:
 def _incomplete(stored: set[str]) -> Iterable[Job]:
     """Yield the finished jobs that lack a replay or a log file, oldest first."""
     done = Job.objects.filter(state=JobState.DONE)
-    replays = Match.objects.filter(job__in=done).order_by()
+    replays = Match.objects.filter(job__in=done).exclude(replay_sha256="").order_by()
     job_ids = {pk for pk, name in replays.values_list("job", "replay_sha256") if name not in stored}
     for pk, *logs in done.order_by().values_list("pk", "first_logs", "second_logs"):
         if any(name and name not in stored for name in logs):
