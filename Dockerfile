@@ -40,6 +40,8 @@ RUN IMAGES_DIR=/app/runtime-images /opt/venv/bin/python -c \
 FROM system
 LABEL org.opencontainers.image.title="Pacman Tournament" org.opencontainers.image.licenses="MIT"
 COPY --from=packages /opt/venv /opt/venv
+# The site needs these headers to build the runtime image with numpy.
+COPY --from=packages /usr/include/python3.11 /usr/include/python3.11
 COPY --from=application /app /app
 ENV PATH=/opt/venv/bin:/app:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     HOME=/data \
