@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs the test programs that Debian 12 lacks from conda-forge into var/conda: MySQL, Docker
-# Compose, actionlint and ShellCheck. Needs micromamba, mamba or conda. Quick when nothing is missing.
-# Exits with code 2 if the programs cannot be installed.
+# Compose, Caddy, actionlint and ShellCheck. Needs micromamba, mamba or conda. Quick when nothing is
+# missing. Exits with code 2 if the programs cannot be installed.
 #
 # Usage: scripts/conda-programs.sh           installs the programs
 #        scripts/conda-programs.sh --check   only reports whether they are installed
@@ -9,7 +9,7 @@
 set -eu
 cd "$(dirname "$0")/.."
 target=$PWD/var/conda
-packages="mysql-server=${MYSQL_VERSION:-8.4.2} docker-compose=5.5.1 actionlint=1.7.12 shellcheck=0.11.0"
+packages="mysql-server=${MYSQL_VERSION:-8.4.2} docker-compose=5.5.1 caddy=2.11.2 actionlint=1.7.12 shellcheck=0.11.0"
 
 # The list is written after a successful installation, to record what is installed.
 if grep -qsxF "$packages" "$target/installed"; then

@@ -78,6 +78,8 @@ if [ "$mode" = test-all ]; then
         need firefox-esr has_command firefox-esr
         need wine has_command wine
         need nginx has_command nginx
+        need buildah has_command buildah
+        need mmdebstrap has_command mmdebstrap
         need redis-server has_command redis-server
         need rabbitmq-server test -x /usr/lib/rabbitmq/bin/rabbitmq-server
         need iproute2 has_command ip

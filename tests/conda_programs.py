@@ -14,7 +14,7 @@ FOLDER = Path(__file__).resolve().parents[1] / "var" / "conda" / "bin"
 
 
 def find(name: str) -> str:
-    """Return the path of `mysqld`, `docker-compose`, `actionlint` or `shellcheck`.
+    """Return the path of `mysqld`, `docker-compose`, `caddy`, `actionlint` or `shellcheck`.
 
     Raise `SystemExit` if the program is not installed.
     """
