@@ -1,0 +1,5 @@
+"""The `backup` and `restore` commands.
+
+Start with `creation.py` and `restoration.py`. `archive.py` and `manifest.py` define the file
+format, and `guard.py` keeps the site's other processes away from a database that is being restored.
+"""
