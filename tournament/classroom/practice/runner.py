@@ -178,4 +178,4 @@ def record_match(key: int, index: int, result: dict[str, Any]) -> bool:
 
 
 def _store_json(document: Any) -> str:
-    return store.put(json.dumps(document).encode())
+    return store.put(json.dumps(document).encode(), compress=True)

@@ -162,9 +162,9 @@ def _lock_claimed_job(claim: Claim) -> Job | None:
 def _store_files(result: Result) -> _StoredFiles:
     matches = result["matches"]
     return _StoredFiles(
-        replays=[store.put(_json(match["replay"])) for match in matches],
-        first_logs=store.put(_json([match["logs"][_side(match, 0)] for match in matches])),
-        second_logs=store.put(_json([match["logs"][_side(match, 1)] for match in matches])),
+        replays=[_store_json(match["replay"]) for match in matches],
+        first_logs=_store_json([match["logs"][_side(match, 0)] for match in matches]),
+        second_logs=_store_json([match["logs"][_side(match, 1)] for match in matches]),
     )
 
 
@@ -172,8 +172,9 @@ def _side(match: dict[str, Any], team: int) -> str:
     return "red" if match["red"] == team else "blue"
 
 
-def _json(document: Any) -> bytes:
-    return json.dumps(document, sort_keys=True, separators=(",", ":")).encode()
+def _store_json(document: Any) -> str:
+    text = json.dumps(document, sort_keys=True, separators=(",", ":"))
+    return store.put(text.encode(), compress=True)
 
 
 def _write_match(

@@ -136,8 +136,11 @@ def _play_match(trial: Trial, index: int) -> dict[str, object]:
 
 def _store_match_files(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str, Any]:
     """Store a match's replay and logs for the viewer, and return their SHA-256 digests."""
-    digests = {str(side): store.put(json.dumps([log]).encode()) for side, log in logs.items()}
-    return {"replay": store.put(json.dumps(replay).encode()), "logs": digests}
+
+    def put(document: object) -> str:
+        return store.put(json.dumps(document).encode(), compress=True)
+
+    return {"replay": put(replay), "logs": {str(side): put([log]) for side, log in logs.items()}}
 
 
 def _backend(trial: Trial) -> str:

@@ -92,6 +92,7 @@ def _verifiable_match(tournament: Tournament) -> Match | None:
 
 
 def _verify_command(match: Match) -> str:
-    replay = store.path(match.replay_sha256)
+    # `verify` does not read compressed files, so store an uncompressed copy too.
+    replay = store.path(store.put(store.get(match.replay_sha256)))
     argv = [sys.executable, "-m", "pacman_engine", "verify", "--replay-agents", str(replay)]
     return shlex.join(argv)
