@@ -11,6 +11,7 @@ from django.template.defaultfilters import pluralize
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 from tournament.core import sandbox_backends
 from tournament.core.database.status import pending_migrations
+from tournament.core.files import disk
 from tournament.pipeline.submissions.checks import regenerate_gif
 from tournament.processes import doctor
 from tournament.processes.doctor.lost_files import checks_without_gif, lost_files, regenerate
@@ -23,6 +24,9 @@ LOST_FILES_HINT = """\
     You do not need to delete the existing files first. If you have no such backup, run
     `manage.py doctor --make-again` to regenerate the replays, agent logs and GIFs of tournaments
     and checks. Missing submissions must be uploaded again."""
+LOW_SPACE_HINT = """\
+    Enlarge the volume, set RETENTION_DAYS, or delete old tournaments and courses.
+    `manage.py prune --dry-run` shows what can be freed. See docs/disk-space.md."""
 
 
 class Command(BaseCommand):
@@ -62,10 +66,15 @@ class Command(BaseCommand):
             self.stdout.write(LOST_FILES_HINT)
         stalls = [] if pending else report.site_stalls()
         self._print_stalls(stalls)
+        low = disk.low_space()
+        for message in low:
+            self.stdout.write(self.style.WARNING(f"low disk space: {message}"))
+        if low:
+            self.stdout.write(LOW_SPACE_HINT)
         notes = [*pending, *missing_tools()]
         for note in notes:
             self.stdout.write(self.style.WARNING(f"note: {note}"))
-        if not findings and not notes and not lost and not stalls:
+        if not findings and not notes and not lost and not stalls and not low:
             self.stdout.write(self.style.SUCCESS("No problems found."))
         is_stalled = any(stall.is_error for stall in stalls)
         if lost or is_stalled or any(finding.is_serious() for finding in findings):
