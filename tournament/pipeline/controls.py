@@ -28,9 +28,7 @@ from tournament.domain.tournaments.models import (
     AuditEvent,
     Entry,
     Failure,
-    Fault,
     Job,
-    Match,
     Tournament,
 )
 from tournament.domain.tournaments.previous_result import result_summary
@@ -42,6 +40,7 @@ from tournament.domain.tournaments.states import (
 )
 from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
 from tournament.pipeline import timeout_searches
+from tournament.pipeline.discarded_results import discard_matches
 from tournament.pipeline.job_specs import with_new_seeds
 from tournament.results.notices.result_notifications import notify_job_change, notify_ranks
 from tournament.results.replays.gif_rendering import render_all
@@ -182,8 +181,7 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.RUNNING)
         locked = Job.objects.select_for_update().get(pk=job.pk)
         before = result_summary(locked)
-        Fault.objects.filter(match__job=locked).delete()
-        Match.objects.filter(job=locked).delete()
+        discard_matches([locked])
         was = locked.get_state_display().lower()
         generation = locked.generation + 1
         changes: dict[str, Any] = {"generation": generation, "former": before}
@@ -207,8 +205,7 @@ def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
     for job in locked:
         job.spec = spec_of(job)
         job.save(update_fields=["spec"])
-    Fault.objects.filter(match__job__in=locked).delete()
-    Match.objects.filter(job__in=locked).delete()
+    discard_matches(locked)
     jobs = Job.objects.filter(pk__in=[job.pk for job in locked])
     move_all(jobs, set(JobState) - {JobState.WAITING}, JobState.WAITING, **UNPLAYED_FIELDS)
     jobs.update(generation=F("generation") + 1, former=None, annulled="")
@@ -238,8 +235,7 @@ def delete_jobs(jobs: QuerySet[Job]) -> None:
     # Change the tables one at a time, to keep the lock order.
     Failure.objects.filter(job__in=locked).delete()
     AuditEvent.objects.filter(job__in=locked).update(job=None)
-    Fault.objects.filter(match__job__in=locked).delete()
-    Match.objects.filter(job__in=locked).delete()
+    discard_matches(locked)
     jobs.delete()
 
 

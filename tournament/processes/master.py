@@ -27,6 +27,7 @@ from tournament.pipeline.dispatch.dispatcher import Dispatcher, LoopTask, Master
 from tournament.pipeline.dispatch.validation import Validator
 from tournament.processes.lab_machines import lab_interface
 from tournament.processes.periodic_tasks import PeriodicTasks
+from tournament.processes.pruning.periodic import PeriodicPruning
 from tournament.volunteers.jobs.interface import (
     VOLUNTEER_INTERFACES,
     computed_by,
@@ -58,8 +59,8 @@ def run_master(
     running. Raises `MasterStopped` if this master cannot continue, after requeuing the jobs that it
     had claimed.
 
-    `loop_tasks` replaces the site's other work: scheduled actions, disputes and practice matches.
-    `retry` and `task_name` are passed to the `Dispatcher`.
+    `loop_tasks` replaces the site's other work: scheduled actions, disputes, practice matches and
+    pruning. `retry` and `task_name` are passed to the `Dispatcher`.
     """
     workers = workers or os.cpu_count() or 1
     owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
@@ -69,9 +70,10 @@ def run_master(
             _validator(workers) as checker,
             _pymw_master(workers, checker) as pymw,
             closing(practice_runner),
+            closing(PeriodicPruning()) as pruning,
         ):
             if loop_tasks is None:
-                loop_tasks = (PeriodicTasks(), DisputeRunner(pymw), practice_runner)
+                loop_tasks = (PeriodicTasks(), DisputeRunner(pymw), practice_runner, pruning)
             dispatcher = Dispatcher(
                 pymw=pymw,
                 checker=checker,

@@ -132,6 +132,7 @@ def stage(file: InputFile, content: bytes | Path) -> None:
 
     Sticky files, which hosts cache, are also compressed, because every host downloads them.
     """
+    store.touch(file.sha256)  # Pruning must not delete the file before its workunit is saved.
     try:
         path = locate(file)
     except FileNotFoundError:

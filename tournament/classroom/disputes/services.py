@@ -11,6 +11,7 @@ from tournament.core.background import work
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team
+from tournament.domain.files.references import release
 from tournament.domain.tournaments import rulings
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament
@@ -108,7 +109,9 @@ def apply_ruling(*, match: Match, ruling: str, reason: str, actor: controls.Acto
         job.save(update_fields=[*rulings.RESULT_FIELDS, "annulled"])
         # The ruling may change which match is shown as a GIF on the job's page. The page renders
         # the new GIF.
-        Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0).delete()
+        outdated = Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0)
+        release(outdated)
+        outdated.delete()
         Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)
         disputes_of(match).update(is_open=False)
         description = f"{match.ruling_words(ruling)}. Reason: {reason}"

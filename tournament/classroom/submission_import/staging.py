@@ -1,7 +1,7 @@
 """Downloads that were uploaded but not yet imported, with the answers given so far.
 
-Each one has a private folder under `VAR_DIR/imports`. Its code enters the file store, which keeps
-files permanently, only when the import is confirmed.
+Each one has a private folder under `VAR_DIR/imports`. Its code enters the file store only when the
+import is confirmed.
 """
 
 from __future__ import annotations

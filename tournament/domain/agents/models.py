@@ -170,7 +170,7 @@ class TeamInvitationMail(Mail):
 class Agent(models.Model):
     """A submission: one uploaded version of a team's code.
 
-    The archive is kept permanently in the file store under its SHA-256 digest.
+    The archive is kept in the file store under its SHA-256 digest.
     """
 
     team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="agents")

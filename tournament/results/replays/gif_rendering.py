@@ -11,6 +11,7 @@ from pacman_engine.replay import Replay, parse_replay
 from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.core.files import store
+from tournament.domain.files.references import release
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -64,7 +65,9 @@ def render_all(*, tournament: Tournament) -> None:
 def regenerate_gif(*, match: Match) -> Gif:
     """Replace a match's GIF, whatever its state, with a new one that is rendered at once."""
     with transaction.atomic():
-        Gif.objects.filter(match=match).delete()
+        replaced = Gif.objects.filter(match=match)
+        release(replaced)
+        replaced.delete()
         gif = request_gif(match=match)
         render_now(gif=gif)
         return gif

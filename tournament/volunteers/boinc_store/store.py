@@ -4,6 +4,7 @@ app versions.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import asdict
 from typing import Any
 
@@ -12,6 +13,7 @@ from django.utils import timezone
 
 from pymw_bridge.boinc.rows import AppVersion, Device, Host
 from pymw_bridge.boinc.store import Store, Tables
+from tournament.domain.files.references import release
 from tournament.volunteers import account_keys, models
 from tournament.volunteers.selectors import batches_for
 
@@ -55,6 +57,16 @@ class DjangoStore(Store):
                 batches = batches_for(owner) if courses > 1 else None
                 return Device(number, *fields, _timestamp(created), credit or 0.0, batches)
         return None
+
+    def remove_workunits(self, numbers: Collection[int]) -> None:
+        """Delete the rows of workunits, and release their input files."""
+        remove = super().remove_workunits
+
+        def release_and_remove() -> None:
+            release(models.WorkunitFile.objects.filter(workunit__in=numbers))
+            remove(numbers)
+
+        self._db.atomically(release_and_remove)
 
     def _make_server_host(self) -> Host:
         fields = {"domain_name": "this server", "trusted": True}

@@ -95,7 +95,7 @@ def _admitted(owners: Collection[int]) -> set[int]:
 def _delete(file: rows.InputFile | Path) -> None:
     """Delete an output file whose result has been stored.
 
-    Input files are kept, because they belong to the site's content-addressed file store.
+    Input files belong to the site's file store, so they stay until pruning deletes them.
     """
     if isinstance(file, Path):
         discard(file)

@@ -1,0 +1,104 @@
+"""Deciding which stored files may be deleted. This module changes nothing.
+
+A file is deleted only if all of these conditions hold:
+
+1. The database released it (see `ReleasedFile`), so the database is the right one for this file.
+2. No row refers to it. All tables are read from one snapshot, so a reference that moves is seen.
+3. Its last release is older than the grace period. A transaction that read the digest from a row
+   just before the row was deleted, in order to copy it, has ended by then.
+4. Nobody has stored it again since that release, because a row for it may be about to be committed.
+   `store.delete` checks this once more, under a lock.
+
+An *orphan* is a file that the database neither refers to nor has released since it was stored.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from tournament.core.database.transactions import snapshot
+from tournament.core.files import store
+from tournament.domain.files.models import ReleasedFile
+from tournament.domain.files.references import REFERENCES
+
+ORPHANS = "orphans"
+ORPHAN_AGE = timedelta(days=1)
+
+
+class File(NamedTuple):
+    """A file to delete. `name` is its digest, or the path of a temporary file.
+
+    `size` is its space on disk, and `stored_before` is the argument for `store.delete`.
+    """
+
+    name: str
+    kind: str
+    size: int
+    stored_before: float
+
+
+@dataclass
+class Plan:
+    """The files that no row needs. The files in `waiting` are still in their grace period.
+
+    `releases` has the primary keys of each digest's `ReleasedFile` rows. `referenced` is the number
+    of stored files that rows refer to. It and `orphans` are filled in only on request.
+    """
+
+    due: list[File] = field(default_factory=list)
+    waiting: list[File] = field(default_factory=list)
+    orphans: list[File] = field(default_factory=list)
+    referenced: int = 0
+    releases: dict[str, list[int]] = field(default_factory=dict)
+
+
+def make_plan(
+    now: datetime, grace: timedelta, *, expiring: Mapping[str, int], with_orphans: bool
+) -> Plan:
+    """Sort the files that no row needs. `now` must be a time before this call.
+
+    A dry run passes `expiring`, the number of references to each file that retention would clear.
+    """
+    plan = Plan()
+    released: dict[str, tuple[str, datetime]] = {}
+    references: Counter[str] = Counter()
+    with snapshot():
+        rows = ReleasedFile.objects.order_by("released_at", "pk")
+        for pk, digest, kind, at in rows.values_list("pk", "sha256", "kind", "released_at"):
+            plan.releases.setdefault(digest, []).append(pk)
+            released[digest] = (kind, at)
+        for reference in REFERENCES:
+            for digest in reference.read():
+                references[digest] += 1
+                if digest in expiring:
+                    released[digest] = (reference.kind, now)
+    unneeded = set()
+    for digest, (kind, at) in released.items():
+        if references[digest] > expiring.get(digest, 0):
+            continue
+        if file := _stored_file(digest, kind, before=at):
+            (plan.due if at <= now - grace else plan.waiting).append(file)
+            unneeded.add(digest)
+    if with_orphans:
+        for digest in sorted(store.names() - unneeded):
+            if digest in references:
+                plan.referenced += 1
+            elif file := _stored_file(digest, ORPHANS, before=now - ORPHAN_AGE):
+                plan.orphans.append(file)
+    return plan
+
+
+def _stored_file(digest: str, kind: str, *, before: datetime) -> File | None:
+    """Return the file, or None if it is missing or was stored at or after the given time."""
+    with contextlib.suppress(FileNotFoundError, store.Missing):
+        forms = [path.stat() for path in store.paths(digest)]
+        if forms and all(form.st_mtime < before.timestamp() for form in forms):
+            return File(
+                digest, kind, sum(form.st_blocks * 512 for form in forms), before.timestamp()
+            )
+    return None
