@@ -156,7 +156,7 @@ def test_an_instructor_can_regenerate_a_lost_gif(gif, ada, bob, client_of, finis
 
 
 def test_a_lost_replay_returns_404_with_an_explanation(gif, ada, anonymous, client_of):
-    store.path(gif.match.replay_sha256).unlink()
+    store.paths(gif.match.replay_sha256)[0].unlink()
     url = reverse("replays:replay", args=[gif.match.pk])
     for client, text in ((anonymous, "Tell your instructor"), (client_of(ada), "doctor")):
         response = client.get(url)

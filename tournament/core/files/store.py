@@ -62,6 +62,7 @@ def put(data: bytes, *, compress: bool = False) -> str:
             write_atomically(packed, gzip.compress(data, compresslevel=6, mtime=0))
         else:
             write_atomically(plain, data)
+        touch(name)
     return name
 
 
@@ -70,7 +71,9 @@ def touch(sha256: str) -> bool:
     is_stored = False
     for form in _forms(sha256):
         with contextlib.suppress(FileNotFoundError), _locked(form, fcntl.LOCK_SH):
-            os.utime(form)  # by name, which fails if `delete` had the lock first
+            # Use this machine's clock, not a file server's, because the database's times do too.
+            now = time.time()
+            os.utime(form, (now, now))  # by name, which fails if `delete` had the lock first
             is_stored = True
     return is_stored
 
@@ -157,14 +160,14 @@ def deleting() -> Iterator[None]:
         yield
 
 
-def delete(sha256: str, *, stored_before: float) -> bool:
-    """Delete a file unless it was stored at or after the given time. Return True if it is gone.
+def delete(sha256: str, *, stored_by: float) -> bool:
+    """Delete a file unless it was stored after the time `stored_by`. Return True if it is gone.
 
     Call this inside `deleting`, with a time before the search for references began.
     """
     for form in paths(sha256):
         with contextlib.suppress(FileNotFoundError), _locked(form, fcntl.LOCK_EX):
-            if form.stat().st_mtime >= stored_before:
+            if form.stat().st_mtime > stored_by:
                 return False
             form.unlink()
     return True

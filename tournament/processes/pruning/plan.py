@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import contextlib
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import NamedTuple
@@ -33,13 +33,13 @@ ORPHAN_AGE = timedelta(days=1)
 class File(NamedTuple):
     """A file to delete. `name` is its digest, or the path of a temporary file.
 
-    `size` is its space on disk, and `stored_before` is the argument for `store.delete`.
+    `size` is its space on disk, and `stored_by` is the argument for `store.delete`.
     """
 
     name: str
     kind: str
     size: int
-    stored_before: float
+    stored_by: float
 
 
 @dataclass
@@ -77,28 +77,27 @@ def make_plan(
                 references[digest] += 1
                 if digest in expiring:
                     released[digest] = (reference.kind, now)
-    unneeded = set()
     for digest, (kind, at) in released.items():
-        if references[digest] > expiring.get(digest, 0):
-            continue
-        if file := _stored_file(digest, kind, before=at):
+        is_needed = references[digest] > expiring.get(digest, 0)
+        if not is_needed and (file := _stored_file(digest, kind, stored_by=at.timestamp())):
             (plan.due if at <= now - grace else plan.waiting).append(file)
-            unneeded.add(digest)
     if with_orphans:
-        for digest in sorted(store.names() - unneeded):
-            if digest in references:
-                plan.referenced += 1
-            elif file := _stored_file(digest, ORPHANS, before=now - ORPHAN_AGE):
-                plan.orphans.append(file)
+        _add_orphans(plan, references, stored_by=(now - ORPHAN_AGE).timestamp())
     return plan
 
 
-def _stored_file(digest: str, kind: str, *, before: datetime) -> File | None:
-    """Return the file, or None if it is missing or was stored at or after the given time."""
+def _add_orphans(plan: Plan, references: Container[str], *, stored_by: float) -> None:
+    for digest in store.names() - {file.name for file in (*plan.due, *plan.waiting)}:
+        if digest in references:
+            plan.referenced += 1
+        elif file := _stored_file(digest, ORPHANS, stored_by=stored_by):
+            plan.orphans.append(file)
+
+
+def _stored_file(digest: str, kind: str, *, stored_by: float) -> File | None:
+    """Return the file, or None if it is missing or was stored after the given time."""
     with contextlib.suppress(FileNotFoundError, store.Missing):
         forms = [path.stat() for path in store.paths(digest)]
-        if forms and all(form.st_mtime < before.timestamp() for form in forms):
-            return File(
-                digest, kind, sum(form.st_blocks * 512 for form in forms), before.timestamp()
-            )
+        if forms and all(form.st_mtime <= stored_by for form in forms):
+            return File(digest, kind, sum(form.st_blocks * 512 for form in forms), stored_by)
     return None

@@ -84,7 +84,7 @@ def _delete_files(plan: Plan, report: Report) -> None:
     pending = {file.name for file in plan.waiting}
     for file in plan.due:
         try:
-            if store.delete(file.name, stored_before=file.stored_before):
+            if store.delete(file.name, stored_by=file.stored_by):
                 report.deleted.append(file)
         except OSError as error:
             report.errors.append(str(error))

@@ -67,10 +67,7 @@ class Command(BaseCommand):
         stalls = [] if pending else report.site_stalls()
         self._print_stalls(stalls)
         low = disk.low_space()
-        for message in low:
-            self.stdout.write(self.style.WARNING(f"low disk space: {message}"))
-        if low:
-            self.stdout.write(LOW_SPACE_HINT)
+        self._print_low_space(low)
         notes = [*pending, *missing_tools()]
         for note in notes:
             self.stdout.write(self.style.WARNING(f"note: {note}"))
@@ -79,6 +76,12 @@ class Command(BaseCommand):
         is_stalled = any(stall.is_error for stall in stalls)
         if lost or is_stalled or any(finding.is_serious() for finding in findings):
             raise SystemExit(1)
+
+    def _print_low_space(self, messages: list[str]) -> None:
+        for message in messages:
+            self.stdout.write(self.style.WARNING(f"low disk space: {message}"))
+        if messages:
+            self.stdout.write(LOW_SPACE_HINT)
 
     def _print_stalls(self, stalls: list[Stall]) -> None:
         for stall in stalls:

@@ -5,16 +5,15 @@ from __future__ import annotations
 import shutil
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from tempfile import TemporaryFile
 from typing import IO, Any
 
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError, CommandParser
-from django.db import DatabaseError, connection
 
-from tournament.processes.backup import guard, restoration
-from tournament.processes.backup.archive import CHUNK, BackupError
+from tournament.processes.backup import restoration
+from tournament.processes.backup.archive import CHUNK
 from tournament.processes.backup.command import STREAM, reported_errors
 
 
