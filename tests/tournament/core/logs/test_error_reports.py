@@ -50,7 +50,8 @@ class Operator:
 
 
 @pytest.fixture
-def operator(settings, monkeypatch, tmp_path):
+def operator(settings, monkeypatch, tmp_path, caplog):
+    caplog.set_level(logging.WARNING)  # The mail server logs every command at a lower level.
     monkeypatch.setenv("no_proxy", "127.0.0.1")
     # Each test stays within one period of the rate limit, whatever the time.
     allows = RateLimit.allows
