@@ -15,7 +15,7 @@ from tournament.core.database.prepared import fetch_prepared
 
 @dataclass(frozen=True)
 class Backlog:
-    """Numbers of failed and queued tasks for one kind of background work.
+    """Numbers of failed, queued and running tasks for one kind of background work.
 
     `reason` is the transient error that is delaying the queued tasks, or "" if there is none.
     """
@@ -25,6 +25,7 @@ class Backlog:
     failed: int
     waiting: int
     reason: str
+    running: int = 0
 
     @property
     def is_email(self) -> bool:
@@ -56,5 +57,6 @@ def _counts(kind: work.Kind) -> QuerySet[Any, Any]:
         failed=Count("pk", filter=Q(state=WorkState.FAILED)),
         waiting=Count("pk", filter=waiting),
         reason=Max("error", filter=waiting & Q(rests_until__isnull=False), default=""),
+        running=Count("pk", filter=Q(state=WorkState.RUNNING)),
         total=Count("pk"),
-    ).values_list("kind", "words", "failed", "waiting", "reason", "total")
+    ).values_list("kind", "words", "failed", "waiting", "reason", "running", "total")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from django.db import transaction
 from django.utils import timezone
@@ -63,6 +63,12 @@ def current_master() -> MasterSeat | None:
     """Return the lease row if a live master holds the lease, or else None. One query."""
     seat = MasterSeat.objects.filter(pk=MasterSeat.THE_SEAT).first()
     return seat if seat is not None and is_held(seat) else None
+
+
+def last_renewal() -> datetime | None:
+    """Return the time at which the lease was last renewed, or None if it was released."""
+    until = MasterSeat.objects.values_list("lease_until", flat=True).first()
+    return until - LEASE if until else None
 
 
 def _describe_owner(owner: str) -> str:

@@ -16,7 +16,7 @@ from tournament.core.background.work import WorkState
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import QueueSweep
 
-from .stall import INSTRUCTOR_CAN_FIX_HINT, Stall, age, elapsed, latest
+from .stall import INSTRUCTOR_CAN_FIX_HINT, START_WORKER, Stall, age, elapsed, latest
 
 PICKUP_TIMEOUT = timedelta(minutes=1)
 """The longest time that due work may wait while no worker is active at all."""
@@ -25,12 +25,16 @@ FINISH_TIMEOUT = timedelta(minutes=15)
 
 
 @dataclass(frozen=True)
-class _Queue:
-    """The backlog of one kind of background task: how many tasks are due, and since when."""
+class DueQueue:
+    """The backlog of one kind of background task: how many tasks are due, and since when.
+
+    `size` includes the `abandoned` tasks, which are marked as running but have no worker.
+    """
 
     kind: work.Kind
     size: int
     since: datetime
+    abandoned: int
 
     def __str__(self) -> str:
         return f"{self.kind.label}: {self.size}"
@@ -52,6 +56,25 @@ def record_sweep() -> None:
     QueueSweep.objects.filter(kind__in=empty).update(empty_at=now)
 
 
+def last_sweep() -> datetime | None:
+    """Return the time of the latest heartbeat of any background worker, or None. One query."""
+    last: datetime | None = QueueSweep.objects.aggregate(last=Max("swept_at"))["last"]
+    return last
+
+
+def is_worker_running(swept_at: datetime | None) -> bool:
+    """Return True if `swept_at`, the result of `last_sweep`, is recent."""
+    return swept_at is not None and age(swept_at) < PICKUP_TIMEOUT
+
+
+def due_queues(backlogs: list[Backlog]) -> list[DueQueue]:
+    """Return the queues among `backlogs` that have due tasks."""
+    empty_at = dict(QueueSweep.objects.values_list("kind", "empty_at"))
+    names = {backlog.kind for backlog in backlogs}
+    queues = (_queue(kind, empty_at.get(kind.name)) for kind in work.kinds() if kind.name in names)
+    return [queue for queue in queues if queue]
+
+
 def stalls(backlogs: list[Backlog] | None = None) -> list[Stall]:
     """Return a `Stall` for each background queue that is making no progress.
 
@@ -62,16 +85,12 @@ def stalls(backlogs: list[Backlog] | None = None) -> list[Stall]:
     if not backlogs:
         return []
     blocked = {backlog.kind: _blocked(backlog) for backlog in backlogs if backlog.reason}
-    sweeps = QueueSweep.objects.in_bulk()
-    empty_at = {kind: sweep.empty_at for kind, sweep in sweeps.items()}
-    names = {backlog.kind for backlog in backlogs}
-    queues = [_queue(kind, empty_at.get(kind.name)) for kind in work.kinds() if kind.name in names]
-    overdue = [queue for queue in queues if queue and age(queue.since) > PICKUP_TIMEOUT]
+    overdue = [queue for queue in due_queues(backlogs) if age(queue.since) > PICKUP_TIMEOUT]
     if not overdue:
         return [*blocked.values()]
     since = latest(min(queue.since for queue in overdue), *map(_last_activity, work.kinds()))
     if age(since) > PICKUP_TIMEOUT:
-        is_running = any(age(sweep.swept_at) < PICKUP_TIMEOUT for sweep in sweeps.values())
+        is_running = is_worker_running(last_sweep())
         return [_not_picked_up(overdue, since, worker_is_running=is_running), *blocked.values()]
     slow = (_not_finished(queue) for queue in overdue if queue.kind.name not in blocked)
     return [*filter(None, slow), *blocked.values()]
@@ -93,7 +112,7 @@ def failures() -> list[Stall]:
     ]
 
 
-def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
+def _queue(kind: work.Kind, empty_at: datetime | None = None) -> DueQueue | None:
     """Return the backlog of one kind of background task, or None if the backlog is empty.
 
     The backlog consists of:
@@ -110,7 +129,8 @@ def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
     created = [*filter(None, [found["oldest"]]), *(row.created_at for row in abandoned)]
     if not created:
         return None
-    return _Queue(kind, found["size"] + len(abandoned), latest(min(created), empty_at))
+    since = latest(min(created), empty_at)
+    return DueQueue(kind, found["size"] + len(abandoned), since, len(abandoned))
 
 
 def _last_activity(kind: work.Kind) -> datetime | None:
@@ -129,7 +149,7 @@ def _last_activity(kind: work.Kind) -> datetime | None:
     return max(filter(None, times.values()), default=None)
 
 
-def _not_picked_up(queues: list[_Queue], since: datetime, *, worker_is_running: bool) -> Stall:
+def _not_picked_up(queues: list[DueQueue], since: datetime, *, worker_is_running: bool) -> Stall:
     waiting = ", ".join(map(str, queues))
     summary = f"Background work has made no progress for {elapsed(since)} ({waiting})."
     if worker_is_running:
@@ -143,11 +163,11 @@ def _not_picked_up(queues: list[_Queue], since: datetime, *, worker_is_running: 
         f"{summary} The background worker is not running.",
         advice="Ask the site's operator to start the background worker. The work will then resume "
         "automatically.",
-        hint="Start the background worker, or restart it if it is stuck: manage.py worker",
+        hint=START_WORKER,
     )
 
 
-def _not_finished(queue: _Queue) -> Stall | None:
+def _not_finished(queue: DueQueue) -> Stall | None:
     if age(queue.since) <= FINISH_TIMEOUT:
         return None
     rows = queue.kind.model._default_manager

@@ -50,6 +50,12 @@ def master_tasks(course: Course) -> list[MasterTask]:
     return [*_practice(course), *_disputes(course), *_scheduled(course)]
 
 
+def last_tournament_stop() -> datetime | None:
+    """Return the time at which a tournament last stopped running, which lets practice resume."""
+    stops = AuditEvent.objects.filter(action__in=_STOPPING_ACTIONS).order_by("-pk")
+    return stops.values_list("at", flat=True).first()
+
+
 def _practice(course: Course) -> Iterator[MasterTask]:
     """Yield one `MasterTask` for the course's waiting practice requests, if any are due.
 
@@ -59,11 +65,10 @@ def _practice(course: Course) -> Iterator[MasterTask]:
     waiting = list(queue.values_list("created_at", "conditions"))
     if not waiting or running_tournaments().exists():
         return
-    stops = AuditEvent.objects.filter(action__in=_STOPPING_ACTIONS).order_by("-pk")
     since = latest(
         min(created for created, _ in waiting),
         Practice.objects.aggregate(last=Max("progressed_at"))["last"],
-        stops.values_list("at", flat=True).first(),
+        last_tournament_stop(),
     )
     longest = max(longest_match(one["length"], one["limits"]) for _, one in waiting)
     yield MasterTask(counted(len(waiting), "practice request"), since, PROGRESS_TIMEOUT + longest)

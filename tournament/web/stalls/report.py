@@ -22,6 +22,7 @@ from .stall import (
     ASK_TO_RESTART_MASTER,
     INSTRUCTOR_CAN_FIX_HINT,
     RESTART_MASTER,
+    START_MASTER,
     Stall,
     age,
     elapsed,
@@ -151,5 +152,5 @@ def _no_master(waiting: list[str]) -> Stall:
         f" {', '.join(waiting)}.",
         advice="Ask the site's operator to start the master process. Work will then resume"
         " automatically.",
-        hint="Start the master process, or restart it if it is stuck: manage.py master",
+        hint=START_MASTER,
     )

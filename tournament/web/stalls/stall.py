@@ -16,6 +16,8 @@ ASK_TO_RESTART_MASTER = (
 RESTART_MASTER = (
     "Look for errors in the log of the master process, then restart the process: manage.py master"
 )
+START_MASTER = "Start the master process, or restart it if it is stuck: manage.py master"
+START_WORKER = "Start the background worker, or restart it if it is stuck: manage.py worker"
 INSTRUCTOR_CAN_FIX_HINT = "An instructor can resolve this from the course's overview page."
 
 

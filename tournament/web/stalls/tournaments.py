@@ -29,7 +29,7 @@ PROGRESS_TIMEOUT = timedelta(minutes=10)
 START_TIMEOUT = timedelta(minutes=5)
 SLOW_FACTOR = 3
 """Work may take this many times its expected duration before it counts as stalled."""
-_QUEUEING_ACTIONS = ("resume", "requeue", "reinstate", "enter", REASSIGNED)
+QUEUEING_ACTIONS = ("resume", "requeue", "reinstate", "enter", REASSIGNED)
 
 
 def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
@@ -43,7 +43,7 @@ def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
 
 def last_result_time(tournament: Tournament) -> datetime:
     """Return the time at which a running tournament last finished a job or was given new jobs."""
-    queued = tournament.events.filter(action__in=_QUEUEING_ACTIONS).values_list("at", flat=True)
+    queued = tournament.events.filter(action__in=QUEUEING_ACTIONS).values_list("at", flat=True)
     return latest(
         tournament.started_at or tournament.created_at,
         queued.first(),

@@ -1,0 +1,170 @@
+"""The site's Prometheus metrics. Each one is listed in docs/monitoring.md.
+
+Numbers of rows are gauges, because they fall when a tournament is deleted.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterator, Mapping
+from datetime import datetime
+from itertools import accumulate
+
+from django.db import DatabaseError
+from django.db.models import Count, Max
+from prometheus_client.core import (
+    CounterMetricFamily,
+    GaugeMetricFamily,
+    HistogramMetricFamily,
+    Metric,
+)
+from prometheus_client.registry import Collector
+
+from tournament import __version__
+from tournament.classroom.practice.models import PracticeMatch
+from tournament.core.files import disk
+from tournament.domain.tournaments import master_lease
+from tournament.domain.tournaments.models import Job, Match, Tournament
+from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.volunteers.models import Host
+from tournament.web.stalls.background import last_sweep
+from tournament.web.stalls.stall import age
+from tournament.web.volunteers.queries.public_stats import online_capacity
+
+from . import readiness, request_times
+from .queues import all_queues
+
+log = logging.getLogger(__name__)
+
+_QUEUE_STATES = ("waiting", "deferred", "running", "failed")
+
+
+class SiteCollector(Collector):
+    """Collector of all metrics. It leaves out those that need an unusable database."""
+
+    def collect(self) -> Iterator[Metric]:
+        checks = readiness.results()
+        yield _gauge("build_info", "The site's version.", "version", {__version__: 1})
+        yield _gauge(
+            "check_ok",
+            "1 if a readiness check passes and 0 if it fails.",
+            "check",
+            {k: one.is_ok for k, one in checks.items() if one.status != readiness.Status.UNKNOWN},
+        )
+        yield from _disks()
+        yield from _requests()
+        if checks["database"].is_ok:
+            try:
+                yield from database_metrics()
+            except DatabaseError as error:
+                log.warning("Could not read the metrics from the database: %s", error)
+
+
+def database_metrics() -> list[Metric]:
+    """Return the metrics that come from the database. Queries do not increase with the rows."""
+    return [*_queues(), *_matches(), *_hosts(), _heartbeats()]
+
+
+def _queues() -> Iterator[Metric]:
+    queues = all_queues()
+    items = GaugeMetricFamily(
+        "pacman_queue_items", "Items in a queue, by state.", labels=["queue", "state"]
+    )
+    for queue in queues:
+        for state in _QUEUE_STATES:
+            items.add_metric([queue.name, state], getattr(queue, state))
+    yield items
+    yield _gauge(
+        "queue_oldest_age_seconds",
+        "Time for which the oldest waiting item has been ready to start, or 0.",
+        "queue",
+        {one.name: max(0.0, age(one.since).total_seconds()) if one.since else 0 for one in queues},
+    )
+
+
+def _matches() -> Iterator[Metric]:
+    by_state = dict(Tournament.objects.order_by().values_list("state").annotate(Count("pk")))
+    yield _gauge(
+        "tournaments",
+        "Tournaments, by state.",
+        "state",
+        {state: by_state.get(state, 0) for state in TournamentState.values},
+    )
+    yield _gauge(
+        "matches",
+        "Played matches that are stored in the database.",
+        "kind",
+        {"tournament": Match.objects.count(), "practice": PracticeMatch.objects.count()},
+    )
+    finished = Job.objects.filter(state=JobState.DONE).aggregate(last=Max("finished_at"))["last"]
+    yield GaugeMetricFamily(
+        "pacman_last_job_timestamp_seconds",
+        "Unix time at which a job last finished, or 0.",
+        value=_timestamp(finished),
+    )
+
+
+def _hosts() -> Iterator[Metric]:
+    online = online_capacity()
+    known = Host.objects.filter(user__isnull=False, merged_into=0).count()
+    yield _gauge(
+        "volunteer_hosts",
+        "Volunteers' hosts. An available host is online and may get work.",
+        "state",
+        {"available": online.hosts, "unavailable": max(0, known - online.hosts)},
+    )
+    yield GaugeMetricFamily(
+        "pacman_volunteer_cores", "CPU cores of the available hosts.", value=online.cores
+    )
+
+
+def _heartbeats() -> Metric:
+    return _gauge(
+        "heartbeat_timestamp_seconds",
+        "Unix time of a process's latest heartbeat, or 0.",
+        "process",
+        {"master": _timestamp(master_lease.last_renewal()), "worker": _timestamp(last_sweep())},
+    )
+
+
+def _disks() -> Iterator[Metric]:
+    volumes = disk.volumes()
+    free = {volume.name: volume.free_bytes for volume in volumes}
+    size = {volume.name: volume.total_bytes for volume in volumes}
+    inodes = {one.name: one.free_inodes for one in volumes if one.free_inodes is not None}
+    yield _gauge("disk_free_bytes", "Space that the site can still use.", "volume", free)
+    yield _gauge("disk_size_bytes", "Size of the file system.", "volume", size)
+    yield _gauge("disk_free_inodes", "Files that the site can still create.", "volume", inodes)
+
+
+def _requests() -> Iterator[Metric]:
+    responses = CounterMetricFamily(
+        "pacman_http_requests", "Answered HTTP requests.", labels=["route", "method", "status"]
+    )
+    by_route: dict[tuple[str, str], request_times.Times] = {}
+    for (route, method, status), times in sorted(request_times.recorder().totals().items()):
+        responses.add_metric([route, method, str(status)], sum(times.counts))
+        by_route.setdefault((route, method), request_times.Times()).merge(times)
+    durations = HistogramMetricFamily(
+        "pacman_http_request_duration_seconds",
+        "Time from the arrival of a request to the start of its response.",
+        labels=["route", "method"],
+    )
+    bounds = [*map(str, request_times.BUCKETS[:-1]), "+Inf"]
+    for labels, times in by_route.items():
+        buckets = list(zip(bounds, accumulate(times.counts), strict=True))
+        durations.add_metric(labels, buckets, times.seconds)
+    yield responses
+    yield durations
+
+
+def _gauge(name: str, description: str, label: str, values: Mapping[str, float]) -> Metric:
+    """Return the gauge `pacman_NAME`, with one sample for each value of its only label."""
+    gauge = GaugeMetricFamily(f"pacman_{name}", description, labels=[label])
+    for key, value in values.items():
+        gauge.add_metric([key], value)
+    return gauge
+
+
+def _timestamp(moment: datetime | None) -> float:
+    return moment.timestamp() if moment else 0.0
