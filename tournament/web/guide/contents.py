@@ -53,6 +53,7 @@ PAGES = {
         "validation",
         "backups",
         "logging",
+        "monitoring",
         "maintenance",
         "upgrading",
     ),
