@@ -157,7 +157,7 @@ def test_callers_share_one_run_of_the_checks(checks, monkeypatch):
 
 def test_a_database_that_hangs_fails_and_is_tried_again_later(client, checks, monkeypatch):
     connecting, answer = threading.Event(), threading.Event()
-    checks["database"] = lambda: connecting.set() or answer.wait() and []
+    checks["database"] = lambda: connecting.set() or (answer.wait() and [])
     monkeypatch.setattr(readiness, "TIMEOUT", 0.0)
     try:
         assert client.get("/readyz").status_code == 503

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.subprocesses import await_true
 from tests.tournament.web.monitoring.conftest import AUTHORISED, parse
 from tournament.web.monitoring import readiness, request_times
 from tournament.web.monitoring.request_times import Labels, Recorder
@@ -24,7 +24,7 @@ def test_requests_are_labelled_without_any_text_from_the_client(client, course):
     client.get("/tournaments/no-such-cup/")
     client.get("/no/such/page/")
     client.generic("PROPFIND", "/another/page/")
-    client.get("/static/js/live.js").close()
+    client.get("/static/js/live.js").getvalue()
     client.get("/get_project_config.php")
     client.get("/healthz")
     assert {labels[:2] for labels in request_times.recorder().totals()} == {
@@ -39,7 +39,7 @@ def test_requests_are_labelled_without_any_text_from_the_client(client, course):
 
 def test_nothing_is_recorded_without_a_token(client, settings):
     settings.METRICS_TOKEN = ""
-    client.get("/static/js/live.js").close()
+    client.get("/static/js/live.js").getvalue()
     assert count(request_times.recorder()) == 0
 
 
@@ -74,8 +74,11 @@ def test_an_idle_process_saves_its_last_requests(tmp_path, monkeypatch):
     monkeypatch.setattr(request_times, "FLUSH_INTERVAL", 0.0)
     recorder = Recorder(tmp_path)
     for expected in (1, 2):
+        before = set(threading.enumerate())
         recorder.add(HOME, 0.1)
-        await_true(lambda n=expected: count(Recorder(tmp_path)) == n, "the request is saved")
+        for timer in set(threading.enumerate()) - before:
+            timer.join()
+        assert count(Recorder(tmp_path)) == expected
 
 
 def test_counts_are_kept_while_they_cannot_be_saved(tmp_path):
