@@ -15,7 +15,7 @@ from pacman_engine.versions import is_supported
 from tournament.core.files.runtime_images import MISSING_IMAGE_ADVICE
 from tournament.core.sandbox_backends import disallowed_reason
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import Backend, Job, Tournament
 from tournament.domain.tournaments.selectors import AUTO_PAUSED
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import move
@@ -27,6 +27,12 @@ def blocking_reason(spec: Mapping[str, Any]) -> str:
     Return an empty string if no problem is known.
     """
     return _version_mismatch(spec) or disallowed_reason(spec["backend"]) or _missing_runtime(spec)
+
+
+def is_reproducible(job: Job) -> bool:
+    """Return True if this server can play the job again with exactly the same moves."""
+    # The timing of other backends depends on the machine.
+    return job.tournament.backend == Backend.WASM and not blocking_reason(job.spec)
 
 
 def _version_mismatch(spec: Mapping[str, Any]) -> str:

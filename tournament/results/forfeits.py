@@ -22,7 +22,14 @@ from tournament.results.standings.aggregates import COUNTED_FAULTS, OWN_FAULTS
 from tournament.results.standings.selectors import Participation
 
 from .agent_status import MATCHES_PER_JOB
-from .fault_groups import LoggedFault, cause_of_log, group_by_cause, source_location
+from .fault_groups import (
+    Cause,
+    LoggedFault,
+    cause_of_log,
+    cause_of_row,
+    group_by_cause,
+    source_location,
+)
 
 MAX_FAULTS_INSPECTED = 100
 """The number of a team's latest forfeits to inspect. Any frequent error will be among them."""
@@ -53,6 +60,11 @@ class _Forfeit(NamedTuple):
     fault: LoggedFault
     url: str = ""
     debug_url: str = ""
+    pruned_cause: Cause | None = None  # from the fault's row, if its log has been pruned
+
+    @property
+    def cause(self) -> Cause:
+        return self.pruned_cause or cause_of_log(self.fault)
 
 
 @dataclass(frozen=True)
@@ -79,14 +91,7 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
     ).exclude(match__job__one_sided=True, match__job__second=participation.entry)
     jobs = faults.order_by("-pk").select_related("match__job")
     found = list(jobs.defer("match__job__spec", "match__job__former", "match__fuel"))
-    latest = [
-        _Forfeit(
-            _logged_fault(fault, participation.entry),
-            f"{reverse('replays:match', args=[fault.match_id])}#move={fault.move}",
-            reverse("replays:debug", args=[fault.match_id, fault.side]),
-        )
-        for fault in found[:MAX_FAULTS_INSPECTED]
-    ]
+    latest = [_forfeit(fault, participation.entry) for fault in found[:MAX_FAULTS_INSPECTED]]
     played = participation.tally.jobs - len(
         participation.entry.byes_in(participation.entry.tournament)
     )
@@ -137,6 +142,17 @@ def _trial_forfeit(agent: Agent, number: int, match: Mapping[str, Any]) -> _Forf
     )
 
 
+def _forfeit(fault: Fault, entry: Entry) -> _Forfeit:
+    logged = _logged_fault(fault, entry)
+    if fault.match.job.pruned_after_days:
+        return _Forfeit(logged, pruned_cause=cause_of_row(fault))
+    return _Forfeit(
+        logged,
+        f"{reverse('replays:match', args=[fault.match_id])}#move={fault.move}",
+        reverse("replays:debug", args=[fault.match_id, fault.side]),
+    )
+
+
 def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
     """Return the details of an agent error from the team's match logs.
 
@@ -169,7 +185,7 @@ def _summarise(
 
     `found` starts with the latest match.
     """
-    common = group_by_cause(found, lambda forfeit: cause_of_log(forfeit.fault))
+    common = group_by_cause(found, lambda forfeit: forfeit.cause)
     if not common:
         return None
     errors = [_error(same) for same in common[:MAX_ERRORS_SHOWN]]
@@ -177,17 +193,18 @@ def _summarise(
 
 
 def _error(group: list[_Forfeit]) -> ErrorSummary:
-    fault, url, debug_url = group[0]
+    shown = next((one for one in group if one.url), group[0])
+    fault = shown.fault
     message = plain_text(" ".join(readable_message(fault["message"]).split()))
     if len(message) > MAX_MESSAGE_LENGTH:
         message = f"{message[: MAX_MESSAGE_LENGTH - 1]}…"
     return ErrorSummary(
         kind=fault["kind"],
         message=message,
-        place=source_location(fault),
+        place=source_location(fault) or shown.cause.location,
         matches=len(group),
-        url=url,
+        url=shown.url,
         frames=fault["traceback"],
-        debug_url=debug_url,
+        debug_url=shown.debug_url,
         hint=fault.get("hint") or "",
     )

@@ -16,6 +16,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.replay import Replay
 from pacman_engine.rerun import first_difference
 from tournament.core.background import work
 from tournament.core.files import store
@@ -34,7 +35,7 @@ log = logging.getLogger(__name__)
 class _Rerun:
     contest: Contest
     match: Match
-    original_replay: Any  # the original replay
+    original_replay: Any  # None if the replay has been pruned
     task: PymwTask
 
 
@@ -82,7 +83,8 @@ class DisputeRunner:
             # Volunteer hosts only receive tasks named after a job, so use a different name.
             spec = {**job.spec, "job": f"contest {contest.pk}"}
             with suppress(store.Missing):
-                original = json.loads(store.get(match.replay_sha256))
+                is_pruned = bool(match.pruned_replay_digest)
+                original = None if is_pruned else json.loads(store.get(match.replay_sha256))
                 task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
                 self._rerun = _Rerun(contest, match, original, task)
                 return True
@@ -99,16 +101,25 @@ def _lease_half_expired(rerun: _Rerun) -> bool:
     return until is None or until - timezone.now() < work.LEASE / 2
 
 
+def _difference(rerun: _Rerun, played: Replay) -> str | None:
+    """Describe how the re-run differs from the original match, or return None if it does not."""
+    if rerun.original_replay is not None:
+        return first_difference(rerun.original_replay, played)
+    if played["evidence"]["evidence_digest"] == rerun.match.evidence_digest:
+        return None
+    return "The original replay has expired, so the first different move is not known."
+
+
 def _record_outcome(rerun: _Rerun) -> None:
     contest, match, job = rerun.contest, rerun.match, rerun.contest.job
     try:
         played = rerun.task.result()["matches"][match.number - 1]["replay"]
-        difference = first_difference(rerun.original_replay, played)
+        difference = _difference(rerun, played)
     except Exception as error:
         log.warning("Could not re-run the match for the %s", contest, exc_info=error)
         work.fail(contest, "A server error occurred.")
         return
-    end = "error" if rerun.original_replay["faults"] else "score"
+    end = "error" if played["faults"] else "score"
     answer = (
         f"The re-run was identical to the original, with the same {counted(match.moves, 'move')}"
         f" and the same {end}."

@@ -22,8 +22,8 @@ from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.audit import PRUNED
+from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import AuditEvent, Participant, Tournament
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES

@@ -56,7 +56,7 @@ def render_all(*, tournament: Tournament) -> None:
     """
     if tournament.night is not None:
         played = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))
-        for match in played.filter(faults=None).order_by("-pk")[:1]:
+        for match in played.filter(faults=None, job__pruned_after_days=None).order_by("-pk")[:1]:
             get_or_queue_gif(match=match)
     for gif in Gif.objects.filter(match__job__tournament=tournament, state=work.WorkState.QUEUED):
         render_now(gif=gif)
@@ -77,6 +77,11 @@ def run_gif(gif: Gif) -> None:
     """Render and store a queued GIF and its still. This is the handler for `gifs`
     background work.
     """
+    if gif.match.pruned_replay_digest:  # A page queued the GIF while its match was being pruned.
+        with transaction.atomic():
+            work.finish(gif)
+            Gif.objects.filter(pk=gif.pk).delete()
+        return
     animation, still = _render(parse_replay(store.get(gif.match.replay_sha256)))
     sha256, still_sha256 = store.put(animation), store.put(still)
     with transaction.atomic():

@@ -132,6 +132,7 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
         "strip": live_strip(course_of(request)) if current_access(request).is_visible else None,
         "student_view": is_viewing_as_student(request.user),
         "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
+        "retention_days": settings.RETENTION_DAYS,
         "version": __version__,
         "assets": assets_without(),
     }

@@ -14,6 +14,7 @@ from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.domain.tournaments.selectors import job_with_matches
 from tournament.web.common.access import may
+from tournament.web.common.missing_file import Pruned
 
 
 def get_tournament(request: HttpRequest, slug: str) -> Tournament:
@@ -60,6 +61,14 @@ def get_match(request: HttpRequest, pk: int) -> Match:
     if match is None:
         raise Http404("There is no such match.")
     _require_visible(request, match.job)
+    return match
+
+
+def get_match_with_replay(request: HttpRequest, pk: int) -> Match:
+    """Return a match like `get_match`, but raise `Pruned` if its replay has expired."""
+    match = get_match(request, pk)
+    if days := match.job.pruned_after_days:
+        raise Pruned(days, match.get_absolute_url())
     return match
 
 

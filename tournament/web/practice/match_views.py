@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, render
 from django.views.decorators.http import require_safe
@@ -12,6 +14,7 @@ from tournament.core.http.csp import with_sandbox
 from tournament.domain.agents.models import Agent
 from tournament.web.common.access import sign_in_reason
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
+from tournament.web.common.missing_file import Pruned
 
 from .views import PRIVATE_MESSAGE, get_visible_practice
 
@@ -24,13 +27,15 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     practice = found.practice
     agent, setup = practice.match_at(number - 1)
     opponent = opponents.for_match(practice, setup)
-    context = {
+    context: dict[str, Any] = {
         "practice": practice,
         "title": f"{agent} vs {opponent}",
         "board": practice.boards[setup.board][0],
         "setup": setup,
-        "viewer": viewer_for(request, _watchable(found), "practice:", pk, number),
     }
+    if practice.pruned_after_days:
+        return render(request, "practice/pruned_match.html", {**context, "match": found})
+    context["viewer"] = viewer_for(request, _watchable(found), "practice:", pk, number)
     return render(request, "practice/match.html", context)
 
 
@@ -38,7 +43,10 @@ def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
     """Look up a practice match for the replay viewer's JSON endpoints, if the visitor
     may see it.
     """
-    return _watchable(_get_match(request, pk, number))
+    found = _get_match(request, pk, number)
+    if days := found.practice.pruned_after_days:
+        raise Pruned(days, found.get_absolute_url())
+    return _watchable(found)
 
 
 def _get_match(request: HttpRequest, pk: int, number: int) -> PracticeMatch:

@@ -5,6 +5,7 @@ JSON views.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
@@ -16,11 +17,13 @@ from tournament.core.http.csp import with_sandbox
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Fault, Match
+from tournament.pipeline.blockers import is_reproducible
 from tournament.results.timeout_locations import timeout_location
 from tournament.web.common.access import requires
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
-from tournament.web.common.tournament_lookups import get_match
+from tournament.web.common.tournament_lookups import get_match, get_match_with_replay
 from tournament.web.disputes.views import dispute_context
+from tournament.web.tournaments.views.job import match_card
 
 
 @with_sandbox
@@ -28,11 +31,20 @@ from tournament.web.disputes.views import dispute_context
 @requires(Resource.REPLAY)
 def match(request: HttpRequest, pk: int) -> HttpResponse:
     found = get_match(request, pk)
-    context = {
+    context: dict[str, Any] = {
         "match": found,
         "job": found.job,
         "tournament": found.job.tournament,
         "title": f"{found.red.team.name} vs {found.blue.team.name}",
+        **dispute_context(request, found),
+    }
+    if found.job.pruned_after_days:
+        context |= {
+            "card": match_card(found.job, found),
+            "is_reproducible": is_reproducible(found.job),
+        }
+        return render(request, "replays/pruned_match.html", context)
+    context |= {
         "end": end_label(found.end),
         "tabs": [
             {
@@ -43,7 +55,6 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
             for other in found.job.matches.all()
         ],
         "viewer": viewer_for(request, _watchable(found), "replays:", pk),
-        **dispute_context(request, found),
     }
     return render(request, "replays/match.html", context)
 
@@ -53,7 +64,7 @@ def find(request: HttpRequest, pk: int) -> WatchableMatch:
     hidden.
     """
     require(request.user, Resource.REPLAY)
-    match = get_match(request, pk)
+    match = get_match_with_replay(request, pk)
     return _watchable(match, list(match.faults.all()))
 
 

@@ -19,7 +19,7 @@ from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.replays.gif_rendering import regenerate_gif
 from tournament.results.replays.models import Gif
 from tournament.web.common.access import requires
-from tournament.web.common.tournament_lookups import get_match
+from tournament.web.common.tournament_lookups import get_match, get_match_with_replay
 
 CACHE_IMMUTABLE = "public, max-age=31536000, immutable"
 
@@ -40,7 +40,7 @@ def still(request: HttpRequest, sha256: str) -> HttpResponseBase:
 @requires(Resource.REPLAY)
 def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
     """Serve a match's replay as a JSON download, which `pacman_engine verify` can re-simulate."""
-    match = get_match(request, pk)
+    match = get_match_with_replay(request, pk)
     response = HttpResponse(store.get(match.replay_sha256), content_type="application/json")
     name = slugify(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
     response["Content-Disposition"] = f'attachment; filename="{name}.json"'
@@ -52,7 +52,8 @@ def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
 def redraw_gif(request: HttpRequest, pk: int) -> HttpResponse:
     """Regenerate a match's GIF after rendering failed or the file was lost."""
     match = get_object_or_404(Match.objects.select_related("job").defer("job__spec"), pk=pk)
-    regenerate_gif(match=match)
+    if not match.job.pruned_after_days:
+        regenerate_gif(match=match)
     return redirect(match.job)
 
 

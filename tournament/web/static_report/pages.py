@@ -153,6 +153,7 @@ class Pages:
                 "rows": [self._cross_table_row(line, shown, cells) for line in part],
                 "parts": list(zip(paths, labels, strict=True)),
                 "path": path,
+                "has_replays": bool(self.links.watch),
                 "has_gifs": bool(self.links.gif),
             }
             files[path] = self._render("cross-table.html", context)

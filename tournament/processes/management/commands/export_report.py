@@ -52,12 +52,18 @@ class Command(BaseCommand):
             raise CommandError(str(error), returncode=2) from error
         except OSError as error:
             raise CommandError(f"The files could not be written: {error}") from error
+        if pruned := tournament.jobs.exclude(pruned_after_days=None).count():
+            self.stderr.write(
+                f"Warning: the replays, logs and GIFs of {counted(pruned, 'pairing')} have expired,"
+                " so the report has only their results."
+            )
         if tournament.withholds:
             self.stderr.write("Warning: the report contains results that are hidden on the site.")
 
     def _render_gifs(self, tournament: Tournament) -> None:
         """Render each pairing's GIF, unless it exists or a background worker is rendering it."""
         shown = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))
+        shown = shown.filter(job__pruned_after_days=None)
         gifs = {one.match_id: one for one in Gif.objects.filter(match__job__tournament=tournament)}
         missing = [one for one in shown if one.pk not in gifs or not store.has(gifs[one.pk].sha256)]
         if missing:

@@ -97,7 +97,7 @@ def gif_fragment(request: HttpRequest, pk: int) -> HttpResponse:
 
 def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
     filmed = next((m for m in job.matches.all() if m.number == job.representative), None)
-    gif = get_or_queue_gif(match=filmed) if filmed else None
+    gif = get_or_queue_gif(match=filmed) if filmed and not job.pruned_after_days else None
     if gif is not None:
         render_now(gif=gif)
     first, second = job.first.team.name, job.second.team.name
@@ -116,7 +116,9 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "matches_drawn": _draws_text(job),
         "score_words": f"total score for {first}",
         "played_in": format_duration(job.seconds or 0.0),
-        "cards": [_card(job, one, debug_urls.get(one.number, "")) for one in job.matches.all()],
+        "cards": [
+            match_card(job, one, debug_urls.get(one.number, "")) for one in job.matches.all()
+        ],
         "gif": gif,
         "film": _gif_context(job, gif) if gif is not None and store.has(gif.sha256) else None,
         "filmed": filmed,
@@ -163,7 +165,7 @@ def _draws_text(job: Job) -> str:
     return f"{rest} {'drawn' if are_draws else 'without a winner'}" if rest else ""
 
 
-def _card(job: Job, match: Match, debug_url: str) -> MatchCard:
+def match_card(job: Job, match: Match, debug_url: str = "") -> MatchCard:
     match.job = job
     faults = [
         _describe_fault(match, fault.side, fault.move, fault.kind) for fault in match.faults.all()
