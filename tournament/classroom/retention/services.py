@@ -15,6 +15,7 @@ from tournament.classroom.practice.models import Practice, PracticeMatch
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.plurals import counted
+from tournament.domain.files.references import release
 from tournament.domain.tournaments.audit import PRUNED, record
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.results.replays.models import Gif
@@ -100,16 +101,18 @@ def _prune_jobs(pk: int, cutoff: datetime, days: int) -> int:
         return 0
     left = prunable_jobs().filter(tournament=run)
     keys = list(left.order_by("pk").values_list("pk", flat=True)[:JOBS_PER_BATCH])
-    Job.objects.filter(pk__in=keys).update(pruned_after_days=days, first_logs="", second_logs="")
+    jobs, matches = Job.objects.filter(pk__in=keys), Match.objects.filter(job__in=keys)
+    gifs = Gif.objects.filter(match__job__in=keys)
+    for rows in (jobs, matches, gifs):
+        release(rows)
+    jobs.update(pruned_after_days=days, first_logs="", second_logs="")
     if not left.exists():
         # The event also invalidates the run's cached tables, which link to the GIFs.
         message = f"Removed the replays, logs and GIFs after {counted(days, 'day')}."
         record(tournament=run, action=PRUNED, sentence=message)
-    Gif.objects.filter(match__job__in=keys).delete()
+    gifs.delete()
     # MySQL assigns from left to right, so the digest must be copied before it is cleared.
-    return Match.objects.filter(job__in=keys).update(
-        pruned_replay_digest=F("replay_sha256"), replay_sha256=""
-    )
+    return matches.update(pruned_replay_digest=F("replay_sha256"), replay_sha256="")
 
 
 def _prune_practices(keys: list[int], days: int) -> int:
@@ -117,4 +120,5 @@ def _prune_practices(keys: list[int], days: int) -> int:
     lock_rows(practices)
     practices.filter(pruned_after_days=None).update(pruned_after_days=days)
     matches = PracticeMatch.objects.filter(practice__in=keys).exclude(replay_sha256="")
+    release(matches)
     return matches.update(replay_sha256="", logs="", partner_logs="")

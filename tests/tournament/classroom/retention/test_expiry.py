@@ -1,6 +1,7 @@
 """Tests for which replays, logs and GIFs expire, and for how their references are cleared."""
 
 from collections import Counter
+from datetime import timedelta
 
 import pytest
 from django.core.exceptions import ImproperlyConfigured
@@ -14,9 +15,11 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.practice.models import Practice, PracticeMatch
 from tournament.classroom.retention import services
 from tournament.core import env
+from tournament.core.files import store
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import HIDDEN, Extension, Job, Match, Tournament
 from tournament.pipeline import controls
+from tournament.processes.pruning import sweep
 from tournament.results.replays.models import Gif
 
 
@@ -48,6 +51,14 @@ def test_the_preview_names_exactly_the_references_that_are_cleared(run, practice
     assert all(match.pruned_replay_digest == replays[match.pk] for match in pruned)
     assert not prune()
     assert not retention.expired(timezone.now())
+
+
+def test_pruning_deletes_the_expired_files_but_not_those_that_a_newer_run_shares(run, practice):
+    before = references()
+    sweep.prune(grace=timedelta(0))
+    after = references()
+    assert any(0 < after[name] < before[name] for name in before), "some logs are identical"
+    assert store.names() & set(before) == set(after) != set(before)
 
 
 def test_nothing_expires_early_or_without_the_setting(
