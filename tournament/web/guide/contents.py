@@ -52,6 +52,7 @@ PAGES = {
         "machines",
         "validation",
         "backups",
+        "disk-space",
         "logging",
         "monitoring",
         "maintenance",
