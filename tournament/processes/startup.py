@@ -11,7 +11,7 @@ from typing import Any
 from django.apps import apps
 from django.conf import settings
 from django.db import connection
-from django.db.models.signals import post_migrate, post_save
+from django.db.models.signals import post_migrate, post_save, pre_migrate
 
 from tournament.classroom import password_reset
 from tournament.classroom.courses import invitations as course_invitations
@@ -19,6 +19,7 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Recalculation
 from tournament.classroom.teams import invitations as team_invitations
 from tournament.core.background import mail, work
+from tournament.core.database import json_columns
 from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
 from tournament.domain.courses import enrolment
@@ -84,11 +85,12 @@ def register_work() -> None:
 
 
 def connect_signals() -> None:
-    """Connect the site's `post_migrate` and `post_save` handlers.
+    """Connect the site's `pre_migrate`, `post_migrate` and `post_save` handlers.
 
-    This app has no models, so Django never sends `post_migrate` for it. The handlers therefore
-    listen for the `post_migrate` signals of other apps.
+    This app has no models, so Django never sends the migration signals for it. The handlers
+    therefore listen for the signals of other apps.
     """
+    pre_migrate.connect(json_columns.convert_to_text, sender=apps.get_app_config("courses"))
     post_migrate.connect(_restore_first_course, sender=apps.get_app_config("courses"))
     post_migrate.connect(_store_missing_totals, sender=apps.get_app_config("standings"))
     post_save.connect(enrolment.enrol_in_only_course, sender=settings.AUTH_USER_MODEL)

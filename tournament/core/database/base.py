@@ -3,12 +3,23 @@
 from __future__ import annotations
 
 import time
+from functools import cached_property
 from typing import Any
 
-from django.db.backends.mysql import base
+from django.db.backends.mysql import base, operations
 
-from tournament.core.database import request_scope
+from tournament.core.database import json_columns, request_scope
 from tournament.core.database.pool import connect_with_retry
+
+
+class DatabaseOperations(operations.DatabaseOperations):
+    """Django's MySQL operations, adapted to JSON that is stored as text."""
+
+    def lookup_cast(self, lookup_type: str, internal_type: str | None = None) -> str:
+        template: str = super().lookup_cast(lookup_type, internal_type)
+        if internal_type == "JSONField" and template == "%s" and lookup_type != "isnull":
+            return "CAST(%s AS JSON)"  # otherwise MySQL compares the text as a JSON string
+        return template
 
 
 class DatabaseWrapper(base.DatabaseWrapper):
@@ -16,7 +27,14 @@ class DatabaseWrapper(base.DatabaseWrapper):
     there is one.
     """
 
+    ops_class = DatabaseOperations
     _is_new = True
+
+    @cached_property
+    def data_types(self) -> dict[str, str]:
+        """Column types by field class. On MySQL, JSON is stored as text (see `json_columns`)."""
+        types: dict[str, str] = super().data_types
+        return types if self.mysql_is_mariadb else types | {"JSONField": json_columns.COLUMN_TYPE}
 
     def connect(self) -> None:
         super().connect()
