@@ -20,13 +20,18 @@ IMAGES = {
     "2e996a7": "12cc1521a83311862d07606756d32a06e5c39968f91912f4ecf7e5eeb5fe5821",
 }
 LATEST = list(IMAGES)[-1]
+DATABASES = [
+    pytest.param("sqlite", marks=pytest.mark.journey),
+    "mariadb",
+    pytest.param("mysql", marks=pytest.mark.conda),
+]
 
 
 def has_image(release: str) -> bool:
     return store().get(IMAGES[release]) is not None
 
 
-@pytest.mark.parametrize("database", [pytest.param("sqlite", marks=pytest.mark.journey), "mariadb"])
+@pytest.mark.parametrize("database", DATABASES)
 @pytest.mark.parametrize("release", IMAGES)
 def test_the_data_of_a_release_loads_completely(release: str, database: str) -> None:
     assert open_release(release, database) == "All of it is there.\n"
@@ -54,7 +59,7 @@ def test_work_that_a_release_left_unfinished_is_completed(release: str) -> None:
 
 def open_release(release: str, database: str, *options: str) -> str:
     """Run `released/open_release.py` on a release's archive, and return its output."""
-    server = ["-m", "tests.mariadb", sys.executable] if database == "mariadb" else []
+    server = [] if database == "sqlite" else ["-m", f"tests.{database}", sys.executable]
     archive = FOLDER / f"{release}.tar.xz"
     done = subprocess.run(
         [sys.executable, *server, "-m", "tests.system.released.open_release", archive, *options],

@@ -31,7 +31,6 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 from typing import Any
-from urllib.parse import parse_qs, urlsplit
 
 import django
 from django.apps import apps
@@ -39,7 +38,9 @@ from django.test import Client
 
 from pacman_engine.runtime import images_folder
 from tests.system.released.comparison import applies_today, csv_difference, difference, stored_rows
+from tests.system.released.dump import load_dump
 from tests.system.released.unfinished_work import resume_everything, resume_work
+from tournament.core.database import json_columns
 
 PASSWORD = "correct horse battery"
 HOST = {"host": "127.0.0.1:8000"}
@@ -74,10 +75,10 @@ def upgrade(folder: Path) -> None:
     os.environ["IMAGES_DIR"] = str(images_folder())
     os.environ.update(VAR_DIR=str(folder / "site"), SITE_URL="http://127.0.0.1:8000", TZ="UTC")
     os.environ.update(DJANGO_SETTINGS_MODULE="tournament.settings", NUMPY="0", WHOLE_MATCHES="0")
+    django.setup()
     if os.environ.get("DATABASE_URL"):
         load_dump(folder / "site.sql")
     run("manage.py", "migrate", "--no-input")
-    django.setup()
     logging.disable(logging.WARNING)  # some requests are expected to be rejected
 
 
@@ -93,17 +94,12 @@ def run(*words: str | Path) -> str:
     return done.stdout
 
 
-def load_dump(path: Path) -> None:
-    socket = parse_qs(urlsplit(os.environ["DATABASE_URL"]).query)["unix_socket"][0]
-    client = ["mariadb", "--no-defaults", "-uroot", f"--socket={socket}", "contest"]
-    subprocess.run(client, input=path.read_bytes(), check=True)
-
-
 def site(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
     """Yield a message for each row, page, export or credential that differs from what the release
     recorded.
     """
     yield from rows(expected)
+    yield from difference("native JSON columns", json_columns.native_columns(), [])
     if "agents.Choice" not in expected["counts"]:
         yield from versions()
     if "courses.Course" not in expected["counts"]:

@@ -1,0 +1,27 @@
+"""Loads a release's MariaDB dump into the MariaDB or MySQL server that `DATABASE_URL` names."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from django.db import connection
+
+_MYSQL_EQUIVALENTS = {
+    rb"longtext [\w ]+ (\w+ NULL) CHECK \(json_valid\(`\w+`\)\)": rb"json \1",
+    rb"COLLATE=utf8mb4_general_ci": rb"COLLATE=utf8mb4_0900_ai_ci",
+}
+"""Substitutions that give the tables as the release would have created them on MySQL."""
+
+
+def load_dump(path: Path) -> None:
+    script = path.read_bytes()
+    with connection.cursor() as cursor:
+        if "MariaDB" not in connection.connection.get_server_info():
+            for pattern, replacement in _MYSQL_EQUIVALENTS.items():
+                script = re.sub(pattern, replacement, script)
+            assert b"json_valid" not in script
+        cursor.execute(script)
+        while cursor.nextset():  # raises the error of any statement that failed
+            pass
+    connection.close()
