@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test test-db test-all lint bench soak worker pins screenshots
+.PHONY: help demo demo-volunteers up check test test-db test-mysql test-all lint bench soak worker pins screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -30,6 +30,11 @@ test: ## Run `make check`, then the end-to-end tests (upgrades, browser, BOINC c
 test-db: ## Run the database tests on MariaDB
 	@scripts/setup.sh test-db
 	@scripts/test.sh database
+
+test-mysql: ## Run the database tests on MySQL (needs micromamba, mamba or conda)
+	@scripts/setup.sh test-db
+	@scripts/conda-programs.sh
+	@scripts/test.sh mysql
 
 test-all: test test-db ## Run all tests, including slow ones and those that need external programs
 	@scripts/setup.sh test-all

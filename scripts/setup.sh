@@ -33,7 +33,7 @@ elif ! python=$(scripts/find-python.sh 2>/dev/null); then
     python=$(scripts/find-python.sh)
 fi
 
-# --- Build dependencies of mysqlclient, which only the MariaDB tests require -----------------
+# --- Build dependencies of mysqlclient, which only the database tests require -----------------
 kind=dev
 case $mode in run | volunteers) kind=run ;; esac
 requirements=requirements.txt
@@ -87,7 +87,11 @@ if [ "$mode" = test-all ]; then
 fi
 # shellcheck disable=SC2086
 scripts/system-packages.sh $missing
-[ "$mode" != test-all ] || scripts/identity-providers.sh
+if [ "$mode" = test-all ]; then
+    scripts/identity-providers.sh
+    # Without these programs, scripts/test.sh lists the tests that it could not run.
+    scripts/conda-programs.sh || [ "${REQUIRE_ALL:-}" != 1 ]
+fi
 
 # --- Python packages --------------------------------------------------------------------------------
 stamp_of() { cat constraints.txt requirements.txt "$1" | sha256sum | cut -d ' ' -f 1; }

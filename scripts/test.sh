@@ -3,11 +3,14 @@
 # Usage: scripts/test.sh check      lint, types and the quick tests, which need only Python
 #        scripts/test.sh test       the same, and the end-to-end tests marked `journey`
 #        scripts/test.sh database   the `database` tests on MariaDB
-#        scripts/test.sh rest       every test that the modes above leave out
+#        scripts/test.sh mysql      the `database` tests on MySQL
+#        scripts/test.sh rest       `mysql`, and every test that the modes above leave out
+# `rest` lists the tests whose programs could not be installed. With REQUIRE_ALL=1, it then fails.
 set -eu
 cd "$(dirname "$0")/.."
 bin=.venv/bin
-python_only="not stack and not browser and not numpy and not system"
+python_only="not stack and not browser and not numpy and not system and not conda"
+not_run=""
 
 step() {
     printf '\n== %s\n' "$1"
@@ -18,6 +21,13 @@ tests() { # tests TITLE DISTRIBUTION MARKERS [PYTEST ARGUMENT...]
     title=$1 distribution=$2 markers=$3
     shift 3
     step "$title" $bin/pytest -q -n auto --dist "$distribution" -m "$markers" "$@"
+}
+database() { # database TITLE SERVER_MODULE
+    step "database tests on $1" $bin/python -m "$2" \
+        $bin/pytest -q -n auto --dist worksteal -m "database and $python_only" tests/tournament
+}
+omit() { # omit TESTS ADVICE: records tests that cannot run on this machine
+    not_run=$(printf '%s\n- %s\n  %s' "$not_run" "$1" "$2")
 }
 check() {
     step "ruff check" $bin/ruff check .
@@ -39,10 +49,8 @@ test)
     check
     tests "end-to-end tests" loadgroup journey tests/system
     ;;
-database)
-    step "database tests on MariaDB" $bin/python -m tests.mariadb \
-        $bin/pytest -q -n auto --dist worksteal -m "database and $python_only" tests/tournament
-    ;;
+database) database MariaDB tests.mariadb ;;
+mysql) database MySQL tests.mysql ;;
 rest)
     # The last step needs this image, so it is built in the background meanwhile.
     $bin/python -m pacman_engine image build --numpy >var/numpy.log 2>&1 &
@@ -52,16 +60,28 @@ rest)
         wait "$numpy" || { cat var/numpy.log; return 1; }
     }
     tests "slow tests" worksteal "$python_only and slow"
-    external="(stack or browser or system) and not journey"
+    external="(stack or browser or system) and not journey and not conda"
     tests "tests that need external programs" loadgroup "$external" --ignore=tests/system/attacks
     # These tests watch their whole process, so no browser or broker may start or stop in it.
     tests "sandbox escape tests" worksteal "$external" tests/system/attacks
+    if scripts/conda-programs.sh --check; then
+        database MySQL tests.mysql
+        tests "tests that need conda-forge's programs" loadgroup conda
+    else
+        omit "All tests on MySQL, and the checks of the Compose file and the GitHub workflows." \
+            "They need micromamba, mamba or conda. Run scripts/conda-programs.sh for details."
+    fi
     step "build the numpy runtime image" built
     tests "tests with numpy" load numpy tests/system tests/pymw_bridge/interpreter
     ;;
 *)
-    echo "Usage: $0 check|test|database|rest" >&2
+    echo "Usage: $0 check|test|database|mysql|rest" >&2
     exit 2
     ;;
 esac
-printf '\nAll checks and tests passed.\n'
+if [ "$not_run" ]; then
+    printf '\nThe tests that ran passed, but these tests were NOT RUN:%s\n' "$not_run"
+    [ "${REQUIRE_ALL:-}" != 1 ] || exit 1
+else
+    printf '\nAll checks and tests passed.\n'
+fi

@@ -1,0 +1,46 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: nightly-${{ github.ref }}
+  cancel-in-progress: false
+
+jobs:
+  test-all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    container:
+      image: debian:12
+      # bubblewrap, buildah and the network tests create namespaces and mounts.
+      options: --init --shm-size=1g --privileged
+      volumes:
+        - /usr/share/miniconda:/usr/share/miniconda:ro # the runner's conda, which installs MySQL
+    env:
+      PYTHON: /usr/bin/python3
+      REQUIRE_ALL: "1" # fail if a test cannot run
+    steps:
+      - name: Install Git and make
+        run: |
+          apt-get update -q
+          apt-get install -q -y --no-install-recommends ca-certificates git make
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          echo /usr/share/miniconda/condabin >> "$GITHUB_PATH"
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: make test-all
+      - name: Keep the screenshots of failed browser tests
+        if: failure()
+        uses: actions/upload-artifact@v5
+        with:
+          name: screenshots
+          path: var/test-artefacts
+          if-no-files-found: ignore
+          retention-days: 7

@@ -1,0 +1,51 @@
+"""Tests of the GitHub Actions workflows. They check the files, and do not run them."""
+
+from __future__ import annotations
+
+import subprocess
+from typing import Any
+
+import pytest
+import yaml
+
+from tests import conda_programs
+from tests.live_site import ROOT
+
+WORKFLOWS = sorted((ROOT / ".github" / "workflows").iterdir())
+
+
+def load(name: str) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Return a workflow and its only job. All values are text, so that `on` is not read as True."""
+    text = (ROOT / ".github" / "workflows" / name).read_text("utf-8")
+    workflow = yaml.load(text, yaml.BaseLoader)
+    (job,) = workflow["jobs"].values()
+    return workflow, job
+
+
+@pytest.mark.conda
+def test_actionlint_accepts_the_workflows() -> None:
+    shellcheck = f"-shellcheck={conda_programs.find('shellcheck')}"
+    command = [conda_programs.find("actionlint"), shellcheck, *map(str, WORKFLOWS)]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_every_push_and_pull_request_runs_the_ci_script() -> None:
+    workflow, job = load("ci.yml")
+    assert workflow["on"] == {"push": "", "pull_request": ""}
+    assert {"run": ".ci/run"} in job["steps"]
+
+
+def test_the_nightly_workflow_requires_every_test_to_run() -> None:
+    workflow, job = load("nightly.yml")
+    assert set(workflow["on"]) == {"schedule", "workflow_dispatch"}
+    assert {"run": "make test-all"} in job["steps"]
+    assert job["env"]["REQUIRE_ALL"] == "1"
+
+
+@pytest.mark.parametrize("name", [path.name for path in WORKFLOWS])
+def test_a_workflow_has_read_only_access_and_a_timeout(name: str) -> None:
+    workflow, job = load(name)
+    assert workflow["permissions"] == {"contents": "read"}
+    assert "permissions" not in job
+    assert "timeout-minutes" in job
