@@ -7,6 +7,8 @@ from pathlib import Path
 
 from django.db import connection
 
+from tournament.core.database import json_columns
+
 _MYSQL_EQUIVALENTS = {
     rb"longtext [\w ]+ (\w+ NULL) CHECK \(json_valid\(`\w+`\)\)": rb"json \1",
     rb"COLLATE=utf8mb4_general_ci": rb"COLLATE=utf8mb4_0900_ai_ci",
@@ -17,7 +19,8 @@ _MYSQL_EQUIVALENTS = {
 def load_dump(path: Path) -> None:
     script = path.read_bytes()
     with connection.cursor() as cursor:
-        if "MariaDB" not in connection.connection.get_server_info():
+        is_mysql = "MariaDB" not in connection.connection.get_server_info()
+        if is_mysql:
             for pattern, replacement in _MYSQL_EQUIVALENTS.items():
                 script = re.sub(pattern, replacement, script)
             assert b"json_valid" not in script
@@ -25,3 +28,4 @@ def load_dump(path: Path) -> None:
         while cursor.nextset():  # raises the error of any statement that failed
             pass
     connection.close()
+    assert bool(json_columns.native_columns()) == is_mysql
