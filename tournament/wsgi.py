@@ -7,7 +7,8 @@ import os
 from django.core.exceptions import ImproperlyConfigured
 from django.core.wsgi import get_wsgi_application
 
-from tournament.core.database.request_scope import with_connection_pool
+from tournament.core.database.request_scope import Application, with_connection_pool
+from tournament.processes.backup import guard
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
 
@@ -20,5 +21,11 @@ def _refuse_demo_accounts() -> None:
         raise ImproperlyConfigured(danger)
 
 
-application = with_connection_pool(get_wsgi_application())
-_refuse_demo_accounts()
+def _start() -> Application:
+    pooled = with_connection_pool(_django)
+    _refuse_demo_accounts()
+    return pooled
+
+
+_django = get_wsgi_application()
+application = guard.web_application(_start)

@@ -12,6 +12,8 @@ from django.apps import apps
 from django.conf import settings
 from django.db import connection
 from django.db.models.signals import post_migrate, post_save, pre_migrate
+from django.db.backends.signals import connection_created
+from django.db.models.signals import post_migrate, post_save
 
 from tournament.classroom import password_reset
 from tournament.classroom.courses import invitations as course_invitations
@@ -28,6 +30,7 @@ from tournament.domain.tournaments.models import TimeoutSearch
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.pipeline import timeout_searches
 from tournament.pipeline.submissions import checks, trials
+from tournament.processes.backup import guard
 from tournament.results.notices import mail as notifications
 from tournament.results.notices import staff_messages
 from tournament.results.notices.models import NoticeMail, StaffMessageMail
@@ -86,11 +89,13 @@ def register_work() -> None:
 
 def connect_signals() -> None:
     """Connect the site's `pre_migrate`, `post_migrate` and `post_save` handlers.
+    """Connect the site's signal handlers.
 
     This app has no models, so Django never sends the migration signals for it. The handlers
     therefore listen for the signals of other apps.
     """
     pre_migrate.connect(json_columns.convert_to_text, sender=apps.get_app_config("courses"))
+    connection_created.connect(guard.admit)
     post_migrate.connect(_restore_first_course, sender=apps.get_app_config("courses"))
     post_migrate.connect(_store_missing_totals, sender=apps.get_app_config("standings"))
     post_save.connect(enrolment.enrol_in_only_course, sender=settings.AUTH_USER_MODEL)

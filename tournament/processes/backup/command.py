@@ -16,7 +16,7 @@ STREAM = "-"
 
 @contextmanager
 def reported_errors(place: object) -> Iterator[None]:
-    """Turn expected errors into a message and exit status 2. `place` is where the command writes."""
+    """Report expected errors with exit status 2. `place` is where the command writes."""
     try:
         yield
     except BackupError as error:

@@ -51,9 +51,15 @@ class IncompleteRestore(ImproperlyConfigured):
     def __init__(self) -> None:
         super().__init__(
             "A restore was interrupted, so the database is incomplete. Run the same `manage.py "
-            "restore` command again. If the site had data before, you can instead restore "
-            f"the newest before-restore-*.tar file in {settings.VAR}."
+            f"restore` command again. {way_back()}"
         )
+
+
+def way_back() -> str:
+    return (
+        "If the site had data before, you can return to it by restoring the newest "
+        f"before-restore-*.tar file in {settings.VAR}."
+    )
 
 
 def admit(*, connection: Any, **_: Any) -> None:

@@ -100,7 +100,10 @@ def _replace_site(
         try:
             warnings = database.rebuild(description, folder)
         except BackupError as error:
-            raise BackupError(f"{error} {guard.IncompleteRestore()}") from error
+            raise BackupError(
+                f"{error} The database is now incomplete, so the site will not run until a restore "
+                f"succeeds. {guard.way_back()}"
+            ) from error
     elif state is State.DAMAGED:
         write(f"Kept the damaged database as {database.replace_damaged(draft, f'.{label}')}")
     else:
@@ -128,9 +131,11 @@ def _unpack(file: IO[bytes], contents: _Contents, folder: Path) -> None:
         for member in archive.members(file):
             if member.name.startswith(("database/", "boinc/")):
                 unpacker.add(member, folder / member.name)
-            elif member.name.startswith(("store/", "images/")):
-                if member.name not in contents.unneeded:
-                    unpacker.add(member, files.target_of(member.name))
+            elif (
+                member.name.startswith(("store/", "images/"))
+                and member.name not in contents.unneeded
+            ):
+                unpacker.add(member, files.target_of(member.name))
         unpacker.flush()
 
 

@@ -117,7 +117,10 @@ def _next_id(name: str) -> int | None:
 
 
 def _column_kinds(name: str) -> dict[str, str]:
-    """Return the name of the Django field class for each column, or "" for an unknown type."""
+    """Return the columns, each with its Django field class if that affects how values compare."""
+    if connection.vendor == "sqlite":  # Django's introspection cannot parse every definition.
+        found = run("SELECT name, type FROM pragma_table_info(%s)", name)
+        return {one: "DecimalField" if kind.lower() == "decimal" else "" for one, kind in found}
     introspection: Any = connection.introspection
     with connection.cursor() as cursor:
         columns = introspection.get_table_description(cursor, name)

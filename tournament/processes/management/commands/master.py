@@ -8,6 +8,7 @@ from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from tournament.domain.tournaments.master_lease import LeaseHeld
 from tournament.pipeline.dispatch.dispatcher import MasterStopped
+from tournament.processes.backup import guard
 from tournament.processes.master import run_master, stopped_by_signals
 from tournament.processes.sandbox_images import prepare_image
 from tournament.processes.subprocesses import MAX_WORKERS
@@ -38,7 +39,7 @@ class Command(BaseCommand):
             raise CommandError(f"--workers must be between 1 and {MAX_WORKERS}.", returncode=2)
         prepare_image(self.stdout.write)
         try:
-            with stopped_by_signals() as stop:
+            with guard.service(), stopped_by_signals() as stop:
                 run_master(stop=stop, workers=workers, until_idle=options["until_idle"])
         except (LeaseHeld, MasterStopped) as error:
             raise CommandError(str(error), returncode=2) from error

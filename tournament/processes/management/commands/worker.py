@@ -20,6 +20,7 @@ from pymw_bridge import InterfaceException
 from tournament import celery_app
 from tournament.core.background import work
 from tournament.processes import pool_watchdog, subprocesses
+from tournament.processes.backup import guard
 from tournament.processes.sandbox_images import NumpyBuilder, prepare_image
 from tournament.processes.work_sweeper import start_sweeper
 
@@ -78,7 +79,8 @@ class Command(BaseCommand):
         worker_ready.connect(on_ready)
         worker_shutting_down.connect(on_shutdown)
         subprocesses.kill_forks_on_exit()
-        celery_app.worker_main(worker_arguments(processes))
+        with guard.service():
+            celery_app.worker_main(worker_arguments(processes))
 
 
 def _play(processes: int) -> None:
