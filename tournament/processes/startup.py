@@ -11,9 +11,8 @@ from typing import Any
 from django.apps import apps
 from django.conf import settings
 from django.db import connection
-from django.db.models.signals import post_migrate, post_save, pre_migrate
 from django.db.backends.signals import connection_created
-from django.db.models.signals import post_migrate, post_save
+from django.db.models.signals import post_migrate, post_save, pre_migrate
 
 from tournament.classroom import password_reset
 from tournament.classroom.courses import invitations as course_invitations
@@ -88,7 +87,6 @@ def register_work() -> None:
 
 
 def connect_signals() -> None:
-    """Connect the site's `pre_migrate`, `post_migrate` and `post_save` handlers.
     """Connect the site's signal handlers.
 
     This app has no models, so Django never sends the migration signals for it. The handlers
