@@ -71,9 +71,7 @@ def touch(sha256: str) -> bool:
     is_stored = False
     for form in _forms(sha256):
         with contextlib.suppress(FileNotFoundError), _locked(form, fcntl.LOCK_SH):
-            # Use this machine's clock, not a file server's, because the database's times do too.
-            now = time.time()
-            os.utime(form, (now, now))  # by name, which fails if `delete` had the lock first
+            _set_time(form)  # by name, which fails if `delete` had the lock first
             is_stored = True
     return is_stored
 
@@ -179,6 +177,15 @@ def _forms(name: str) -> tuple[Path, Path]:
         raise Missing(f"{name!r} is not a hexadecimal SHA-256 hash")
     folder = root() / name[:2]
     return folder / name[2:], folder / (name[2:] + SUFFIX)
+
+
+def _set_time(file: Path) -> None:
+    """Date a file by this machine's clock, like the database's rows, not by a file server's."""
+    now = time.time()
+    try:
+        os.utime(file, (now, now))
+    except PermissionError:  # Some shared folders show every file as another user's.
+        os.utime(file)
 
 
 def _entries() -> Iterator[tuple[str, os.DirEntry[str]]]:

@@ -1,0 +1,131 @@
+"""Tests that the registry of references to stored files is complete."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import re
+from datetime import timedelta
+
+import pytest
+from django.apps import apps
+from django.core.management import call_command
+from django.db import models
+from django.urls import reverse
+
+from pacman_engine.teams.upload.archive import find_team
+from tests.tournament.classroom.submission_import.import_helpers import Review, folders
+from tests.tournament.pipeline.real_tournament import run_master, started_tournament
+from tests.tournament.volunteers.boinc_client import publish_app, submit_workunits
+from tournament.classroom.disputes.services import open_dispute
+from tournament.classroom.practice.models import PracticeMatch
+from tournament.classroom.privacy.export import write_personal_data
+from tournament.core.files import store
+from tournament.domain.agents.models import Agent, Trial
+from tournament.domain.files.models import ReleasedFile
+from tournament.domain.files.references import REFERENCES, missing_files, referenced_files
+from tournament.domain.tournaments.models import Match
+from tournament.pipeline.submissions.uploads import add_version
+from tournament.processes.pruning.sweep import prune
+
+NOT_REFERENCES = {
+    "accounts.Attempts": "key",
+    "agents.Check": "report",
+    "agents.ImportedSubmitter": "key name people sha256",  # only compared with the next import
+    "contests.Contest": "evidence_digest",
+    "files.ReleasedFile": "sha256",
+    "grades.Grading": "baselines calculated_from thresholds",
+    "practice.Practice": "boards conditions image opponents",
+    "ratings.TeamRating": "earlier_ranks",
+    "ratings.TournamentRating": "faults pairs places ratings ratings_key",
+    "ratings.VersionRating": "kept",
+    "series.Series": "also pattern teams weekdays without",
+    "standings.EntryTotals": "against",
+    "standings.SiteTotals": "statistics",
+    "standings.TeamTotals": "against",
+    "standings.TournamentTotals": "statistics",
+    "tournaments.Entry": "byes image secret",
+    "tournaments.Fault": "location",
+    "tournaments.Job": "former hosts",
+    "tournaments.Match": "digest evidence_digest fuel pruned_replay_digest",
+    "tournaments.ReplacedSubmission": "image secret",
+    "tournaments.Tournament": "baselines image layouts limits secret",
+    "volunteers.Host": "ip",
+    "volunteers.Result": "digest",
+    "volunteers.Workunit": "excluded",
+}
+"""Columns that could hold a digest, but that name no file that must be kept."""
+
+
+def test_every_column_that_could_name_a_stored_file_is_classified():
+    known = {(one.model, one.lookup.partition("__")[0]) for one in REFERENCES}
+    known |= {(label, name) for label, names in NOT_REFERENCES.items() for name in names.split()}
+    suspects = {
+        (model._meta.label, field.name)
+        for model in apps.get_models()
+        for field in model._meta.concrete_fields
+        if isinstance(field, models.JSONField)
+        or field.max_length == 64
+        or re.search("sha256|digest|logs$", field.name)
+    }
+    assert suspects == known, "Update REFERENCES in references.py, or NOT_REFERENCES above."
+
+
+@pytest.mark.database
+def test_digests_inside_json_columns_are_references(rivals):
+    played = {"replay": "a" * 64, "logs": {"red": "b" * 64}}
+    first, second = (team.agents.get() for team in rivals)
+    Trial.objects.create(agent=first, report={"matches": [played, {"state": "waiting"}]})
+    Trial.objects.create(agent=second)
+    started_tournament(rivals)
+    Agent.objects.update(sha256="c" * 64)
+    assert referenced_files() == {"a" * 64, "b" * 64, "c" * 64, first.sha256}
+
+
+@pytest.fixture
+def used_site(settings, monkeypatch, runtime_image, finish_work, client_of, ada, bob, eve, request):
+    """Use every feature that stores files, with real matches. Return the tournament."""
+    settings.WHOLE_MATCHES = True
+    monkeypatch.setattr("pacman_engine.trial_matches.LENGTH", 12)
+    teams = [request.getfixturevalue(name) for name in ("bobs_team", "eves_team")]
+    for team, user, name in zip(teams, (bob, eve), ("wanderer", "greedy"), strict=True):
+        add_version(team=team, user=user, filename="team.zip", archive=find_team(name))
+    while finish_work():
+        pass
+    tournament = started_tournament(teams, length=12)
+    client_of(eve).post("/my-team/practice/allow/", {"allowed": "1"})
+    form = {"agent": teams[0].agents.get().pk, "opponent": teams[1].agents.get().pk}
+    client_of(bob).post("/my-team/practice/", {**form, "boards": ["glowworm"]})
+    run_master(workers=1)
+    open_dispute(match=Match.objects.first(), team=teams[0], reason="Please check.", actor=bob)
+    run_master(workers=1)
+    finish_work()
+    Review(client_of(ada), folders({"Imported": "code"})).confirm()
+    publish_app()
+    submit_workunits()
+    return tournament
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_a_fully_used_site_loses_no_file(used_site, client_of, bob, tmp_path):
+    assert all(any(reference.read()) for reference in REFERENCES)
+    stored = store.names()
+    ReleasedFile.objects.bulk_create(ReleasedFile(sha256=one, kind="any") for one in stored)
+
+    assert prune(grace=timedelta(0), delete_orphans=True, force=True).deleted == []
+
+    assert store.names() == stored
+    assert not missing_files(stored)
+    match, practice = Match.objects.first(), PracticeMatch.objects.first()
+    trial_replay = Trial.objects.first().report["matches"][0]["replay"]
+    for digest in (match.replay_sha256, practice.replay_sha256, practice.logs, trial_replay):
+        assert [path.suffix for path in store.paths(digest)] == [".gz"]
+    client = client_of(bob)
+    for url in (match.job.get_absolute_url(), f"{practice.get_absolute_url()}film.json"):
+        assert client.get(url).status_code == 200
+    download = client.get(reverse("replays:replay", args=[match.pk])).content
+    assert hashlib.sha256(download).hexdigest() == match.replay_sha256
+    write_personal_data(io.BytesIO(), bob)
+    options = ("--out", tmp_path / "public", "--private", tmp_path / "private")
+    call_command("export_report", used_site.slug, *options, stdout=io.StringIO())
