@@ -5,7 +5,7 @@ from __future__ import annotations
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import appoint, owners_of
-from tournament.domain.courses.models import FIRST, Course, CourseRole
+from tournament.domain.courses.models import Course, CourseRole
 
 
 class UnknownPerson(Refusal, LookupError):
@@ -43,7 +43,8 @@ def make_instructor(*, name: str, course: Course | None = None, owner: bool = Fa
     is set or the course has no owner yet. An existing owner stays an owner.
     """
     user = find_person(name)
-    where = course or Course.objects.filter(archived_at=None).first() or FIRST
+    courses = Course.objects.filter(deleted_at=None)
+    where = course or courses.filter(archived_at=None).first() or courses[0]
     owners = owners_of(where)
     owns = owner or not owners or user.pk in owners
     appoint(course=where, user=user, role=CourseRole.OWNER if owns else CourseRole.INSTRUCTOR)

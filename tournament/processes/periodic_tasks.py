@@ -13,6 +13,7 @@ from typing import Any
 
 from django.utils import timezone
 
+from tournament.classroom.deletion import courses as deleted_courses
 from tournament.classroom.grades import calculated
 from tournament.classroom.series import publication
 from tournament.classroom.series import services as series
@@ -35,6 +36,7 @@ _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...
     (calculated.schemes_to_check, calculated.enqueue_if_outdated),
     (deadline_reminders.due, deadline_reminders.remind),
     (deadline_reminders.due_extensions, deadline_reminders.remind_of_extension),
+    (deleted_courses.hidden, deleted_courses.remove_rows),
     (
         lambda: Tournament.objects.filter(public_at__lte=timezone.now()),
         lambda tournament: controls.set_visibility(tournament=tournament, actor=None),

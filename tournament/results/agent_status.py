@@ -17,7 +17,7 @@ from tournament.core.cache import cached
 from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import Course, DeletedTournament
 from tournament.domain.tournaments.models import AuditEvent, Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility import SETTLED, not_hidden, public_jobs
@@ -88,11 +88,12 @@ def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
 
 
 def _latest_results(course: int) -> QuerySet[Course, Any]:
-    """Return a query for one row that changes with every trial, fault and tournament event."""
+    """Return a query for one row that changes with every trial, fault, event and deletion."""
     trials = Trial.objects.order_by("-finished_at").values("finished_at")
     events = AuditEvent.objects.order_by("-pk").values("pk")
     faults = Fault.objects.order_by("-pk").values("pk")
-    latest = [Subquery(rows[:1]) for rows in (trials, events, faults)]
+    deletions = DeletedTournament.objects.order_by("-pk").values("pk")
+    latest = [Subquery(rows[:1]) for rows in (trials, events, faults, deletions)]
     return Course.objects.filter(pk=course).values_list(*latest)
 
 

@@ -32,14 +32,15 @@ Numbers = dict[str, Any]
 
 
 @transaction.atomic
-def update_totals(tournament: Tournament) -> None:
+def update_totals(tournament: Tournament, *, is_deleted: bool = False) -> None:
     """Store the tournament's totals if it is finished and public; otherwise delete them.
 
     Call this at the end of every transaction that changes which results count. The caller must hold
-    the lock on the tournament. The function is idempotent.
+    the lock on the tournament. The function is idempotent. Pass `is_deleted` before you delete the
+    tournament's entries.
     """
     # Reload the row, because a nested change may have made the caller's instance stale.
-    finished = Tournament.objects.filter(SETTLED, pk=tournament.pk).first()
+    finished = None if is_deleted else Tournament.objects.filter(SETTLED, pk=tournament.pk).first()
     stored = TournamentTotals.objects.filter(tournament=tournament)
     if not finished and not stored.exists():
         return

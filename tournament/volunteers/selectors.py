@@ -12,7 +12,7 @@ from django.conf import settings
 from django.db.models import Q, QuerySet
 
 from tournament.domain.accounts.models import Role
-from tournament.domain.courses.models import TEACHING, AnyCourse, Enrolment
+from tournament.domain.courses.models import TEACHING, AnyCourse, DeletedTournament, Enrolment
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import LIVE_STATES
 
@@ -63,8 +63,12 @@ def batches_for(user: int) -> frozenset[str]:
 
 
 def other_courses_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
-    """Return a subquery for the BOINC batch names (tournament slugs) of all other courses."""
-    return Tournament.objects.exclude(course=course).values("slug")
+    """Return a subquery for the BOINC batch names (tournament slugs) of all other courses.
+
+    Deleted tournaments are included, because their workunits remain until they are purged.
+    """
+    others = Tournament.objects.exclude(course=course).order_by().values("slug")
+    return others.union(DeletedTournament.objects.values("slug"))
 
 
 MIN_OFFLINE_SECONDS = 300.0

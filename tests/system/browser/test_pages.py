@@ -88,6 +88,8 @@ PAGES = {
     "layouts": ("ada", "/layouts/"),
     "new-layout": ("ada", "/layouts/new/"),
     "settings": ("ada", f"{CUP}settings/"),
+    "delete-tournament": ("ada", f"{CUP}delete/"),
+    "delete-course": ("ada", "/instructor/course/delete/"),
     "not-found": ("", "/no-such-page/"),
 }
 GRADE_PAGES = {

@@ -110,6 +110,7 @@ ENDPOINTS = [
     Endpoint("/instructor/course/rules/", allow(I)),
     Endpoint("/instructor/course/rules/", allow(I), "post"),
     Endpoint("/instructor/course/archive/", allow(O), "post"),
+    *(Endpoint("/instructor/course/delete/", allow(O), method) for method in ("get", "post")),
     Endpoint("/teams/{slug}/add/", allow(T, I), "post"),
     Endpoint("/teams/{slug}/rename/", allow(T, I), "post"),
     Endpoint("/teams/{slug}/merge/", allow(T, I), "post"),

@@ -19,7 +19,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import unique_slug
 from tournament.domain.courses.enrolment import appoint, lock
-from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole
+from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole, DeletedCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
 
@@ -56,7 +56,9 @@ def create_course(
     is_roster_only = not rules.get("anyone_joins", True)
     rules.setdefault("is_private", is_roster_only or bool(follows and follows.is_private))
     with _atomic_with_unique_name():
-        slug = unique_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
+        taken = {*Course.objects.values_list("slug", flat=True)}
+        taken.update(DeletedCourse.objects.values_list("slug", flat=True))
+        slug = unique_slug(name, taken, "course")
         course = Course.objects.create(name=name, slug=slug, **rules)
         if follows is not None:
             CourseLayout.objects.bulk_create(
@@ -136,7 +138,7 @@ def archive(*, course: Course) -> None:
 
 
 def reopen(*, course: Course) -> None:
-    Course.objects.filter(pk=course.pk).update(archived_at=None)
+    Course.objects.filter(pk=course.pk, deleted_at=None).update(archived_at=None)
 
 
 @contextmanager

@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from django.core.exceptions import ObjectDoesNotExist
 from django.db import transaction
 from django.utils import timezone
 
@@ -69,7 +70,10 @@ class DisputeRunner:
         contest = next(filter(None, (work.claim(Contest, key) for key in keys)), None)
         if contest is None:
             return False
-        job = contest.job
+        try:
+            job = contest.job
+        except ObjectDoesNotExist:  # the tournament has just been deleted
+            return True
         match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
         problem = (
             blocking_reason(job.spec)

@@ -35,13 +35,21 @@ class Opponent:
     agent: Agent | None = None
 
     def __str__(self) -> str:
-        return str(self.agent or self.key)
+        return "a deleted submission" if self.is_deleted else str(self.agent or self.key)
+
+    @property
+    def is_deleted(self) -> bool:
+        """True for a published submission of another course that has since been deleted."""
+        return self.key.isdigit() and self.agent is None
 
     def archive_sha256(self) -> str:
         """Return the SHA-256 digest of the opponent's zip file in the file store.
 
-        For a built-in sample team, the zip file is added to the store first.
+        For a built-in sample team, the zip file is added to the store first. Raises
+        `store.Missing` for a deleted submission.
         """
+        if self.is_deleted:
+            raise store.Missing(self.key)
         return self.agent.sha256 if self.agent else store.put(baselines()[self.key].to_zip())
 
 
@@ -78,7 +86,7 @@ def by_key(keys: Iterable[str]) -> dict[str, Opponent]:
     agents = Agent.objects.select_related("team").in_bulk(
         [int(key) for key in wanted if key.isdigit()]
     )
-    return {key: Opponent(key, agents[int(key)] if key.isdigit() else None) for key in wanted}
+    return {key: Opponent(key, agents.get(int(key)) if key.isdigit() else None) for key in wanted}
 
 
 def for_match(practice: Practice, setup: Setup) -> Opponent:

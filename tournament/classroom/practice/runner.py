@@ -151,8 +151,8 @@ def record_match(key: int, index: int, result: dict[str, Any]) -> bool:
     Returns False, storing nothing, if the request has ended or another master process has already
     stored this match.
     """
-    practice = Practice.objects.select_for_update().get(pk=key)
-    if not practice.is_open or practice.played != index:
+    practice = Practice.objects.select_for_update().filter(pk=key).first()
+    if practice is None or not practice.is_open or practice.played != index:
         return False
     replay, own = result["replay"], practice.match_at(index)[1].side
     practice.played += 1

@@ -16,7 +16,7 @@ from tournament.core.files import store
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Choice, CourseEvent, Invitation, MergedAccount
 from tournament.domain.agents.selectors import authored_by
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import Course, DeletedCourse
 from tournament.domain.tournaments.models import (
     Accommodation,
     AuditEvent,
@@ -95,6 +95,7 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         ),
         "actions": (AuditEvent.objects.filter(actor=user), "tournament__name at sentence"),
         "course_actions": (CourseEvent.objects.filter(actor=user), "course__name at sentence"),
+        "deleted_courses": (DeletedCourse.objects.filter(instructors=user), "name at"),
         "volunteer": (Volunteer.objects.filter(user=user), "admitted shows_name credit created_at"),
         "devices": (user.devices.all(), "name created_at revoked_at last_seen"),
         "hosts": (

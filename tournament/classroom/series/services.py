@@ -70,6 +70,23 @@ def end(*, series: Series) -> None:
     _reschedule(_locked(series), None, None)
 
 
+def forget_run(run: Tournament) -> None:
+    """Update the series of a tournament that is being deleted, so that it is not created again.
+
+    The caller must hold the lock on the course. Does nothing if the tournament is in no series.
+    """
+    series, day = run.series, run.night
+    if series is None or day is None:
+        return
+    # An edit of the series can still move today's run to a later time.
+    today = timezone.localdate(timezone=series.course.zone)
+    if day >= today or day in series.days_from(series.next_at):
+        series.without = sorted({*series.without, day.isoformat()})
+    # A calendar event's SEQUENCE must not decrease if the date is added again.
+    series.revision += 1 + run.events.filter(action__in=CALENDAR_ACTIONS).count()
+    series.save(update_fields=["without", "revision"])
+
+
 def apply_time_zone(*, course: Course) -> None:
     """Reschedule the course's active series after its time zone has changed.
 

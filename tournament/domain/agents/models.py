@@ -27,7 +27,7 @@ LINK_SALT = "tournament.agents.invitation"
 
 
 class Team(models.Model):
-    """A group of students who submit code together. Teams are never deleted, so results persist."""
+    """A group of students who submit code together. A team is deleted only with its course."""
 
     course = models.ForeignKey(
         Course, on_delete=models.PROTECT, default=FIRST, related_name="teams"

@@ -23,9 +23,11 @@ ARCHIVED = "{} has been archived and is now read-only."
 def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
     """Lock the course row and return it. Call this before changing a course's people or teams.
 
-    Raises Refusal if the course is archived, unless `even_archived` is true.
+    Raises Refusal if the course is deleted, or if it is archived and `even_archived` is false.
     """
-    row = Course.objects.select_for_update().get(pk=key_of(course))
+    row = Course.objects.select_for_update().filter(pk=key_of(course), deleted_at=None).first()
+    if row is None:
+        raise Refusal("This course has been deleted.")
     if row.archived_at and not even_archived:
         raise Refusal(ARCHIVED.format(row))
     return row

@@ -1,4 +1,4 @@
-"""Models for courses, enrolments and roster invitation emails."""
+"""Models for courses, enrolments, roster invitation emails and the records of deletions."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from tournament.core.database.fields import ExactField
 from tournament.domain.accounts.names import same_name_key
 
 FIRST = 1
-"""Primary key of the course that every site has. It is the default if a caller names no course."""
+"""Primary key of the course that a new site has. It is the default if a caller names no course.
+
+This course can be deleted, so the site's own code must always name a course.
+"""
 MAX_NAME = 60
 MAX_TEXT = 150
 TEAM_SIZE = 5
@@ -44,7 +47,7 @@ def role_with_article(role: str) -> str:
 
 
 class Course(models.Model):
-    """One class in one term. A course is never deleted, and its URL never changes."""
+    """One class in one term. A course's URL never changes."""
 
     name = models.CharField(max_length=MAX_NAME)
     name_key = ExactField(max_length=240, unique=True, editable=False)
@@ -64,6 +67,8 @@ class Course(models.Model):
     teams_lock_at = models.DateTimeField(null=True, blank=True)
     rules = models.TextField(null=True, blank=True)  # noqa: DJ001 (Markdown; MySQL has no default)
     archived_at = models.DateTimeField(null=True, editable=False)
+    # Set from the course's deletion until the master process has removed its rows.
+    deleted_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
         ordering = ["pk"]
@@ -171,3 +176,33 @@ class InvitationMail(Mail):
     @property
     def address(self) -> str:
         return self.enrolment.email
+
+
+class DeletedCourse(models.Model):
+    """The record of a course's deletion. No later course gets its `slug`."""
+
+    name = models.CharField(max_length=MAX_NAME)
+    slug = models.SlugField(max_length=60, unique=True)
+    at = models.DateTimeField(default=timezone.now, editable=False)
+    actor = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+")
+    counts = models.CharField(max_length=500)
+    # The course's former instructors and owners, who may see this record.
+    instructors = models.ManyToManyField(settings.AUTH_USER_MODEL, related_name="+")
+
+    class Meta:
+        ordering = ["-pk"]
+
+    def __str__(self) -> str:
+        return self.name
+
+
+class DeletedTournament(models.Model):
+    """The slug of a deleted tournament, which no later tournament gets.
+
+    The slug is part of old links, and of the keys of workunits that hosts may still report.
+    """
+
+    slug = models.SlugField(max_length=90, unique=True)
+
+    def __str__(self) -> str:
+        return self.slug

@@ -32,7 +32,9 @@ def master_can_continue(*, claim: Claim) -> bool:
       playable.
     - The job's own tournament is no longer running.
     """
-    tournament = Tournament.objects.get(pk=claim.tournament_id)
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
+    tournament = running.filter(pk=claim.tournament_id).first()
+    if tournament is None:
+        return True
     same_runtime = {name: getattr(tournament, name) for name in ("backend", "image")}
-    return tournament.state != TournamentState.RUNNING or running.exclude(**same_runtime).exists()
+    return running.exclude(**same_runtime).exists()

@@ -13,6 +13,7 @@ from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key, unique_slug
 from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import DeletedTournament
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import PlannedExtension, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -47,6 +48,7 @@ def create_tournament(
     )
     with transaction.atomic():
         taken = {*RESERVED_SLUGS, *Tournament.objects.order_by().values_list("slug", flat=True)}
+        taken.update(DeletedTournament.objects.values_list("slug", flat=True))
         tournament.slug = unique_slug(name, taken, "tournament", 80)
         tournament.full_clean()
         tournament.save()

@@ -21,8 +21,8 @@ class Notice(models.Model):
     `key` identifies the event that the notice reports. A user receives at most one notice per key.
 
     A notice is written in the same transaction as its event. Its foreign keys have no database
-    constraints, so writing a notice locks no other rows. Omitting the constraints is safe because
-    the referenced rows are never deleted.
+    constraints, so writing a notice locks no other rows. Deleting a tournament or a course
+    deletes its notices explicitly.
     """
 
     user = models.ForeignKey(

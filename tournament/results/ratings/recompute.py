@@ -8,6 +8,7 @@ or changed.
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping
 
@@ -66,6 +67,8 @@ def refresh(row: Refresh) -> None:
     if ranks is None:
         counted = [one for one in tournaments if one.counts]
         rated = RatedTournaments(counted, _ratings_of(counted).defer("places").in_bulk())
+        if _includes_deleted(changed - {one.pk for one in tournaments}):
+            versions = _anchors_after_deletion(course, rated, lineup, versions)
         if to_fit := rated if refitted else rated.outdated():
             fitted = _version_ratings(course, to_fit, lineup, versions)
             cache_ratings(to_fit, fitted)
@@ -155,6 +158,33 @@ def _version_ratings(
         )
         for key, strength in scaled.strengths.items()
     ]
+
+
+def _includes_deleted(tournaments: Collection[int]) -> bool:
+    return Tournament.objects.filter(pk__in=tournaments).count() < len(tournaments)
+
+
+def _anchors_after_deletion(
+    course: int, rated: RatedTournaments, lineup: list[Agent], before: list[VersionRating]
+) -> list[VersionRating]:
+    """Return the baselines' ratings, with anchors that owe nothing to a deleted tournament.
+
+    A baseline's first estimate (`kept`) anchors the scale. It is fitted again if the baseline's
+    first tournament, or an earlier one, has been deleted.
+    """
+    earlier = rated.tournaments[:-1]  # the caller fits the last tournament
+    began = [one.started_at or one.created_at for one in earlier]
+    anchors = [
+        one for one in before if one.kept and bisect_right(began, one.first_at) == one.first + 1
+    ]
+    baselines = Agent.objects.filter(team__course=course, team__is_baseline=True)
+    missing = set(baselines.values_list("pk", flat=True)) - {one.pk for one in anchors}
+    for count, tournament in enumerate(earlier, start=1):
+        if any(key in missing for *pair, _ in rated.outcomes[tournament.pk].pairs for key in pair):
+            fitted = _version_ratings(course, rated.first(count), lineup, anchors)
+            anchors += [one for one in fitted if one.pk in missing]
+            missing -= {one.pk for one in fitted}
+    return anchors
 
 
 def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]:

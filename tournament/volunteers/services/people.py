@@ -70,6 +70,18 @@ def revoke_admission(*, user: User, actor: User, course: AnyCourse = FIRST) -> N
     atomically(change)
 
 
+def forget_course(course: AnyCourse) -> None:
+    """Revoke every volunteer's admission to a course that is being deleted."""
+    links = Volunteer.courses.through.objects
+    own = links.filter(course=key_of(course))
+    others = links.exclude(course=key_of(course))
+    only_here = own.exclude(volunteer__in=others.values("volunteer"))
+    Volunteer.objects.filter(pk__in=list(only_here.values_list("volunteer", flat=True))).update(
+        admitted=False, admitted_by=None, admitted_at=None
+    )
+    own.delete()
+
+
 def set_name_visibility(*, user: User, shows_name: bool) -> None:
     """Set whether the user's username appears in the public table of volunteers."""
     _save(volunteer_of(user=user), shows_name=shows_name)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Collection
 from dataclasses import replace
 
 from django.template.defaultfilters import pluralize
@@ -14,7 +15,8 @@ from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import OPEN_JOB_STATES
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
-from tournament.volunteers.models import Workunit
+from tournament.volunteers.models import Result, Workunit
+from tournament.volunteers.states import FileDeleteState, Outcome, ValidateState
 
 from .abandoned_results import abandon_results
 
@@ -72,6 +74,21 @@ def cancel_orphaned_workunits() -> int:
     return in_progress.filter(pk__in=unwanted).update(
         error_mask=ErrorMask.CANCELLED, transition_time=time.time()
     )
+
+
+def cancel_batches(batches: Collection[str]) -> None:
+    """Cancel the workunits of tournaments that are being deleted, given the tournaments' slugs.
+
+    An output cannot be validated without its job, which would count as the host's error. Outputs of
+    a cancelled workunit are not validated. Workunits whose files are gone accept no outputs anyway.
+    """
+    found = Workunit.objects.filter(batch__in=batches, file_delete_state=FileDeleteState.INIT)
+    found.filter(error_mask=0).update(error_mask=ErrorMask.CANCELLED, transition_time=time.time())
+    Result.objects.filter(
+        workunit__in=found,
+        outcome=Outcome.SUCCESS,
+        validate_state__in=(ValidateState.INIT, ValidateState.INCONCLUSIVE),
+    ).update(validate_state=ValidateState.NO_CHECK)
 
 
 def _lock_unfinished(store: DjangoStore, workunit: Workunit) -> rows.Workunit:

@@ -18,7 +18,14 @@ from django.utils import timezone
 from tournament.domain.courses.enrolment import ARCHIVED
 from tournament.domain.permissions import course_access
 
-from .current_course import COOKIE, access_from_prefix, course_of, split_course_prefix, urlconf_of
+from .current_course import (
+    COOKIE,
+    access_from_prefix,
+    course_of,
+    reject_deleted_course,
+    split_course_prefix,
+    urlconf_of,
+)
 
 _READ_ONLY_WHEN_ARCHIVED = {
     "agents",
@@ -74,6 +81,7 @@ class CourseMiddleware:
             raise Http404("This course or page does not exist.")
         if not is_course_view:
             return None
+        reject_deleted_course(request)
         course = course_of(request)
         timezone.activate(course.zone)
         if len(course_access(request.user)) > 1:

@@ -14,7 +14,7 @@ from typing import Any
 
 from django.apps import apps
 from django.conf import settings
-from django.http import HttpRequest
+from django.http import Http404, HttpRequest
 from django.urls import include, path
 
 from tournament.domain.courses.models import Course
@@ -74,6 +74,13 @@ def current_access(request: HttpRequest) -> CourseAccess:
     return found
 
 
+def reject_deleted_course(request: HttpRequest) -> None:
+    """Raise Http404 if the request refers to an object that remains of a deleted course."""
+    if course_of(request).deleted_at:
+        vars(request)["_course_access"] = _default_access(request)  # for the error page
+        raise Http404("This page does not exist.")
+
+
 def resolved_access(request: HttpRequest) -> CourseAccess | None:
     """Return the cached result of `current_access`, or None if the request has not needed it."""
     return vars(request).get("_course_access")
@@ -85,9 +92,11 @@ def access_from_prefix(request: HttpRequest) -> CourseAccess | None:
     Return None if the URL has no prefix or the course does not exist.
     """
     slug, _ = split_course_prefix(request.path)
-    return next(
-        (one for one in course_access(request.user).values() if one.course.slug == slug), None
-    )
+    return next((one for one in _existing_courses(request) if one.course.slug == slug), None)
+
+
+def _existing_courses(request: HttpRequest) -> list[CourseAccess]:
+    return [one for one in course_access(request.user).values() if not one.course.deleted_at]
 
 
 def _course_id_of_object(request: HttpRequest) -> int | None:
@@ -128,4 +137,4 @@ def _default_access(request: HttpRequest) -> CourseAccess:
             is_active,
         )
 
-    return max(course_access(request.user).values(), key=preference)
+    return max(_existing_courses(request), key=preference)

@@ -3,6 +3,8 @@ from __future__ import annotations
 from django.urls import path
 from django.views.generic import RedirectView
 
+from tournament.web.deletion.views import delete_course
+
 from .views import courses, joining, merging, people, rules, student_view
 
 app_name = "courses"
@@ -21,6 +23,7 @@ course_urlpatterns = [
     path("rules/", rules.show, name="rules"),
     path("instructor/course/rules/", rules.edit, name="edit_rules"),
     path("instructor/course/archive/", courses.archive, name="archive"),
+    path("instructor/course/delete/", delete_course, name="delete_course"),
     path("instructor/people/remind/", people.remind, name="remind"),
     path("people/<int:pk>/", people.person, name="person"),
     path("people/<int:pk>/remind/", people.remind, name="remind"),

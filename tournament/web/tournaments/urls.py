@@ -2,6 +2,7 @@ from __future__ import annotations
 
 from django.urls import path, re_path
 
+from tournament.web.deletion.views import delete_tournament
 from tournament.web.tournaments.views import extensions, participants
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
@@ -31,6 +32,7 @@ urlpatterns = [
     path(f"{_SLUG}extensions/", extensions.index, name="extensions"),
     path(f"{_SLUG}extensions/<int:number>/withdraw/", extensions.revoke, name="withdraw"),
     path(f"{_SLUG}edit/", manage_views.edit, name="edit"),
+    path(f"{_SLUG}delete/", delete_tournament, name="delete"),
     re_path(
         r"^tournaments/(?P<slug>[-\w]+)/(?P<action>start|start-now|recall|pause|resume|cancel|publish|unpublish"
         r"|play-on-server|allow-volunteers)/$",

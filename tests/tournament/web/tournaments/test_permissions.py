@@ -67,6 +67,7 @@ WALK = [
         for act in ("results", "extensions/1/withdraw")
     ),
     *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}", "{series}/edit")),
+    *(Endpoint(f"{TOURNAMENT}delete/", allow(I), method) for method in ("get", "post")),
     Endpoint("/instructor/extensions/", allow(I)),
     *(
         Endpoint(f"/instructor/extensions/{act}/", allow(I), "post")

@@ -37,7 +37,7 @@ class Command(BaseCommand):
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        courses = Course.objects.in_bulk(field_name="slug")
+        courses = Course.objects.filter(deleted_at=None).in_bulk(field_name="slug")
         course = courses.get(options["course"])
         if options["course"] and course is None:
             raise CommandError(f"--course must be one of {', '.join(courses)}.", returncode=2)

@@ -14,6 +14,7 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.classroom.courses import lifecycle
+from tournament.classroom.deletion.courses import records_for
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource, allowed, course_access, require
 from tournament.web.common.access import DEFAULT_SIGN_IN_REASONS, SignedInRequest, may, requires
@@ -28,7 +29,8 @@ from tournament.web.practice.forms import PracticeLimitsForm
 def index(request: HttpRequest) -> HttpResponse:
     latest_first = [one for one in reversed(course_access(request.user).values()) if one.is_visible]
     parts = sorted(latest_first, key=lambda one: (bool(one.course.archived_at), not one.role))
-    return render(request, "courses/list.html", {"parts": parts})
+    deleted = records_for(request.user.pk) if request.user.pk else []
+    return render(request, "courses/list.html", {"parts": parts, "deleted": deleted})
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

@@ -1,0 +1,73 @@
+"""Helpers that create a row in every table of a course, and that read all rows back."""
+
+from __future__ import annotations
+
+from uuid import uuid4
+
+from django.apps import apps
+from django.db import transaction
+
+from tests.tournament.simulated_term import update_ratings
+from tournament.classroom.disputes.models import Contest
+from tournament.classroom.grades.models import CalculatedGrade, OverrideEvent, Recalculation
+from tournament.core.database.locks import lock_rows
+from tournament.domain.accounts.models import User, no_address
+from tournament.domain.agents.models import (
+    Choice,
+    CourseEvent,
+    ImportedSubmitter,
+    Invitation,
+    MergedAccount,
+    TeamInvitationMail,
+)
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Enrolment, InvitationMail
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.models import Failure, ReplacedSubmission, TimeoutSearch
+from tournament.results.notices.models import Notice, NoticeMail, StaffMessage, StaffMessageMail
+
+
+def all_rows():
+    """Return the values of every row in the database, by model label."""
+    return {
+        model._meta.label: list(model._base_manager.order_by("pk").values())
+        for model in apps.get_models(include_auto_created=True)
+    }
+
+
+def fill_tournament(job, user):
+    """Add the kinds of rows that playing the job's tournament does not create."""
+    cup, entry = job.tournament, job.first
+    cup.teams.add(entry.team)
+    with transaction.atomic():
+        record(tournament=cup, action="requeue", sentence="Requeued.", job=job)
+        replaced = ReplacedSubmission.objects.create(entry=entry, agent=entry.agent)
+    cup.jobs.filter(first=entry).exclude(pk=job.pk).update(first_replaced=replaced)
+    Failure.objects.create(job=job, attempt=1)
+    TimeoutSearch.objects.create(entry=entry, state="done")
+    Contest.objects.create(job=job, team=entry.team, state="done")
+    notice = Notice.objects.create(user=user, course=cup.course, key=str(uuid4()), tournament=cup)
+    NoticeMail.objects.create(notice=notice)
+
+
+def fill_remaining_tables(course, job, user):
+    """Add the kinds of rows that `fill_course` does not create."""
+    fill_tournament(job, user)
+    update_ratings()
+    team, scheme, person = job.first.team, course.gradings.get(), user.enrolments.get()
+    absent = User.objects.create(username="absent", email=no_address(), is_placeholder=True)
+    InvitationMail.objects.create(
+        enrolment=Enrolment.objects.get_or_create(course=course, user=absent)[0]
+    )
+    TeamInvitationMail.objects.get_or_create(invitation=Invitation.objects.first())
+    Choice.objects.create(team=team, agent=job.first.agent)
+    Recalculation.objects.create(grading=scheme)
+    with transaction.atomic():
+        lock_rows(lock(course).tournaments.all())
+        CalculatedGrade.objects.create(grading=scheme, person=person, entry=job.first, value=1)
+        ImportedSubmitter.objects.create(course=course, key="key", team=team)
+        MergedAccount.objects.create(person=person)
+        event = CourseEvent.objects.create(course=course, actor=user, agent=job.first.agent)
+        OverrideEvent.objects.create(event=event, grading=scheme, person=person, team=team)
+        message = StaffMessage.objects.create(course=course, form_key=uuid4())
+        StaffMessageMail.objects.create(message=message, enrolment=person)

@@ -1,0 +1,8 @@
+"""Permanently deleting a tournament or an archived course.
+
+Start with `tables.py`, which lists the rows that belong to a tournament or a course.
+`tournaments.py` deletes a tournament in one transaction. `courses.py` hides a course in one
+transaction, and the master process then removes its rows in batches.
+
+This package deletes only rows. `manage.py prune` deletes the files that no row refers to any more.
+"""
