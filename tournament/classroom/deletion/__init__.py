@@ -4,5 +4,6 @@ Start with `tables.py`, which lists the rows that belong to a tournament or a co
 `tournaments.py` deletes a tournament in one transaction. `courses.py` hides a course in one
 transaction, and the master process then removes its rows in batches.
 
-This package deletes only rows. `manage.py prune` deletes the files that no row refers to any more.
+This package deletes only rows. It releases their files, which pruning then deletes unless another
+row needs them.
 """

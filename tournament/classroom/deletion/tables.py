@@ -13,6 +13,8 @@ from typing import Any
 from django.apps import apps
 from django.db.models import QuerySet
 
+from tournament.domain.files.references import release
+
 BATCH_SIZE = 900
 
 Tables = dict[str, str]
@@ -113,5 +115,6 @@ def in_batches(rows: QuerySet[Any]) -> Iterator[QuerySet[Any]]:
 
 
 def delete_batch(batch: QuerySet[Any]) -> None:
+    release(batch)
     # `delete()` would load the rows, and lock every table that can refer to them.
     batch._raw_delete(batch.db)

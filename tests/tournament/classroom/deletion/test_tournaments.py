@@ -35,6 +35,8 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.courses.enrolment import lock
+from tournament.domain.files.models import ReleasedFile
+from tournament.domain.files.references import referenced_files
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch.claims import claim_jobs
@@ -108,12 +110,17 @@ def test_only_the_rows_of_the_tournament_are_deleted(rivals, ada, bob, monkeypat
     kept = play(teams, "Kept cup", crashes=rivals[:1])
     fill_tournament(kept.jobs.first(), bob)
     before = all_rows()
+    needed = referenced_files()
     cup = play(teams, "Mistake", crashes=rivals[1:])
+    added = referenced_files() - needed
     fill_tournament(cup.jobs.first(), bob)
     delete_tournament(tournament=cup, actor=ada)
     update_ratings()
     changed = {label for label, rows in all_rows().items() if rows != before[label]}
-    assert changed == {"agents.CourseEvent", "courses.DeletedTournament", "ratings.Refresh"}
+    records = {"agents.CourseEvent", "courses.DeletedTournament", "files.ReleasedFile"}
+    assert changed == {*records, "ratings.Refresh"}
+    assert added
+    assert added <= set(ReleasedFile.objects.values_list("sha256", flat=True))
 
 
 @pytest.mark.database
