@@ -11,6 +11,7 @@ import logging
 import time
 from collections.abc import Iterator
 from functools import partial
+from itertools import chain
 from typing import Any
 
 from django.db import transaction
@@ -84,7 +85,7 @@ def _hide(course: Course, actor: User, counts: str) -> None:
     teaching = list(row.enrolments.filter(role__in=TEACHING).values_list("user", flat=True))
     instructors = list(User.objects.select_for_update().filter(pk__in=teaching).order_by("pk"))
     record = DeletedCourse.objects.create(name=row.name, slug=row.slug, actor=actor, counts=counts)
-    record.instructors.set(instructors)
+    record.instructors.set([user for user in instructors if not user.is_placeholder])
     tables.delete_rows(tables.PEOPLE, row.pk)
     for user in instructors:
         sync_user_role(user)
@@ -136,9 +137,11 @@ def _remove_batches(course: Course) -> Iterator[None]:
     practices = Practice.objects.filter(team__course=key).order_by().values_list("pk", flat=True)
     while keys := list(practices[:PRACTICES_PER_BATCH]):
         yield atomically(partial(_remove_practices, keys))
-    for batch in tables.in_batches(_unused_placeholders()):
-        yield atomically(partial(_remove_batch, key, batch))
-    for batch in tables.batches(tables.TEAMS, [key]):
+    for batch in chain(
+        tables.batches(tables.TEAMS, [key]),
+        tables.in_batches(_unused_placeholders()),
+        [Course.objects.filter(pk=key)],
+    ):
         yield atomically(partial(_remove_batch, key, batch))
 
 

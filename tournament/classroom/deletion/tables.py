@@ -89,7 +89,6 @@ TEAMS: Tables = {
     "series.Series": "course",
     "layouts.CourseLayout": "course",
     "volunteers.Volunteer_courses": "course",
-    "courses.Course": "pk",
 }
 """The rows of a course that are deleted last, after its tournaments and practice requests."""
 

@@ -56,9 +56,9 @@ def fill_remaining_tables(course, job, user):
     update_ratings()
     team, scheme, person = job.first.team, course.gradings.get(), user.enrolments.get()
     absent = User.objects.create(username="absent", email=no_address(), is_placeholder=True)
-    InvitationMail.objects.create(
-        enrolment=Enrolment.objects.get_or_create(course=course, user=absent)[0]
-    )
+    invited, _ = Enrolment.objects.get_or_create(course=course, user=absent)
+    Enrolment.objects.filter(pk=invited.pk).update(role="instructor")
+    InvitationMail.objects.create(enrolment=invited)
     TeamInvitationMail.objects.get_or_create(invitation=Invitation.objects.first())
     Choice.objects.create(team=team, agent=job.first.agent)
     Recalculation.objects.create(grading=scheme)

@@ -39,7 +39,7 @@ pytestmark = pytest.mark.django_db
 URL = "/courses/first/instructor/course/delete/"
 LABELS = [
     *(*tables.RESULTS, *tables.ENTRIES, *tables.PEOPLE, *tables.TOTALS),
-    *(*tables.DERIVED, *tables.PRACTICE, *tables.TEAMS),
+    *(*tables.DERIVED, *tables.PRACTICE, *tables.TEAMS, "courses.Course"),
 ]
 
 

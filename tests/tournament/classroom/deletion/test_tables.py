@@ -8,7 +8,7 @@ from tournament.classroom.deletion import tables
 
 TOURNAMENT = [*tables.RESULTS, *tables.ENTRIES]
 HIDDEN_FIRST = [*tables.PEOPLE, *tables.TOTALS, *tables.DERIVED]
-COURSE = [*HIDDEN_FIRST, *TOURNAMENT, *tables.PRACTICE, *tables.TEAMS]
+COURSE = [*HIDDEN_FIRST, *TOURNAMENT, *tables.PRACTICE, *tables.TEAMS, "courses.Course"]
 HANDLED_SEPARATELY = {
     "grades.Grading.tournament",  # an obstacle
     "grades.Grade.entry",  # an obstacle
