@@ -16,7 +16,7 @@ from tournament.domain.agents.models import Check
 from tournament.domain.files.references import missing_files
 from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
-from tournament.pipeline.blockers import blocking_reason
+from tournament.pipeline.blockers import is_reproducible
 from tournament.pipeline.controls import requeue
 from tournament.results.replays.gif_rendering import regenerate_gif
 from tournament.results.replays.models import Gif
@@ -80,8 +80,7 @@ def _incomplete(stored: set[str]) -> Iterable[Job]:
 def _can_be_played(job: Job, stored: set[str]) -> bool:
     return (
         job.tournament.state != TournamentState.CANCELLED
-        and job.tournament.backend == "wasm"  # Other backends' timing is machine-dependent.
-        and not blocking_reason(job.spec)
+        and is_reproducible(job)
         and all(team["sha256"] in stored for team in job.spec["teams"])
     )
 
