@@ -69,7 +69,14 @@ def _minimal_debian() -> Path:
         unfinished = archive.with_name("unfinished.tar")
         program = find_program("mmdebstrap", "mmdebstrap")
         output_of(
-            [program, "--variant=apt", "--include=passwd", "bookworm", str(unfinished), *mirrors[:1]],
+            [
+                program,
+                "--variant=apt",
+                "--include=passwd",
+                "bookworm",
+                str(unfinished),
+                *mirrors[:1],
+            ],
             _with_proxies(),
         )
         unfinished.replace(archive)
