@@ -19,7 +19,7 @@ from tests.live_site import ROOT
 
 BLOCK = re.compile(r"^( *)```(\w+)\n(.*?)^\1```$", re.DOTALL | re.MULTILINE)
 PAGE = "".join(
-    (ROOT / "docs" / name).read_text("utf-8") for name in ("installation.md", "backups.md")
+    (ROOT / "docs" / name).read_text("utf-8") for name in ("debian.md", "backups.md")
 )
 SETTINGS = (ROOT / "docs" / "settings.md").read_text("utf-8")
 BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)]

@@ -47,6 +47,8 @@ PAGES = {
     ),
     Reader.OPERATOR: (
         "installation",
+        "containers",
+        "debian",
         "settings",
         "single-sign-on",
         "machines",
