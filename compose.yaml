@@ -20,7 +20,7 @@ services:
       BEHIND_PROXY: ${BEHIND_PROXY:-auto}
       VAR_DIR: /data/var
     ports: ["${WEB_HOST:-127.0.0.1}:${WEB_PORT:-8000}:8000"]
-    volumes: ["data:/data", "backups:/backups"]
+    volumes: ["data:/data"]
     read_only: true
     tmpfs: ["/tmp:exec,mode=1777"]
     cap_drop: [ALL]
@@ -70,6 +70,5 @@ services:
 
 volumes:
   data:
-  backups:
   database:
   certificates:

@@ -44,9 +44,11 @@ def build() -> None:
     """Build `IMAGE`. This machine's package settings are mounted only while a step runs."""
     FOLDER.mkdir(parents=True, exist_ok=True)
     options = ["--format=docker", "--isolation=chroot", "--pull-never", "--layers"]
-    options += [f"--build-arg=BASE={_base_image()}", f"--tag={IMAGE}"]
+    options += [f"--build-arg=BASE={_base_image()}"]
     options += [f"--volume={source}:{target}:ro" for target, source in _mounts().items()]
-    output_of(buildah("bud", *options, str(ROOT)), _with_proxies())
+    # Tagging the slowest stage keeps its layers for the next build when old layers are pruned.
+    for stage in (["--target=packages", f"--tag={IMAGE}-packages"], [f"--tag={IMAGE}"]):
+        output_of(buildah("bud", *options, *stage, str(ROOT)), _with_proxies())
     output_of(buildah("rmi", "--prune"))
 
 

@@ -83,11 +83,11 @@ def test_a_tournament_restored_halfway_finishes_with_the_same_digests(new_contai
         with first.running("manage.py", "master", "--workers=1") as master:
             master.await_true(lambda: database.value(PLAYED.format("contest")) >= 2)
             os.kill(pid := process_in(master, "python "), signal.SIGSTOP)
-            first.run("manage.py", "backup", "/backups/halfway")
+            first.run("sh", "-c", "manage.py backup - > /backups/halfway.tar")
             os.kill(pid, signal.SIGCONT)
             database.await_finished("contest", master)
 
-        second.run("manage.py", "restore", "/backups/halfway")
+        second.run("sh", "-c", "cat /backups/halfway.tar | manage.py restore -")
         assert 2 <= database.value(PLAYED.format("contest2")) < JOBS
         with second.running("manage.py", "up", "--host=127.0.0.1", f"--port={port}") as site:
             database.await_finished("contest2", site)
