@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 from pathlib import Path
 
@@ -44,11 +45,13 @@ def isolated(container: Container) -> list[str]:
         *config["Entrypoint"],
         *config["Cmd"],
     ]
-    script = 'exec "$0" --ro-bind "$ROOT" / "$@"'
     bwrap = find_program("bwrap", "bubblewrap")
-    return image.buildah(
-        "unshare", f"--mount=ROOT={container.name}", "--", "sh", "-c", script, bwrap, *inside
-    )
+    if os.geteuid() == 0:
+        root = image.output_of(image.buildah("mount", container.name))
+        return [bwrap, "--ro-bind", root, "/", *inside]
+    # Other users can mount a container only in buildah's user namespace.
+    script = ["sh", "-c", 'exec "$0" --ro-bind "$ROOT" / "$@"', bwrap, *inside]
+    return image.buildah("unshare", f"--mount=ROOT={container.name}", "--", *script)
 
 
 def execute(site: Program, *command: str) -> subprocess.CompletedProcess[str]:
@@ -69,7 +72,7 @@ def test_the_image_has_no_compiler_data_or_build_settings(new_container):
     container = new_container("contents")
     unwanted = [image.CERTIFICATES, image.APT_SETTINGS, image.PIP_SETTINGS, "/usr/bin/gcc"]
     unwanted += [f"/app/{name}" for name in ("var", ".git", ".venv", "tests", "compose.yaml")]
-    listing = 'for name; do [ ! -e "$name" ] || echo "$name"; done'
+    listing = 'for name; do [ ! -s "$name" ] || echo "$name"; done'  # mount points are empty
     assert container.run("sh", "-c", listing, "sh", *unwanted) == ""
     assert not [name for name in image_config()["Env"] if "proxy" in name.lower()]
     assert container.run("find", "/app", "/opt/venv", "-writable", "-print", "-quit") == ""
