@@ -66,9 +66,14 @@ rest)
     tests "sandbox escape tests" worksteal "$external" tests/system/attacks
     if scripts/conda-programs.sh --check; then
         database MySQL tests.mysql
-        tests "tests that need conda-forge's programs" loadgroup conda
+        if [ "$(id -u)" = 0 ] || { command -v newuidmap && grep "^$(id -un):" /etc/subuid; } >/dev/null; then
+            tests "tests that need conda-forge's programs" loadgroup conda
+        else
+            tests "tests that need conda-forge's programs" loadgroup "conda and not xdist_group(name='container')"
+            omit "The tests of the container image." "They need root, or the uidmap package and an entry in /etc/subuid."
+        fi
     else
-        omit "All tests on MySQL, and the checks of the Compose file and the GitHub workflows." \
+        omit "All tests on MySQL, and the checks of the container set-up and the GitHub workflows." \
             "They need micromamba, mamba or conda. Run scripts/conda-programs.sh for details."
     fi
     step "build the numpy runtime image" built

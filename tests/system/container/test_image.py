@@ -16,7 +16,7 @@ from tests.system.container import image
 from tests.system.container.containers import Container, image_config, process_in, stopping
 from tournament.web.pages.student_package import WHEEL
 
-pytestmark = [pytest.mark.conda, pytest.mark.xdist_group("container")]
+pytestmark = [pytest.mark.conda, pytest.mark.xdist_group(name="container")]
 
 PAGES = ["/", "/guide/installation/", "/static/guide/play.png", f"/kit/{WHEEL}"]
 FETCH = """

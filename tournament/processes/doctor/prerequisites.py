@@ -13,10 +13,12 @@ _PROGRAMS = {
 
 def missing_tools() -> list[str]:
     """Return a message for each optional program or package that is missing, naming its purpose."""
+    has_tests = (settings.BASE_DIR / "tests").is_dir()
     found = [
         f"{program} is not installed; it is only needed for {purpose}"
         for program, purpose in _PROGRAMS.items()
-        if shutil.which(program, path="/usr/bin:/usr/sbin:/usr/local/bin:/usr/local/sbin") is None
+        if has_tests
+        and shutil.which(program, path="/usr/bin:/usr/sbin:/usr/local/bin:/usr/local/sbin") is None
     ]
     if importlib.util.find_spec("MySQLdb") is None:
         found.append("mysqlclient is not installed, so the site cannot use MySQL or MariaDB")
