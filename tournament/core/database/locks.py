@@ -75,6 +75,8 @@ ORDER = (
 
 GUARDED = {
     "courses.Enrolment": "courses.Course",
+    "courses.DeletedCourse": "courses.Course",
+    "courses.DeletedTournament": "courses.Course",
     "agents.CourseEvent": "courses.Course",
     "agents.ImportedSubmitter": "courses.Course",
     "agents.MergedAccount": "courses.Course",

@@ -21,6 +21,8 @@ class ConfirmNameForm(forms.Form):
         super().__init__(data)
         self._expected = expected
         self.fields["name"].label = f"To confirm, type “{expected}”"
+        # The field is at the end of a long page, so scroll to its error.
+        self.fields["name"].widget.attrs["autofocus"] = self.is_bound
 
     def clean_name(self) -> str:
         name: str = self.cleaned_data["name"]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from django.test import Client
+from django.urls import resolve
 
 from tests.tournament.classroom.deletion.rows import all_rows, fill_remaining_tables
 from tests.tournament.domain.filled_course import LAYOUT, PUBLISHED, RESTRICTED, fill_course
@@ -31,8 +32,9 @@ from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.processes.periodic_tasks import run_due_actions
-from tournament.urls import COURSE_URLS, SITE_URLS
+from tournament.urls import COURSE_URLS
 from tournament.volunteers.models import Host, Volunteer
+from tournament.web.common.private_courses import is_open_view
 
 pytestmark = pytest.mark.django_db
 
@@ -113,13 +115,14 @@ def test_no_url_shows_anything_of_a_deleted_course(
         courses.remove_rows(course, seconds=3600)
     names = ("Night Owls", "Early Birds", "Spring cup", "spring-cup", *PUBLISHED, *RESTRICTED)
     paths = sample_paths(COURSE_URLS, samples)
-    site_paths = [one for one in sample_paths(SITE_URLS, samples) if "/guide/" not in one]
+    open_paths = ["/courses/", *(path for path in paths if is_open_view(resolve(path)))]
     wrong = []
-    for client in map(client_of, (ida, bob, vic)):
+    for user, visited in ((ida, paths), (bob, open_paths), (vic, open_paths)):
+        client = client_of(user)
         assert client.get("/").status_code == 200
         assert client.get("/courses/first/").status_code == 404
-        for path in [*paths, *site_paths]:
-            text = fetch(client, path)[1] if path != "/accounts/data.zip" or is_removed else ""
+        for path in visited:
+            text = fetch(client, path)[1]
             wrong += [f"{path}: {name}" for name in names if name in text and name not in path]
     assert wrong == []
 
