@@ -18,7 +18,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from django.core.cache import cache
 from django.db import connection
 from django.test import Client
 from hypothesis import HealthCheck, settings
@@ -26,6 +25,7 @@ from hypothesis import HealthCheck, settings
 from tests.migrated_db import copy_migrated_db
 from tests.timeouts import LONG_TIMEOUT
 from tournament import celery_app
+from tournament.core import cache
 from tournament.core.background import work
 from tournament.processes import sandbox_images
 
@@ -149,7 +149,7 @@ def light_isolation(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(autouse=True)
 def _empty_cache() -> None:
     """Clear the cache, because rows created by different tests can have the same primary keys."""
-    cache.clear()
+    cache.clear_all()
 
 
 @pytest.fixture(scope="session", autouse=True)

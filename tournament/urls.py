@@ -7,6 +7,7 @@ from django.urls import URLPattern, URLResolver, include, path
 from tournament.web.boinc.urls import attach_urlpatterns
 from tournament.web.courses.urls import course_urlpatterns
 from tournament.web.guide import views as guide
+from tournament.web.live import views as live
 from tournament.web.pages import errors, home, proxy_check, runtime_images, student_package
 
 SITE_URLS: list[URLPattern | URLResolver] = [
@@ -26,7 +27,7 @@ SITE_URLS: list[URLPattern | URLResolver] = [
 ]
 COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", home.home, name="home"),
-    path("live-strip/", home.live_strip, name="live_strip"),
+    path("live-strip/", live.strip, name="live_strip"),
     path("", include((course_urlpatterns, "course"))),
     path("", include("tournament.web.agents.urls")),
     path("", include("tournament.web.tournaments.urls")),

@@ -81,9 +81,10 @@ function schedule(action, delay) {
   timer = setTimeout(action, delay);
 }
 
-// After a live update replaces the table, move the popover to the new cell of the same pairing.
+// After a live update has moved or replaced the cell, move the popover to the cell of the same pairing.
 function reattach(event) {
-  if (!activeCell || activeCell.isConnected) return;
+  if (!activeCell) return;
+  if (activeCell.isConnected) return positionPopover(activeCell);
   const candidates = [...event.target.querySelectorAll("a[data-film]")].filter((cell) => cell.href === activeCell.href);
   const label = activeCell.getAttribute("aria-label");
   activeCell = candidates.find((cell) => cell.getAttribute("aria-label") === label) ?? null;

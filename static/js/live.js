@@ -1,5 +1,5 @@
-// Live updates by polling. An element with data-live="URL" is replaced every two seconds by the HTML fragment
-// at that URL. Polling stops when a fragment has no data-live attribute.
+// Live updates by polling. An element with data-live="URL" is replaced about every two seconds by the HTML
+// fragment at that URL. Polling stops when a fragment has no data-live attribute.
 //
 // - An empty fragment removes the element.
 // - A fragment with data-reload reloads the whole page.
@@ -8,8 +8,12 @@
 // An update preserves open <details> elements, the focus and the scroll position of tables. An unchanged
 // fragment leaves the DOM untouched. Other scripts can preserve more state by listening for the
 // "live:changed" event, whose `detail.old` is the replaced element.
+//
+// If <main> has data-feed="URL", live-feed.js updates all of these elements with one request instead.
 const POLL_INTERVAL_MS = 2000;
 const MAX_POLL_INTERVAL_MS = 30000;
+const TIMEOUT_MS = 60000;
+const JITTER = 0.2;
 
 // Elements that can have the focus. After an update, the focused one is found by its id, href or text.
 const FOCUSABLE = "a[href], button, input, summary, [tabindex]";
@@ -34,57 +38,75 @@ function restoreState(part, state) {
   same?.focus({ preventScroll: true });
 }
 
-function announce(text) {
+export function announce(text) {
   const liveRegion = document.getElementById("live-words");
   if (liveRegion) liveRegion.textContent = text;
 }
 
-function replace(part, html) {
-  const template = document.createElement("template");
-  template.innerHTML = html.trim();
-  const fresh = template.content.firstElementChild;
-  if (!fresh) { part.remove(); return null; }
+function replace(part, fresh) {
   const state = saveState(part);
   part.replaceWith(fresh);
   fresh.dispatchEvent(new CustomEvent("live:changed", { bubbles: true, detail: { old: part } }));
   restoreState(fresh, state);
   if (fresh.dataset.say && fresh.dataset.say !== part.dataset.say) announce(fresh.dataset.say);
-  return fresh;
 }
 
-async function fetchFragment(url) {
-  const response = await fetch(url, { headers: { "X-Requested-With": "live" }, redirect: "manual" });
+// Return the response's text, or null if access is refused. The browser's cache sends the ETag.
+async function fetchText(url) {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const response = await fetch(url, { headers: { "X-Requested-With": "live" }, redirect: "manual", signal });
   if (response.type === "opaqueredirect" || [401, 403, 404, 410].includes(response.status)) return null;
   if (!response.ok) throw new Error(String(response.status));
   return response.text();
 }
 
-function watch(part) {
-  if (!part?.dataset?.live || part.dataset.liveWatched) return;
-  part.dataset.liveWatched = "yes";
+const randomBetween = (low, high) => low + Math.random() * (high - low);
+
+// Wait for about `delay` ms. In a hidden tab, wait until the tab is visible again instead.
+function nextTurn(delay) {
+  return new Promise((resolve) => {
+    function resumeIfVisible() {
+      if (document.hidden) return;
+      clearTimeout(timer);
+      document.removeEventListener("visibilitychange", resumeIfVisible);
+      resolve();
+    }
+    const timer = setTimeout(resumeIfVisible, delay * randomBetween(1 - JITTER, 1 + JITTER));
+    document.addEventListener("visibilitychange", resumeIfVisible);
+  });
+}
+
+// Pass each changed response to `update` as a DocumentFragment, for as long as `currentUrl` returns a URL.
+// Return false if polling ended because access was refused.
+export async function poll(currentUrl, update, interval = POLL_INTERVAL_MS) {
   let last = null;
-  let delay = POLL_INTERVAL_MS;
-  async function poll() {
-    if (!part.isConnected) return;
-    if (document.hidden) return void setTimeout(poll, POLL_INTERVAL_MS);
+  let delay = interval;
+  while (currentUrl()) {
+    await nextTurn(delay);
+    if (!currentUrl()) break;
     try {
-      const html = await fetchFragment(part.dataset.live);
-      if (html === null) return;
-      delay = POLL_INTERVAL_MS;
-      if (html !== last) {
-        const fresh = replace(part, html);
-        if (fresh?.dataset.reload !== undefined) return void window.location.reload();
-        if (!fresh?.dataset.live) return;
-        fresh.dataset.liveWatched = "yes";
-        part = fresh;
-        last = html;
-      }
+      const html = await fetchText(currentUrl());
+      if (html === null) return false;
+      if (html !== last) update(Object.assign(document.createElement("template"), { innerHTML: html }).content);
+      last = html;
+      delay = interval;
     } catch {
       delay = Math.min(delay * 2, MAX_POLL_INTERVAL_MS);
     }
-    setTimeout(poll, delay);
   }
-  setTimeout(poll, delay);
+  return true;
 }
 
-document.querySelectorAll("[data-live]").forEach(watch);
+function watch(part) {
+  poll(() => part.isConnected && part.dataset.live, ({ firstElementChild: fresh }) => {
+    if (!fresh) return part.remove();
+    replace(part, fresh);
+    part = fresh;
+    if ("reload" in fresh.dataset) window.location.reload();
+  });
+}
+
+export const watchAll = () => document.querySelectorAll("[data-live]").forEach(watch);
+
+if (document.querySelector("main[data-feed]")) import("./live-feed.js").catch(watchAll);
+else watchAll();

@@ -27,7 +27,11 @@ function sortRows(table, head, column, order) {
   const rows = [...body.rows].map((row) => [sortKey(row, column, numeric), row]);
   const compare = numeric ? (a, b) => a - b || 0 : collator.compare;
   rows.sort(([a], [b]) => sign * compare(a, b));
-  body.append(...rows.map(([, row]) => row));
+  const sorted = rows.map(([, row]) => row);
+  // Moving the row that has the focus would lose the focus, so the other rows move around it.
+  const fixed = Math.max(0, sorted.findIndex((row) => row.contains(document.activeElement)));
+  sorted[fixed]?.before(...sorted.slice(0, fixed));
+  sorted[fixed]?.after(...sorted.slice(fixed + 1));
 }
 
 function prepare(table) {

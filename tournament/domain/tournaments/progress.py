@@ -97,6 +97,7 @@ def _counts(tournament: Tournament) -> dict[str, int]:
 class LiveStrip:
     """Data for the banner that shows a running tournament. `done` and `total` count matches."""
 
+    course_slug: str
     name: str
     url: str
     done: int
@@ -107,11 +108,12 @@ class LiveStrip:
 def live_strip(course: AnyCourse = FIRST) -> LiveStrip | None:
     """Return the banner data for the course's oldest running tournament. At most five queries."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("started_at", "pk")
-    tournament = running.filter(course=course).first()
+    tournament = running.filter(course=course).select_related("course").first()
     if tournament is None:
         return None
     found = progress(tournament)
     return LiveStrip(
+        course_slug=tournament.course.slug,
         name=tournament.name,
         url=tournament.get_absolute_url(),
         done=found.matches,

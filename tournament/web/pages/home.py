@@ -1,4 +1,4 @@
-"""Views for the home page, the progress banner of running tournaments and the favicon."""
+"""Views for the home page and the favicon."""
 
 from __future__ import annotations
 
@@ -14,7 +14,6 @@ from django.views.decorators.http import require_safe
 from tournament.core.background.backlog import unfinished
 from tournament.domain.agents import selectors as agents
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments import progress
 from tournament.domain.tournaments import selectors as tournaments
 from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.states import TournamentState
@@ -67,17 +66,6 @@ def home(request: HttpRequest) -> HttpResponse:
     if may(request, Resource.MANAGE):
         context["needs"] = [*todo_items(course, unfinished()), *failures()]
     return render(request, "home_signed_in.html", context)
-
-
-@require_safe
-def live_strip(request: HttpRequest) -> HttpResponse:
-    """Render the running tournament's progress banner as an HTML fragment, empty if none is
-    running.
-    """
-    strip = progress.live_strip(course_of(request))
-    if strip is None:
-        return HttpResponse("")
-    return render(request, "components/live_strip.html", {"strip": strip})
 
 
 @require_safe

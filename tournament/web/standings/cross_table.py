@@ -8,6 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
+
+from django.db.models import Q
+from django.template.loader import render_to_string
+from django.urls import get_urlconf
+from django.utils.safestring import SafeString, mark_safe
 
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Job, Tournament
@@ -19,6 +25,8 @@ from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.selectors import StandingsLine
 
 BLOCK_SIZE = 16
+CACHED_CELLS = 8192
+"""Number of cells whose HTML and URL are kept. Few cells of a live table change between updates."""
 Block = tuple[int, int, int]
 """A block's index, and the positions of its first and last team, counted from 1."""
 
@@ -105,7 +113,7 @@ def cross_table(
     rows, columns = axes(tournament, lines)
     rows = rows[row_block * BLOCK_SIZE : (row_block + 1) * BLOCK_SIZE]
     columns = columns[column_block * BLOCK_SIZE : (column_block + 1) * BLOCK_SIZE]
-    jobs = _jobs(tournament, [*rows, *columns])
+    jobs = _jobs(tournament, rows, columns)
     drawn = Gif.objects.filter(match__job__in=[job.pk for job in jobs], sha256__gt="")
     cells = cells_of(jobs, set(drawn.values_list("match__job", flat=True)))
     return CrossTable(columns, [Row(line, row_cells(line, columns, cells)) for line in rows])
@@ -154,9 +162,12 @@ def row_cells(line: StandingsLine, columns: list[StandingsLine], cells: Cells) -
     ]
 
 
-def _jobs(tournament: Tournament, lines: list[StandingsLine]) -> list[Job]:
-    entries = {line.entry.pk for line in lines}
-    wanted = Job.objects.filter(visible_jobs_of(tournament), first__in=entries, second__in=entries)
+def _jobs(
+    tournament: Tournament, rows: list[StandingsLine], columns: list[StandingsLine]
+) -> list[Job]:
+    one, other = ([line.entry.pk for line in lines] for lines in (rows, columns))
+    between = Q(first__in=one, second__in=other) | Q(first__in=other, second__in=one)
+    wanted = Job.objects.filter(visible_jobs_of(tournament), between)
     return list(
         wanted.only(
             "pk",
@@ -220,6 +231,25 @@ class FormattedRow:
     cells: list[FormattedCell]
     url: str
 
+    @property
+    def cells_html(self) -> SafeString:
+        return mark_safe("".join(map(_cell_html, self.cells)))  # noqa: S308 - from a template
+
+
+@lru_cache(maxsize=CACHED_CELLS)
+def _cell_html(cell: FormattedCell) -> str:
+    return render_to_string("components/crosstab_cells.html", {"cells": [cell]}).strip()
+
+
+def _job_url(job: Job) -> str:
+    return _cached_job_url(job.pk, get_urlconf())
+
+
+@lru_cache(maxsize=CACHED_CELLS)
+def _cached_job_url(pk: int, urlconf: object) -> str:
+    """Return a job's URL. `urlconf` is the active one, which decides the course prefix."""
+    return Job(pk=pk).get_absolute_url()
+
 
 def format_rows(table: CrossTable) -> list[FormattedRow]:
     return [
@@ -232,7 +262,7 @@ def format_rows(table: CrossTable) -> list[FormattedRow]:
 
 def _format_row(row: Row, columns: list[StandingsLine]) -> list[FormattedCell]:
     return [
-        format_cell(cell, row.line.entry.team.name, column.entry.team.name, Job.get_absolute_url)
+        format_cell(cell, row.line.entry.team.name, column.entry.team.name, _job_url)
         for cell, column in zip(row.cells, columns, strict=True)
     ]
 

@@ -3,6 +3,7 @@ from __future__ import annotations
 from django.urls import path, re_path
 
 from tournament.web.deletion.views import delete_tournament
+from tournament.web.live import views as live
 from tournament.web.tournaments.views import extensions, participants
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
@@ -19,6 +20,8 @@ urlpatterns = [
     path("tournaments/new/", manage_views.create, name="create"),
     path(_SLUG, views.detail, name="detail"),
     path(f"{_SLUG}live/", views.live_header, name="live"),
+    path(f"{_SLUG}live/feed/", live.feed, name="feed"),
+    path(f"{_SLUG}live/staff-feed/", live.staff_feed, name="staff_feed"),
     path(f"{_SLUG}live/standings/", views.live_standings, name="live_standings"),
     path(f"{_SLUG}live/waits/", views.live_pending_checks, name="live_waits"),
     path(f"{_SLUG}live/cross-table/", views.live_cross_table, name="live_crosstable"),

@@ -31,6 +31,7 @@ PUBLIC_PAGES = (
         "/tournaments/",
         TOURNAMENT,
         f"{TOURNAMENT}live/",
+        f"{TOURNAMENT}live/feed/",
         f"{TOURNAMENT}live/standings/",
         f"{TOURNAMENT}live/cross-table/",
     ),
@@ -60,6 +61,7 @@ WALK = [
     *(Endpoint(path, allow(A, S, M, I)) for path in PUBLIC_PAGES),
     *(Endpoint(path, allow(I)) for path in INSTRUCTOR_PAGES),
     *(Endpoint(TOURNAMENT + page, allow(T, I)) for page in STAFF_PAGES),
+    Endpoint(f"{TOURNAMENT}live/staff-feed/", allow(T, I)),
     *(Endpoint(path, allow(I), "post") for path in INSTRUCTOR_ACTIONS),
     *(Endpoint(f"{TOURNAMENT}{page}/", allow(I)) for page in ("settings", "extensions", "grades")),
     *(

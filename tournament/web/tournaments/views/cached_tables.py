@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.template.loader import render_to_string
 from django.utils.cache import get_conditional_response, patch_cache_control
 from django.utils.http import quote_etag
@@ -20,12 +20,14 @@ from django.utils.safestring import SafeString, mark_safe
 
 from tournament.core.cache import cached
 from tournament.domain.permissions import course_access, may_see_members
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.progress import cache_version
+from tournament.domain.tournaments.states import EntryState
 from tournament.results.exports.people import participants
 from tournament.results.ratings.selectors import plausible_ranks
-from tournament.results.standings.selectors import standings, tables
-from tournament.web.standings.cross_table import cross_table, format_rows
+from tournament.results.standings.selectors import StandingsLine, standings, tables
+from tournament.web.standings.cross_table import Block, blocks, cross_table, format_rows
 from tournament.web.standings.podium import podium
 
 if TYPE_CHECKING:
@@ -63,7 +65,9 @@ class Table:
         return response
 
     def _version(self) -> str:
-        return f"{self.tournament.state}.{cache_version(self.tournament)}{self._cache_suffix}"
+        cutoff = self.tournament.cutoff
+        until = f"-{cutoff.timestamp()}" if cutoff else ""
+        return f"{self.tournament.state}.{cache_version(self.tournament)}{until}"
 
     @property
     def _cache_suffix(self) -> str:
@@ -75,17 +79,17 @@ class Table:
         return cached(f"{self.name}-{self.tournament.pk}{self._cache_suffix}", version, self.make)
 
 
-def standings_table(tournament: Tournament, user: Person) -> Table:
+def standings_table(tournament: Tournament, user: Person | None) -> Table:
     """Return the standings. Once the tournament has ended, they name the members that `user` may
-    see.
+    see. Without a user, they name nobody.
     """
 
     def make() -> str:
-        entered = participants(tournament) if tournament.has_ended else {}
+        entered = participants(tournament) if user and tournament.has_ended else {}
         people = {
             entry: members
             for entry, members in entered.items()
-            if may_see_members(user, members[0].entry.team)
+            if user and may_see_members(user, members[0].entry.team)
         }
         found = tables(tournament)
         luck = plausible_ranks(tournament, (line for lines in found.values() for line in lines))
@@ -103,6 +107,8 @@ def standings_table(tournament: Tournament, user: Person) -> Table:
         }
         return render_to_string("tournaments/_standings.html", context)
 
+    if user is None:
+        return Table(tournament, "standings", make)
     access = course_access(user)[tournament.course_id]
     audience = f".{access.role}.{access.team}" if access.course.hides_names else ""
     return Table(tournament, "standings", make, audience)
@@ -116,18 +122,48 @@ def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Tab
     """
 
     def make() -> str:
-        lines = standings(tournament)
-        table = cross_table(tournament, lines, row_block=row_block, column_block=column_block)
-        context = {
-            "tournament": tournament,
-            "columns": table.columns,
-            "rows": format_rows(table),
-            "row_block": row_block,
-            "column_block": column_block,
-        }
-        return render_to_string("tournaments/_crosstable.html", context)
+        return render_crosstable(tournament, standings(tournament), row_block, column_block)
 
     return Table(tournament, f"crosstable-{row_block}-{column_block}", make)
+
+
+def render_crosstable(
+    tournament: Tournament, lines: list[StandingsLine], row_block: int, column_block: int
+) -> str:
+    table = cross_table(tournament, lines, row_block=row_block, column_block=column_block)
+    context = {
+        "tournament": tournament,
+        "columns": table.columns,
+        "rows": format_rows(table),
+        "row_block": row_block,
+        "column_block": column_block,
+    }
+    return render_to_string("tournaments/_crosstable.html", context)
+
+
+def blocks_of(tournament: Tournament) -> tuple[list[Block], list[Block]]:
+    """Return the blocks into which the cross-table's rows and its columns are split."""
+    active = tournament.entries.filter(state=EntryState.ACTIVE)
+    teams = active.count()
+    if tournament.system != System.BASELINES:
+        return blocks(teams), blocks(teams)
+    baselines = active.filter(team__is_baseline=True).count()
+    return blocks(teams - baselines), blocks(baselines)
+
+
+def requested_blocks(query: QueryDict) -> tuple[int, int]:
+    """Return the indexes in the query parameters `rows` and `columns`, or 0 for an invalid one."""
+    texts = (query.get(name, "") for name in ("rows", "columns"))
+    rows, columns = (int(t) if t.isascii() and t.isdigit() and len(t) < 4 else 0 for t in texts)
+    return rows, columns
+
+
+def nearest_blocks(
+    wanted: tuple[int, int], available: tuple[list[Block], list[Block]]
+) -> tuple[int, int]:
+    """Return the indexes of the row and column blocks that exist and are closest to `wanted`."""
+    last_row, last_column = (max(0, len(one) - 1) for one in available)
+    return min(wanted[0], last_row), min(wanted[1], last_column)
 
 
 def _highlight_team(table: str, team: int | None) -> SafeString:

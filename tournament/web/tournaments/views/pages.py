@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from datetime import datetime
 from typing import Any
+from urllib.parse import urlencode
 
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
@@ -22,7 +23,6 @@ from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments import deadlines, selectors
 from tournament.domain.tournaments.entrants import agents_of, entrants_of
-from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.labels import (
     computed_by_alternatives,
     computed_by_choices,
@@ -32,7 +32,7 @@ from tournament.domain.tournaments.labels import (
 )
 from tournament.domain.tournaments.models import ComputedBy, Participant, Tournament
 from tournament.domain.tournaments.progress import progress
-from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
+from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.results.exports import tables
@@ -41,10 +41,15 @@ from tournament.web.common.context_processors import assets_without
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
 from tournament.web.stalls import host_shortage, report
-from tournament.web.standings.cross_table import Block, blocks
 from tournament.web.standings.statistics_text import statistics_context
 from tournament.web.tournaments.summary import summary
-from tournament.web.tournaments.views.cached_tables import crosstable, standings_table
+from tournament.web.tournaments.views.cached_tables import (
+    blocks_of,
+    crosstable,
+    nearest_blocks,
+    requested_blocks,
+    standings_table,
+)
 
 PER_PAGE = 50
 PREVIEW_TEAMS_PER_PAGE = 25
@@ -83,8 +88,13 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
             "tournaments/draft.html",
             **_draft_context(request, tournament),
         )
-    table = standings_table(tournament, request.user).html_for(own_team(request, tournament))
-    context = {"table": table, "page_assets": _STANDINGS_ASSETS}
+    team = own_team(request, tournament)
+    context = {
+        "table": standings_table(tournament, request.user).html_for(team),
+        "own_team": team,
+        "feed": _feed_url(request, tournament, table="standings"),
+        "page_assets": _STANDINGS_ASSETS,
+    }
     return render_tab(request, tournament, "standings", "tournaments/standings.html", **context)
 
 
@@ -125,14 +135,16 @@ def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
 def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the paginated table of each team's result against every other team."""
     tournament = get_tournament(request, slug)
-    row_blocks, column_blocks = _blocks(tournament)
-    rows, columns = _chosen(request, "rows", row_blocks), _chosen(request, "columns", column_blocks)
+    available, team = blocks_of(tournament), own_team(request, tournament)
+    rows, columns = nearest_blocks(requested_blocks(request.GET), available)
     context = {
-        "blocks": row_blocks,
-        "column_blocks": column_blocks,
+        "blocks": available[0],
+        "column_blocks": available[1],
         "row_block": rows,
         "column_block": columns,
-        "table": crosstable(tournament, rows, columns).html_for(own_team(request, tournament)),
+        "table": crosstable(tournament, rows, columns).html_for(team),
+        "own_team": team,
+        "feed": _feed_url(request, tournament, table="crosstable", rows=rows, columns=columns),
     }
     return render_tab(request, tournament, "crosstable", "tournaments/crosstable.html", **context)
 
@@ -141,8 +153,7 @@ def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.STANDINGS)
 def live_cross_table(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament_with_results(request, slug)
-    row_blocks, column_blocks = _blocks(tournament)
-    rows, columns = _chosen(request, "rows", row_blocks), _chosen(request, "columns", column_blocks)
+    rows, columns = nearest_blocks(requested_blocks(request.GET), blocks_of(tournament))
     return crosstable(tournament, rows, columns).response_for(
         request, own_team(request, tournament)
     )
@@ -221,32 +232,44 @@ def render_tab(
     If the results are hidden from the visitor, a notice is rendered instead.
     """
     shared = {**header_context(request, tournament), "tabs": _tabs(request, tournament, tab)}
+    shared["feed"] = _feed_url(request, tournament)
     if tournament.is_hidden and not tournament.shows_all:
         return render(request, "tournaments/results_hidden.html", shared)
     return render(request, template, {**shared, **context})
 
 
 def header_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
-    found = progress(tournament)
+    context = public_header_context(tournament)
     manage = may(request, Resource.MANAGE)
     needs: list[selectors.TodoItem] = []
     if manage:
         needs = [
             *report.tournament_stalls(tournament),
-            *selectors.tournament_todos(tournament, found),
+            *selectors.tournament_todos(tournament, context["progress"]),
         ]
+    return {**context, "may_manage": manage, "needs": needs}
+
+
+def public_header_context(tournament: Tournament) -> dict[str, Any]:
+    """Return the part of the header's context that is the same for every visitor."""
     return {
         "tournament": tournament,
         "began": _since(tournament),
         "lead": summary(tournament),
         "played_by": effective_computed_by(tournament).label if computed_by_choices() else "",
         "offered": effective_computed_by(tournament) != ComputedBy.SERVER,
-        "progress": found,
-        "may_manage": manage,
-        "needs": needs,
+        "progress": progress(tournament),
         "alternatives": computed_by_alternatives(tournament),
         "has_volunteers": uses_volunteers(),
     }
+
+
+def _feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) -> str:
+    """Return the URL that the visitor's page polls, or "" if the tournament is not live."""
+    if not tournament.is_live:
+        return ""
+    name = "tournaments:staff_feed" if may(request, Resource.STAFF) else "tournaments:feed"
+    return reverse(name, args=[tournament.slug]) + (f"?{urlencode(query)}" if query else "")
 
 
 def _since(tournament: Tournament) -> datetime | None:
@@ -314,20 +337,3 @@ def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[di
         {"url": base + path, "word": label, "current": name == current}
         for name, label, path in tabs
     ]
-
-
-def _blocks(tournament: Tournament) -> tuple[list[Block], list[Block]]:
-    """Return the blocks into which the cross-table's rows and its columns are split."""
-    active = tournament.entries.filter(state=EntryState.ACTIVE)
-    teams = active.count()
-    if tournament.system != System.BASELINES:
-        return blocks(teams), blocks(teams)
-    baselines = active.filter(team__is_baseline=True).count()
-    return blocks(teams - baselines), blocks(baselines)
-
-
-def _chosen(request: HttpRequest, name: str, available: list[Block]) -> int:
-    """Return the index of the block that the query parameter `name` selects."""
-    wanted = request.GET.get(name, "0")
-    is_number = wanted.isascii() and wanted.isdigit() and len(wanted) < 4
-    return min(int(wanted), max(0, len(available) - 1)) if is_number else 0

@@ -1,0 +1,140 @@
+"""Compressed copies of live feeds, each rendered once for all spectators with the same access."""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from threading import get_ident
+from time import thread_time
+
+from django.http import HttpRequest, HttpResponse
+from django.urls import get_urlconf, set_urlconf
+from django.utils import timezone
+
+from tournament.core.cache import TimedCache
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Tournament
+from tournament.web.common.current_course import urlconf_of
+from tournament.web.live import fragments
+from tournament.web.live.access import Scope
+from tournament.web.live.fragments import SpectatorFeeds, TableChoice
+
+MAX_COPIES, MAX_TOURNAMENTS = 128, 16
+MIN_REFRESH, MAX_REFRESH = 1.0, 10.0
+"""Limits for the number of seconds after which a copy is rendered again."""
+MAX_AGE = 20.0
+CPU_SHARE = 0.2
+"""Share of a core for rendering. With many different tables in use, each is rendered less often."""
+
+_GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))", re.IGNORECASE)
+
+
+@dataclass(frozen=True)
+class Copy:
+    """A response body in both encodings. `cost` is the CPU time that it took, in seconds."""
+
+    plain: bytes
+    compressed: bytes
+    etag: str
+    cost: float = 0.0
+
+    @classmethod
+    def of(cls, html: str, cost: float = 0.0) -> Copy:
+        plain = html.encode()
+        etag = f'W/"{hashlib.sha256(plain).hexdigest()[:32]}"'
+        return cls(plain, gzip.compress(plain, compresslevel=6, mtime=0), etag, cost)
+
+    def response_for(self, request: HttpRequest) -> HttpResponse:
+        """Return the copy in an encoding that the client accepts, or 304 if the client has it.
+
+        Proxies must not store the response, because they would miss a change of visibility.
+        """
+        headers = {"ETag": self.etag, "Cache-Control": "private, no-cache"}
+        headers["Vary"] = "Accept-Encoding"
+        if self.etag.removeprefix("W/") in request.META.get("HTTP_IF_NONE_MATCH", ""):
+            return HttpResponse(status=304, headers=headers)
+        body = self.plain
+        if body and _GZIP.search(request.META.get("HTTP_ACCEPT_ENCODING", "")):
+            body, headers["Content-Encoding"] = self.compressed, "gzip"
+        headers["Content-Length"] = str(len(body))
+        return HttpResponse(body, headers=headers)
+
+
+_copies: TimedCache[tuple[Scope, TableChoice], Copy | None]
+_copies = TimedCache(size=MAX_COPIES, max_age=MAX_AGE)
+_feeds: TimedCache[Scope, SpectatorFeeds | None]
+_feeds = TimedCache(size=MAX_TOURNAMENTS, max_age=MIN_REFRESH)
+_refresh_after = MIN_REFRESH
+_rendering_threads: set[int] = set()
+
+
+def shared_copy(scope: Scope, table: TableChoice) -> Copy | None:
+    """Return the spectators' copy of a feed, or None if `scope` turns out to be outdated.
+
+    The caller must have checked that the visitor has access to the course.
+    """
+    # Copies are refreshed one at a time, so that the threads that answer requests get their turn.
+    refresh_after = MAX_AGE if _rendering_threads else _refresh_after
+    return _copies.get((scope, table), lambda: _render(scope, table), refresh_after=refresh_after)
+
+
+def _render(scope: Scope, table: TableChoice) -> Copy | None:
+    global _refresh_after
+    began = thread_time()
+    _rendering_threads.add(get_ident())
+    try:
+        html = _html(scope, table)
+    except Tournament.DoesNotExist:  # deleted in the meantime
+        return None
+    finally:
+        _rendering_threads.discard(get_ident())
+    # Results that arrived during rendering may already be hidden, frozen or private.
+    if html is None or not _is_current(scope):
+        return None
+    total = sum(copy.cost for copy in _copies.values() if copy)
+    _refresh_after = min(max(MIN_REFRESH, total / CPU_SHARE), MAX_REFRESH)
+    return Copy.of(html, thread_time() - began)
+
+
+def _html(scope: Scope, table: TableChoice) -> str | None:
+    courses = Course.objects.in_bulk()
+    if scope.course not in courses:
+        return None
+    with _links_and_time_zone(courses[scope.course], has_prefix=len(courses) > 1):
+        if scope.tournament is None:
+            return fragments.strip(scope.course)
+        feeds = _feeds.get(scope, lambda: _feeds_of(scope), refresh_after=MIN_REFRESH)
+        return feeds.html(table) if feeds else None
+
+
+def _feeds_of(scope: Scope) -> SpectatorFeeds | None:
+    tournament = _current_tournament(scope)
+    return SpectatorFeeds(tournament) if tournament else None
+
+
+def _is_current(scope: Scope) -> bool:
+    if scope.tournament is None:
+        return Course.objects.filter(pk=scope.course, is_private=scope.is_private).exists()
+    return _current_tournament(scope) is not None
+
+
+def _current_tournament(scope: Scope) -> Tournament | None:
+    """Return the scope's tournament, unless it is gone or has other settings now."""
+    found = Tournament.objects.select_related("course").filter(pk=scope.tournament or 0).first()
+    return found if found and Scope.of(found.course, found) == scope else None
+
+
+@contextmanager
+def _links_and_time_zone(course: Course, *, has_prefix: bool) -> Iterator[None]:
+    """Activate the course's URL prefix and time zone, as `CourseMiddleware` does for a view."""
+    before = get_urlconf()
+    set_urlconf(urlconf_of(course.slug) if has_prefix else None)
+    try:
+        with timezone.override(course.zone):
+            yield
+    finally:
+        set_urlconf(before)

@@ -1,0 +1,83 @@
+"""The HTML fragments of a live feed. `static/js/live-feed.js` matches them to the page by ID."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import NamedTuple
+
+from django.http import HttpRequest, QueryDict
+from django.template.loader import render_to_string
+
+from tournament.domain.courses.models import AnyCourse
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.progress import live_strip
+from tournament.results.standings.selectors import StandingsLine, standings
+from tournament.web.standings.cross_table import axes, blocks
+from tournament.web.tournaments.views import cached_tables
+from tournament.web.tournaments.views.pages import header_context, public_header_context
+
+
+class TableChoice(NamedTuple):
+    """The table that a tournament's tab shows. `name` is the ID of its element, or "" for none."""
+
+    name: str = ""
+    rows: int = 0
+    columns: int = 0
+
+    @classmethod
+    def of(cls, query: QueryDict) -> TableChoice:
+        name = query.get("table")
+        if name == "crosstable":
+            return cls(name, *cached_tables.requested_blocks(query))
+        return cls("standings") if name == "standings" else cls()
+
+
+def strip(course: AnyCourse) -> str:
+    """Render the banner of the course's running tournament, or return "" if none is running."""
+    found = live_strip(course)
+    return render_to_string("components/live_strip.html", {"strip": found}) if found else ""
+
+
+class SpectatorFeeds:
+    """The feeds of one tournament, which share its header and its ranking.
+
+    They are rendered without a request, so they cannot depend on the visitor.
+    """
+
+    def __init__(self, tournament: Tournament) -> None:
+        self._tournament = tournament
+        header = render_to_string("tournaments/_progress.html", public_header_context(tournament))
+        self._head = strip(tournament.course_id) + header
+
+    def html(self, table: TableChoice) -> str:
+        return self._head + (self._table(table) if table.name else "")
+
+    def _table(self, table: TableChoice) -> str:
+        tournament = self._tournament
+        if tournament.is_hidden:
+            context = {"tournament": tournament, "id": table.name}
+            return render_to_string("tournaments/_hidden_table.html", context)
+        if table.name == "standings":
+            return cached_tables.standings_table(tournament, None).html_for(None)
+        in_rows, in_columns = axes(tournament, self._lines)
+        available = blocks(len(in_rows)), blocks(len(in_columns))
+        rows, columns = cached_tables.nearest_blocks((table.rows, table.columns), available)
+        return cached_tables.render_crosstable(tournament, self._lines, rows, columns)
+
+    @cached_property
+    def _lines(self) -> list[StandingsLine]:
+        return standings(self._tournament)
+
+
+def for_staff(request: HttpRequest, tournament: Tournament, table: TableChoice) -> str:
+    """Render a tournament's feed with hidden results and the instructor's to-do items."""
+    context = header_context(request, tournament)
+    html = strip(tournament.course_id)
+    html += render_to_string("tournaments/_progress.html", context, request)
+    if table.name == "standings":
+        html += cached_tables.standings_table(tournament, request.user).html_for(None)
+    elif table.name == "crosstable":
+        available = cached_tables.blocks_of(tournament)
+        rows, columns = cached_tables.nearest_blocks((table.rows, table.columns), available)
+        html += cached_tables.crosstable(tournament, rows, columns).html_for(None)
+    return html
