@@ -36,6 +36,13 @@ class Connection:
 
     async def send(self, request: bytes) -> bytes:
         """Send a complete HTTP request and return the response body. Raises RequestFailed."""
+        head, body = await self.exchange(request)
+        if head[9:12] != b"200":
+            raise RequestFailed(f"{head[:40]!r} {body[:200]!r}")
+        return body
+
+    async def exchange(self, request: bytes) -> tuple[bytes, bytes]:
+        """Send a complete HTTP request and return the response's head and body, for any status."""
         try:
             async with asyncio.timeout(_TIMEOUT):
                 return await self._send(request)
@@ -43,21 +50,19 @@ class Connection:
             self._close()
             raise RequestFailed(f"{type(error).__name__}: {error}") from error
 
-    async def _send(self, request: bytes) -> bytes:
+    async def _send(self, request: bytes) -> tuple[bytes, bytes]:
         if self._streams is None:
             self._streams = await asyncio.open_connection(*self._address)
         reader, writer = self._streams
         writer.write(request)
         head = await reader.readuntil(b"\r\n\r\n")
         length = _LENGTH.search(head)
-        if length is None:
+        if length is None and head[9:12] != b"304":
             raise RequestFailed("the answer has no Content-Length")
-        body = await reader.readexactly(int(length[1]))
+        body = await reader.readexactly(int(length[1])) if length else b""
         if _CLOSING.search(head):
             self._close()
-        if head[9:12] != b"200":
-            raise RequestFailed(f"{head[:40]!r} {body[:200]!r}")
-        return body
+        return head, body
 
     def _close(self) -> None:
         streams, self._streams = self._streams, None

@@ -58,6 +58,10 @@ class MeasuredSite:
         self._exits.close()
 
     @property
+    def port(self) -> int:
+        return self._port
+
+    @property
     def scheduler_url(self) -> str:
         return f"{self.environment['SITE_URL']}/boinc/scheduler"
 
