@@ -24,12 +24,12 @@ from benchmarks.load.connection import Connection
 from benchmarks.load.live_tournament import controlled
 from benchmarks.load.request_samples import percentile
 from benchmarks.load.site import MeasuredSite
-from tournament.processes.management.commands.web import raise_open_file_limit
+from tournament.processes.connection_limits import raise_open_file_limit
 
 SPECTATORS = int(os.environ.get("SPECTATORS", "1000"))
 SECONDS = float(os.environ.get("SPECTATOR_SECONDS", "60"))
 TEAMS, BLOCK_SIZE = 60, 16
-ARRIVAL_SECONDS = 12.0
+ARRIVAL_SECONDS = 30.0
 """Time in which the spectators connect, before the measurement begins."""
 MAX_P95_MS = 500
 GUIDE_REQUESTS = 100
@@ -98,7 +98,7 @@ def _figures(name: str, audience: Audience, cpu: float, guide: float) -> Figures
     yield _ms(f"{name}: age of a result when shown, p50", percentile(delays, 0.5))
     yield _ms(f"{name}: age of a result when shown, p95", percentile(delays, 0.95))
     yield {"name": f"{name}: changed response", "value": mean(audience.sizes) / 1000, "unit": "kB"}
-    yield {"name": f"{name}: server load", "value": cpu / SECONDS, "unit": "cores"}
+    yield {"name": f"{name}: CPU needed", "value": cpu / SECONDS, "unit": "cores"}
     yield _ms(f"{name}: all server CPU per poll", cpu / len(polls))
     yield {"name": "… relative to /guide/", "value": cpu / len(polls) / guide}
 

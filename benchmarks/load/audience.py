@@ -1,4 +1,4 @@
-"""Simulated spectators who poll like `static/js/live.js`, and students who upload meanwhile.
+"""Simulated spectators who poll like `static/js/live-feed.js`, and students who upload meanwhile.
 
 Every request has a time at which it is due, whatever happened to earlier ones, and its response
 time counts from then. A slow server therefore cannot reduce its own load.
@@ -20,7 +20,7 @@ from typing import Any
 from benchmarks.load.connection import Connection, RequestFailed
 from benchmarks.load.live_tournament import PAGE
 
-POLL_INTERVAL, JITTER = 2.0, 0.2
+POLL_INTERVAL, JITTER = 3.0, 0.2
 RESULT_INTERVAL, UPLOAD_INTERVAL = 1 / 3, 1.0
 STANDINGS_SHARE = 0.7  # the other spectators are spread over all blocks of the cross-table
 CSRF_TOKEN = "a" * 32

@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from tests.tournament.factories import finish_job
 from tests.tournament.simulated_term import HOUR
+from tournament.classroom.deletion.tournaments import delete_tournament
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.permissions import STAFF, Audience
@@ -136,9 +137,9 @@ def test_a_student_who_loses_access_gets_no_more_copies(change, job, bob, client
     assert statuses(client) == {403}
 
 
-def test_a_deleted_tournament_has_no_feed(tournament, anonymous, advance):
+def test_a_deleted_tournament_has_no_feed(tournament, ada, anonymous, advance):
     assert statuses(anonymous) == {200}
-    tournament.jobs.all().delete()
-    tournament.delete()
+    controls.cancel(tournament=tournament, actor=ada)
+    delete_tournament(tournament=tournament, actor=ada)
     advance(SNAPSHOT_MAX_AGE)
     assert {anonymous.get(url).status_code for url in FEEDS[:3]} == {404}

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import os
-import resource
 import sys
 from argparse import ArgumentParser
-from contextlib import suppress
 from typing import Any
 
 from django.conf import settings
@@ -14,13 +12,15 @@ from django.core.management.base import BaseCommand, CommandError
 
 from tournament.core.listen_address import add_bind_arguments, export_address, with_port
 from tournament.processes.checks import demo_accounts_error
+from tournament.processes.connection_limits import (
+    MAX_CONNECTIONS,
+    connection_limit,
+    raise_open_file_limit,
+    reserved_files,
+)
 
-MAX_CONNECTIONS = 10_000
-"""Open connections per process. A browser opens up to six while it loads a page."""
 KEEP_ALIVE = 5
 """Seconds for which an idle connection stays open: longer than the interval between polls."""
-FILES_PER_THREAD = 4
-"""File descriptors reserved for a request's database connection and files."""
 
 
 class Command(BaseCommand):
@@ -54,31 +54,10 @@ class Command(BaseCommand):
             os.environ.pop(f"{name}_FILE", None)
             os.environ[name] = str(number)
         export_address(host, port)
-        raise_open_file_limit(MAX_CONNECTIONS + _reserved_files(threads))
+        raise_open_file_limit(MAX_CONNECTIONS + reserved_files(threads))
         self.stdout.flush()
         command = gunicorn_command(with_port(host, port), processes, threads)
         os.execv(sys.executable, command)  # noqa: S606 - no shell
-
-
-def raise_open_file_limit(wanted: int) -> None:
-    """Raise the soft limit, which is often only 1,024, as far as the hard limit allows."""
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if soft != resource.RLIM_INFINITY and soft < wanted:
-        possible = wanted if hard == resource.RLIM_INFINITY else min(wanted, hard)
-        with suppress(ValueError, OSError):  # macOS has a lower limit than it reports
-            resource.setrlimit(resource.RLIMIT_NOFILE, (possible, hard))
-
-
-def connection_limit(threads: int) -> int:
-    """Return how many connections a process may accept without running out of file descriptors."""
-    files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if files == resource.RLIM_INFINITY:
-        return MAX_CONNECTIONS
-    return min(MAX_CONNECTIONS, max(files - _reserved_files(threads), files // 2))
-
-
-def _reserved_files(threads: int) -> int:
-    return 64 + FILES_PER_THREAD * threads
 
 
 def gunicorn_command(address: str, processes: int, threads: int) -> list[str]:
