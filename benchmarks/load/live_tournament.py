@@ -16,6 +16,8 @@ from contextlib import contextmanager
 from typing import Any
 
 import django
+from django.db.models import Value
+from django.db.models.functions import Concat
 
 from benchmarks.load.site import ROOT, MeasuredSite
 
@@ -86,6 +88,16 @@ class LiveTournament:
         if number >= len(waiting):
             finish_if_complete(tournament=self._tournament)
         return jobs.filter(state="done").count()
+
+    def start_another(self) -> None:
+        """Replace the finished tournament with a half-played one at the same URL."""
+        from benchmarks.load import tournament_history
+        from tournament.domain.tournaments.models import Tournament
+
+        name = f"ended-{self._tournament.pk}"
+        Tournament.objects.filter(pk=self._tournament.pk).update(slug=name, name_key=name)
+        self._tournament.jobs.update(key=Concat(Value(name), "key"))
+        self._tournament = tournament_history.add_running_tournament()
 
     def finish_checks(self) -> None:
         """Mark all checks as done, so that the teams can upload again."""

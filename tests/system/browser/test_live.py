@@ -1,6 +1,6 @@
 """Browser tests for the live updates of a running tournament's pages.
 
-The tests share one tournament and store only a few results each, except for the last one.
+The tests share one running tournament, and each stores only a few results.
 """
 
 from __future__ import annotations
@@ -132,7 +132,8 @@ def test_a_page_says_when_it_loses_access(page, live):
         live.call("set_private", False)
 
 
-def test_the_end_shows_the_winner_and_stops_polling(page, live):
+def test_the_end_shows_the_winner_and_stops_polling(page, live, request):
+    request.addfinalizer(lambda: live.call("start_another"))
     page.clock.install()
     page.goto(PAGE)
     live.call("store_results", TEAMS * TEAMS)

@@ -76,7 +76,7 @@ def progress(tournament: Tournament) -> Progress:
 def cache_version(tournament: Tournament) -> str:
     """Return a cache version that changes when a job starts or ends, or an event is logged.
 
-    Pages poll for it every two seconds, so it is a single query that uses only indexes.
+    Live pages need it often, so it is a single query that uses only indexes.
     """
     moving = [tournament.jobs.filter(state=state) for state in (JobState.DONE, JobState.RUNNING)]
     # Every other relevant change logs an event, and events are never deleted.

@@ -8,9 +8,11 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from importlib import import_module
 from typing import NamedTuple
 
 from django.conf import settings
+from django.contrib import auth
 from django.db.models import Q
 from django.http import HttpRequest
 from django.utils import timezone
@@ -66,16 +68,20 @@ def granted_scope(request: HttpRequest, course_slug: str, tournament_slug: str) 
     scope = snapshot.scopes.get((course_slug, tournament_slug))
     if scope is None or not scope.is_private:
         return scope
-    user = _users.peek(request.COOKIES.get(settings.SESSION_COOKIE_NAME, ""))
+    key = request.COOKIES.get(settings.SESSION_COOKIE_NAME)
+    user = key and (_users.peek(key) or _signed_in_user(key))
     return scope if (scope.course, user) in snapshot.members else None
 
 
-def remember_session(request: HttpRequest) -> None:
-    """Record who is signed in, so that `granted_scope` recognises the session's next requests."""
-    key, user = request.session.session_key, request.user.pk
-    if key and user:
+def _signed_in_user(session_key: str) -> int | None:
+    """Return the primary key of the session's user, and remember it for the next requests."""
+    request = HttpRequest()
+    request.session = import_module(settings.SESSION_ENGINE).SessionStore(session_key)
+    user: int | None = auth.get_user(request).pk
+    if user:
         # A random age spreads out the renewals of sessions that arrived together.
-        _users.put(key, user, age=random.uniform(0, SESSION_MAX_AGE / 2))  # noqa: S311
+        _users.put(session_key, user, age=random.uniform(0, SESSION_MAX_AGE / 2))  # noqa: S311
+    return user
 
 
 def _take_snapshot() -> _Snapshot:

@@ -27,26 +27,27 @@ MAX_COPIES, MAX_TOURNAMENTS = 128, 16
 MIN_REFRESH, MAX_REFRESH = 1.0, 10.0
 """Limits for the number of seconds after which a copy is rendered again."""
 MAX_AGE = 20.0
-CPU_SHARE = 0.2
-"""Share of a core for rendering. With many different tables in use, each is rendered less often."""
+CPU_SHARE = 0.125
+"""Share of a core for each kind of table. With more copies in use, each is renewed later."""
 
 _GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
 class Copy:
-    """A response body in both encodings. `cost` is the CPU time that it took, in seconds."""
+    """A response body in both encodings. `cost` is its CPU time in seconds, charged to `kind`."""
 
     plain: bytes
     compressed: bytes
     etag: str
-    cost: float = 0.0
+    cost: float
+    kind: str
 
     @classmethod
-    def of(cls, html: str, cost: float = 0.0) -> Copy:
+    def of(cls, html: str, cost: float = 0.0, kind: str = "") -> Copy:
         plain = html.encode()
         etag = f'W/"{hashlib.sha256(plain).hexdigest()[:32]}"'
-        return cls(plain, gzip.compress(plain, compresslevel=6, mtime=0), etag, cost)
+        return cls(plain, gzip.compress(plain, compresslevel=6, mtime=0), etag, cost, kind)
 
     def response_for(self, request: HttpRequest) -> HttpResponse:
         """Return the copy in an encoding that the client accepts, or 304 if the client has it.
@@ -68,7 +69,7 @@ _copies: TimedCache[tuple[Scope, TableChoice], Copy | None]
 _copies = TimedCache(size=MAX_COPIES, max_age=MAX_AGE)
 _feeds: TimedCache[Scope, SpectatorFeeds | None]
 _feeds = TimedCache(size=MAX_TOURNAMENTS, max_age=MIN_REFRESH)
-_refresh_after = MIN_REFRESH
+_refresh_after: dict[str, float] = {}  # by kind of table
 _rendering_threads: set[int] = set()
 
 
@@ -78,12 +79,11 @@ def shared_copy(scope: Scope, table: TableChoice) -> Copy | None:
     The caller must have checked that the visitor has access to the course.
     """
     # Copies are refreshed one at a time, so that the threads that answer requests get their turn.
-    refresh_after = MAX_AGE if _rendering_threads else _refresh_after
+    refresh_after = MAX_AGE if _rendering_threads else _refresh_after.get(table.name, MIN_REFRESH)
     return _copies.get((scope, table), lambda: _render(scope, table), refresh_after=refresh_after)
 
 
 def _render(scope: Scope, table: TableChoice) -> Copy | None:
-    global _refresh_after
     began = thread_time()
     _rendering_threads.add(get_ident())
     try:
@@ -95,9 +95,9 @@ def _render(scope: Scope, table: TableChoice) -> Copy | None:
     # Results that arrived during rendering may already be hidden, frozen or private.
     if html is None or not _is_current(scope):
         return None
-    total = sum(copy.cost for copy in _copies.values() if copy)
-    _refresh_after = min(max(MIN_REFRESH, total / CPU_SHARE), MAX_REFRESH)
-    return Copy.of(html, thread_time() - began)
+    total = sum(copy.cost for copy in _copies.values() if copy and copy.kind == table.name)
+    _refresh_after[table.name] = min(max(MIN_REFRESH, total / CPU_SHARE), MAX_REFRESH)
+    return Copy.of(html, thread_time() - began, table.name)
 
 
 def _html(scope: Scope, table: TableChoice) -> str | None:

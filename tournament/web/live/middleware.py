@@ -19,7 +19,7 @@ _ENDINGS = ("/live/feed/", "/live-strip/")
 
 
 class LiveFeedMiddleware:
-    """Middleware that serves a feed without loading the session or the user, or running a query.
+    """Middleware that serves a feed from memory, skipping all later middleware.
 
     It must come before the session middleware. A request that `granted_scope` does not recognise
     goes on to its view.

@@ -11,7 +11,7 @@ from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.live import fragments
-from tournament.web.live.access import Scope, remember_session
+from tournament.web.live.access import Scope
 from tournament.web.live.copies import Copy, shared_copy
 from tournament.web.live.fragments import TableChoice
 
@@ -47,8 +47,6 @@ def _started_tournament(request: HttpRequest, slug: str) -> Tournament:
 
 
 def _shared(request: HttpRequest, scope: Scope, table: TableChoice) -> HttpResponse:
-    if scope.is_private:
-        remember_session(request)
     copy = shared_copy(scope, table)
     if copy is None:  # the visibility changed during this request
         return HttpResponse(status=503, headers={"Retry-After": "2", "Cache-Control": "no-store"})

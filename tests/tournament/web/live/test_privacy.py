@@ -27,8 +27,9 @@ RESULT = "cell-win"
 @pytest.fixture(autouse=True)
 def _slow_refresh(monkeypatch):
     """Keep copies for as long as possible, so that only the access checks can withdraw one."""
-    for name in ("MIN_REFRESH", "MAX_REFRESH", "_refresh_after"):
+    for name in ("MIN_REFRESH", "MAX_REFRESH"):
         monkeypatch.setattr(copies, name, copies.MAX_AGE)
+    monkeypatch.setattr(copies, "_refresh_after", {})
 
 
 def statuses(client):
