@@ -5,6 +5,8 @@ from __future__ import annotations
 import importlib.util
 import shutil
 
+from django.conf import settings
+
 _PROGRAMS = {
     "mariadbd": "the MariaDB tests (Debian package: mariadb-server-core)",
     "chromium-headless-shell": "the browser tests (Debian package: chromium-headless-shell)",
