@@ -27,6 +27,8 @@ class Container:
 
     def __init__(self, data: Path, backups: Path) -> None:
         self.name = output_of(buildah("from", "--pull-never", IMAGE))
+        # Otherwise, buildah mounts an anonymous volume over the one that is given for /data.
+        output_of(buildah("config", "--volume=/data-", self.name))
         self.data = data
         self.volumes = {"/data": data, "/backups": backups}
         self.settings = {"NUMPY": "0", "WHOLE_MATCHES": "0"}

@@ -97,7 +97,7 @@ def test_the_site_starts_offline_and_keeps_its_keys_and_older_runtime_images(new
         check = execute(site, "python", "-m", "pacman_engine", "check", "baseline")
         assert check.returncode == 0, check.stdout + check.stderr
         assert not any("restarting" in line for line in site.lines), site.lines
-    kept = ["sh", "-c", "cat var/secret_key; ls var/images/*.wasm"]
+    kept = ["sh", "-c", "cat var/secret_key && ls var/images/*.wasm"]
     before = container.run(*kept)
     with Program([*isolated(container), "--no-web"]) as site, stopping(site):
         site.await_line(r"worker.*started")
