@@ -100,7 +100,11 @@ def used_site(settings, monkeypatch, runtime_image, finish_work, client_of, ada,
     open_dispute(match=Match.objects.first(), team=teams[0], reason="Please check.", actor=bob)
     run_master(workers=1)
     finish_work()
-    Review(client_of(ada), folders({"Imported": "code"})).confirm()
+    review = Review(client_of(ada), folders({"Imported": "code"}))
+    while questions := review.plan.unanswered:
+        review.answer("new" if "new" in questions[0].choices else next(iter(questions[0].choices)))
+    review.confirm()
+    assert Agent.objects.filter(is_imported=True).exists()
     publish_app()
     submit_workunits()
     return tournament
