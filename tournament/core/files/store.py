@@ -24,8 +24,8 @@ from pathlib import Path
 from django.conf import settings
 
 from pymw_bridge.atomic_file import TEMP_PREFIX, write_atomically
-from pymw_bridge.boinc.transfer.compression import SUFFIX
 
+SUFFIX = ".gz"  # The volunteer code gives its gzipped copies of stored files the same suffix.
 _STALE_AFTER = 3600.0  # seconds; no write takes an hour
 _NAME = re.compile(r"[0-9a-f]{64}")
 _FOLDER_NAME = re.compile(r"[0-9a-f]{2}")
