@@ -40,7 +40,7 @@ def isolated(container: Container) -> list[str]:
         *("--dev", "/dev", "--proc", "/proc", "--bind", str(container.data), "/data"),
         *("--perms", "1777", "--tmpfs", "/tmp", "--perms", "1777", "--tmpfs", "/dev/shm"),
         *("--chdir", "/", "setpriv", f"--reuid={user}", f"--regid={group}", "--clear-groups"),
-        *("--bounding-set=-all", "--inh-caps=-all", "--no-new-privs", "--pdeathsig=KILL"),
+        *("--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"),
         *("env", "-i", "-C", config["WorkingDir"], *variables),
         *config["Entrypoint"],
         *config["Cmd"],
