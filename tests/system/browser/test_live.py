@@ -14,6 +14,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from benchmarks.load.live_tournament import PAGE, controlled
 from benchmarks.load.site import MeasuredSite
+from tests.migrated_db import copy_migrated_db
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import TIMEOUT_MS, screenshot
 
@@ -37,7 +38,9 @@ window.setHidden = (value) => {
 
 @pytest.fixture(scope="module")
 def live(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SimpleNamespace]:
-    with MeasuredSite(tmp_path_factory.mktemp("live")) as site, controlled(site) as call:
+    folder = tmp_path_factory.mktemp("live")
+    copy_migrated_db(folder / "var")
+    with MeasuredSite(folder) as site, controlled(site) as call:
         sessions = call("create", TEAMS, TEAMS)
         site.serve()
         yield SimpleNamespace(url=site.environment["SITE_URL"], call=call, session=sessions[0])
