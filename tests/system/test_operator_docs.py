@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import re
@@ -10,17 +11,17 @@ import sqlite3
 import subprocess
 import sys
 import textwrap
+from contextlib import closing
 from getpass import getuser
 from pathlib import Path
 
 import pytest
 
 from tests.live_site import ROOT
+from tests.migrated_db import copy_migrated_db
 
 BLOCK = re.compile(r"^( *)```(\w+)\n(.*?)^\1```$", re.DOTALL | re.MULTILINE)
-PAGE = "".join(
-    (ROOT / "docs" / name).read_text("utf-8") for name in ("debian.md", "backups.md")
-)
+PAGE = "".join((ROOT / "docs" / name).read_text("utf-8") for name in ("debian.md", "backups.md"))
 SETTINGS = (ROOT / "docs" / "settings.md").read_text("utf-8")
 BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)]
 
@@ -122,21 +123,55 @@ def test_systemd_accepts_the_service_file(server: Server):
     assert (done.returncode, done.stderr) == (0, "")
 
 
+@pytest.mark.slow
 @pytest.mark.system
-def test_a_backup_works_before_the_first_upload_and_restores_everything(server: Server):
-    with sqlite3.connect(server.var / "site.sqlite3") as database:
-        database.execute("CREATE TABLE people (name)")
-        database.execute("INSERT INTO people VALUES ('ada')")
-    save, restore = block("# /etc/cron.daily/contest"), block('"$BACKUP/store" "$VAR_DIR/"')
-    server.run(save)
-    upload = server.var / "store/ab/abcd"
+def test_the_nightly_backup_works_before_the_first_upload_and_restores_everything(server: Server):
+    wrapper = server.folder / "contest"
+    wrapper.write_text(server.here(block("# /usr/local/bin/contest")))
+    wrapper.chmod(0o755)
+
+    def run(script: str) -> str:
+        script = script.replace("-o contest", "").replace("$(date +%a)", "Mon")
+        return server.run(re.sub(r"(?m)^(/usr/local/bin/)?contest ", '"$1" ', script), str(wrapper))
+
+    copy_migrated_db(server.var)
+    assert run(block("# /etc/cron.daily/contest")) == ""
+    add_group(server.var / "site.sqlite3")
+    upload = add_upload(server.var)
+    run(block("# /etc/cron.daily/contest"))
+    shutil.rmtree(server.var)
+    run(block("manage.py restore /srv"))
+    assert upload.read_text() == "an agent"
+    assert groups(server.var) == [("ada",)]
+    upload.unlink()
+    run(block("--skip-old-files"))
+    assert upload.read_text() == "an agent"
+
+
+@pytest.mark.system
+def test_a_backup_made_with_the_earlier_shell_script_can_be_restored(server: Server):
+    saved = server.folder / "srv/backup"
+    copy_migrated_db(saved)
+    add_group(saved / "site.sqlite3")
+    upload = add_upload(saved).relative_to(saved)
+    server.run(block('"$BACKUP/store" "$VAR_DIR/"'))
+    assert (server.var / upload).read_text() == "an agent"
+    assert groups(server.var) == [("ada",)]
+
+
+def add_upload(var: Path) -> Path:
+    digest = hashlib.sha256(b"an agent").hexdigest()
+    upload = var / "store" / digest[:2] / digest[2:]
     upload.parent.mkdir(parents=True)
     upload.write_text("an agent")
-    server.run(save)
-    server.run(save)
-    shutil.rmtree(server.var)
-    server.var.mkdir()
-    server.run(restore)
-    assert upload.read_text() == "an agent"
-    with sqlite3.connect(server.var / "site.sqlite3") as database:
-        assert database.execute("SELECT name FROM people").fetchall() == [("ada",)]
+    return upload
+
+
+def add_group(file: Path) -> None:
+    with closing(sqlite3.connect(file)) as database, database:
+        database.execute("INSERT INTO auth_group (name) VALUES ('ada')")
+
+
+def groups(var: Path) -> list[tuple[str]]:
+    with closing(sqlite3.connect(var / "site.sqlite3")) as database:
+        return database.execute("SELECT name FROM auth_group").fetchall()

@@ -62,12 +62,12 @@ def prepare_quickly(write: Callable[[str], object]) -> None:
     """
     loader = MigrationLoader(connection)
     if not connection.introspection.table_names():
-        _create_tables(loader)
+        create_tables(loader)
     elif set(loader.applied_migrations) != set(loader.disk_migrations):
         bring_up_to_date(write)
 
 
-def _create_tables(loader: MigrationLoader) -> None:
+def create_tables(loader: MigrationLoader) -> None:
     """Create all tables and initial rows in one transaction, and mark all migrations as applied."""
     record = MigrationRecorder.Migration
     with connection.schema_editor() as editor:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from django.core.management.base import CommandError
+from django.db import DatabaseError, OperationalError
 
 from tournament.processes.backup.archive import BackupError
 
@@ -21,6 +22,10 @@ def reported_errors(place: object) -> Iterator[None]:
         yield
     except BackupError as error:
         raise CommandError(str(error), returncode=2) from error
+    except OperationalError:
+        raise  # `manage.py` adds advice for these.
+    except DatabaseError as error:
+        raise CommandError(f"Database error: {error}.", returncode=2) from error
     except OSError as error:
         if error.errno in (errno.ENOSPC, errno.EDQUOT):
             message = f"The disk of {error.filename or place} is full. Free some space on it."

@@ -30,6 +30,7 @@ from tournament.processes.backup import destination, tables
 from tournament.processes.backup.archive import BackupError
 from tournament.processes.backup.guard import MARKER
 from tournament.processes.backup.manifest import Manifest
+from tournament.processes.migrate import create_tables
 
 _SSO_APPS = {"account": "allauth.account", "socialaccount": "allauth.socialaccount"}
 _SSO_MIDDLEWARE = "allauth.account.middleware.AccountMiddleware"
@@ -107,8 +108,9 @@ def rebuild(manifest: Manifest, folder: Path) -> list[str]:
                     tables.load(table, lines)
     ContentType.objects.clear_cache()
     call_command("migrate", verbosity=0)
+    remaining = existing.intersection(tables.names())
     for table in manifest.tables:  # SQLite resets the counter of a table that a migration copies.
-        if table.name in existing and table.name in tables.names():
+        if table.name in remaining:
             tables.raise_counter(table)
     MasterSeat.objects.update(owner="", lease_until=None, workers=0)
     return [
@@ -120,9 +122,12 @@ def rebuild(manifest: Manifest, folder: Path) -> list[str]:
 
 
 def create_schema(manifest: Manifest) -> None:
-    """Apply exactly the migrations that the backed-up database had."""
+    """Create the tables as they were after the backup's migrations."""
     wanted = {(app, name) for app, name in manifest.migrations}
     executor = MigrationExecutor(connection)
+    if wanted == set(executor.loader.disk_migrations):
+        create_tables(executor.loader)  # the same result in a tenth of the time
+        return
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
     executor.migrate([], [step for step in plan if (step[0].app_label, step[0].name) in wanted])
 

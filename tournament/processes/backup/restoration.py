@@ -79,6 +79,7 @@ def restore(file: IO[bytes], *, overwrite: bool, write: Write) -> list[str]:
             draft = stack.enter_context(database.sqlite_draft())
             with database.connected_to(draft):
                 warnings = database.rebuild(description, folder)
+        connection.close()  # A server may have dropped it while the files were unpacked.
         with guard.site_stopped(write):
             state = _check_state(overwrite)  # Someone may have registered in the meantime.
             return warnings + _replace_site(state, description, contents, folder, draft, write)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import base64
 import json
-import math
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
@@ -189,21 +188,6 @@ def _compare(name: str, kinds: dict[str, str], key: str, batch: list[Row]) -> No
 
 
 def _is_same(written: Any, read: Any, kind: str) -> bool:
-    if written == read or written is None or read is None:
-        return bool(written == read)
-    if kind == "DecimalField":  # SQLite has no decimal type, so it drops trailing zeros.
+    if kind == "DecimalField" and None not in (written, read):  # SQLite drops trailing zeros.
         return Decimal(str(written)) == Decimal(str(read))
-    return kind == "JSONField" and _is_same_json(json.loads(written), json.loads(read))
-
-
-def _is_same_json(first: Any, second: Any) -> bool:
-    """Compare documents. MySQL sorts their keys, and may round the last digit of a float."""
-    if isinstance(first, dict) and isinstance(second, dict):
-        return first.keys() == second.keys() and all(
-            _is_same_json(value, second[key]) for key, value in first.items()
-        )
-    if isinstance(first, list) and isinstance(second, list):
-        return len(first) == len(second) and all(map(_is_same_json, first, second))
-    if isinstance(first, float) and isinstance(second, float):
-        return math.isclose(first, second, rel_tol=1e-15)
-    return bool(first == second)
+    return bool(written == read)

@@ -20,8 +20,8 @@ from tournament.web.stalls import report
 from tournament.web.stalls.stall import Stall
 
 LOST_FILES_HINT = """\
-    Restore these files from a backup of VAR_DIR/store that is at least as recent as the database.
-    You do not need to delete the existing files first. If you have no such backup, run
+    Copy these files from a backup into VAR_DIR/store (see "Regenerate missing files" in
+    docs/backups.md). If no backup has them, run
     `manage.py doctor --make-again` to regenerate the replays, agent logs and GIFs of tournaments
     and checks. Missing submissions must be uploaded again."""
 LOW_SPACE_HINT = """\
