@@ -125,8 +125,9 @@ def create_schema(manifest: Manifest) -> None:
     """Create the tables as they were after the backup's migrations."""
     wanted = {(app, name) for app, name in manifest.migrations}
     executor = MigrationExecutor(connection)
-    if wanted == set(executor.loader.disk_migrations):
-        create_tables(executor.loader)  # the same result in a tenth of the time
+    # Creating tables from the models is much faster, but gives the same schema only on SQLite.
+    if connection.vendor == "sqlite" and wanted == set(executor.loader.disk_migrations):
+        create_tables(executor.loader)
         return
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
     executor.migrate([], [step for step in plan if (step[0].app_label, step[0].name) in wanted])

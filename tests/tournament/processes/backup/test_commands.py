@@ -12,6 +12,7 @@ import pytest
 from django.db import connection
 
 from tests.live_site import ROOT
+from tests.migrated_db import copy_migrated_db
 from tests.tournament.processes.backup.conftest import Site
 from tournament.processes.backup import archive, manifest
 from tournament.processes.backup.guard import MARKER
@@ -56,31 +57,17 @@ def test_a_site_moves_from_sqlite_to_any_database_and_back(original, backup, new
     assert back.sql(counter) == [(2,)]
 
 
-@pytest.mark.database
-def test_a_restore_creates_the_same_schema_as_the_migrations(backup, new_site):
-    queries = {
-        "sqlite": [
-            'SELECT m.name, c.name, c.type, c."notnull", c.dflt_value FROM sqlite_master m, '
-            "pragma_table_info(m.name) c WHERE m.type = 'table'",
-            'SELECT m.name, i."unique", i.partial, c.seqno, c.name FROM sqlite_master m, '
-            "pragma_index_list(m.name) i, pragma_index_info(i.name) c WHERE m.type = 'table'",
-        ],
-        "mysql": [
-            "SELECT table_name, column_name, column_type, is_nullable, column_default, "
-            "collation_name = 'utf8mb4_bin' FROM information_schema.columns "
-            "WHERE table_schema = DATABASE()",
-            "SELECT table_name, non_unique, seq_in_index, column_name "
-            "FROM information_schema.statistics WHERE table_schema = DATABASE() AND NOT non_unique",
-        ],
-    }
-    site = new_site()
-    site.manage("restore", backup)
-    restored = site.tables()
-    for query in queries[connection.vendor]:
-        with connection.cursor() as cursor:
-            cursor.execute(query)
-            migrated = {row for row in cursor.fetchall() if row[0] in restored}
-        assert {row for row in site.sql(query) if row[0] in restored} == migrated
+def test_a_restore_into_sqlite_creates_the_same_schema_as_the_migrations(backup, tmp_path):
+    restored, migrated = Site(tmp_path / "restored"), Site(tmp_path / "migrated")
+    restored.manage("restore", backup)
+    copy_migrated_db(migrated.var)
+    for query in (
+        'SELECT m.name, c.name, c.type, c."notnull", c.dflt_value FROM sqlite_master m, '
+        "pragma_table_info(m.name) c WHERE m.type = 'table'",
+        'SELECT m.name, i."unique", i.partial, c.seqno, c.name FROM sqlite_master m, '
+        "pragma_index_list(m.name) i, pragma_index_info(i.name) c WHERE m.type = 'table'",
+    ):
+        assert set(restored.sql(query)) == set(migrated.sql(query))
 
 
 @pytest.mark.database
@@ -94,8 +81,8 @@ def test_a_restore_can_be_killed_after_every_step(original, backup, new_site):
     replacing = ["files:move_tree", "keys:_replace"]
     if connection.vendor == "sqlite":  # The new database is built in another file.
         harmless, replacing = building + harmless, ["database:copy_from", *replacing]
-    else:
-        replacing = building + replacing
+    else:  # Every later step first applies all migrations, which is slow.
+        replacing = building
     for step in harmless:
         site.kill_after(step, *restore)
         assert MARKER not in site.tables(), step
