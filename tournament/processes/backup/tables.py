@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from decimal import Decimal
 from gzip import GzipFile
+from importlib import import_module
 from typing import IO, Any
 
 from django.db import DatabaseError, connection, transaction
@@ -140,7 +141,7 @@ def _stream(sql: str) -> Iterator[Sequence[Any]]:
         if connection.vendor == "sqlite":
             cursor = connection.connection.cursor()
         else:
-            cursor = connection.connection.cursor(connection.Database.cursors.SSCursor)
+            cursor = connection.connection.cursor(import_module("MySQLdb.cursors").SSCursor)
         with closing(cursor):
             cursor.execute(sql)
             yield from cursor
