@@ -32,6 +32,7 @@ def all_rows():
     return {
         model._meta.label: list(model._base_manager.order_by("pk").values())
         for model in apps.get_models(include_auto_created=True)
+        if not model.__module__.startswith("tests.")  # Other tests define models without tables.
     }
 
 

@@ -31,12 +31,12 @@ OF_THE_ACCOUNT = """
     accounts.Identity.user accounts.PasswordResetMail.user accounts.User_groups.user
     accounts.User_user_permissions.user agents.MergedAccount.user courses.Enrolment.user
     volunteers.Device.user volunteers.Host.user volunteers.ProjectEvent.user volunteers.Result.user
-    volunteers.Volunteer.user
+    volunteers.Volunteer.user courses.DeletedCourse_instructors.user
 """
 AUTHORS_OF_ACTIONS = """
     agents.Agent.added_by agents.CourseEvent.actor courses.Enrolment.invited_by
     grades.Override.actor layouts.CourseLayout.added_by tournaments.AuditEvent.actor
-    notices.Announcement.author notices.StaffMessage.sender
+    notices.Announcement.author notices.StaffMessage.sender courses.DeletedCourse.actor
     tournaments.Tournament.created_by volunteers.ProjectEvent.actor volunteers.Volunteer.admitted_by
 """
 
