@@ -18,6 +18,7 @@ from django.utils import timezone
 
 from pymw_bridge.atomic_file import TEMP_PREFIX
 from tournament import __version__
+from tournament.core.database.transactions import snapshot
 from tournament.core.files import runtime_images, store
 from tournament.domain.files.references import missing_files
 from tournament.processes.backup import archive, destination, keys, manifest, tables
@@ -100,7 +101,7 @@ def _write(
 def _add_database(writer: Writer, folder: Path, report: Report) -> dict[str, set[str]]:
     """Add the manifest and the tables. Return the files that their rows refer to, by kind."""
     with TemporaryFile(dir=folder) as rows:  # A tar header needs the size before the content.
-        with tables.snapshot():
+        with snapshot():
             now = timezone.now().isoformat(timespec="seconds")
             loader = MigrationLoader(connection)
             dumped = [(tables.dump(name, rows), rows.tell()) for name in tables.names()]

@@ -10,7 +10,7 @@ import base64
 import json
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, suppress
 from decimal import Decimal
 from gzip import GzipFile
 from importlib import import_module
@@ -38,22 +38,6 @@ def run(sql: str, *parameters: Any) -> list[Any]:
 
 def quoted(name: str) -> str:
     return connection.ops.quote_name(name)
-
-
-@contextmanager
-def snapshot() -> Iterator[None]:
-    """Make all queries see the database as it was at one moment, without blocking writers."""
-    if connection.vendor == "sqlite":
-        run("BEGIN DEFERRED")  # `atomic` would take the write lock.
-    else:
-        run("SET SESSION net_write_timeout = 3600")  # The server waits while rows are written.
-        run("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
-        run("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY")
-    try:
-        yield
-    finally:
-        with suppress(DatabaseError):  # Do not hide the error that ended the transaction.
-            run("ROLLBACK")
 
 
 def dump(name: str, file: IO[bytes]) -> Table:
@@ -141,6 +125,7 @@ def _stream(sql: str) -> Iterator[Sequence[Any]]:
         if connection.vendor == "sqlite":
             cursor = connection.connection.cursor()
         else:
+            run("SET SESSION net_write_timeout = 3600")  # The server waits while rows are written.
             cursor = connection.connection.cursor(import_module("MySQLdb.cursors").SSCursor)
         with closing(cursor):
             cursor.execute(sql)

@@ -19,6 +19,7 @@ import pytest
 from django.db import connection
 
 from tests.live_site import ROOT
+from tournament.domain.accounts.models import User
 
 FILL = """
 import sys, django
@@ -110,8 +111,10 @@ class Site:
     def data(self) -> dict[str, object]:
         """Return the accounts, submissions, keys and submitted files, which a restore replaces."""
         digests = [digest for (digest,) in self.sql("SELECT sha256 FROM agents_agent")]
+        # The order of the columns differs between migrated tables and those created from models.
+        columns = ", ".join(field.column for field in User._meta.concrete_fields)
         return {
-            "users": self.sql("SELECT * FROM accounts_user"),
+            "users": self.sql(f"SELECT {columns} FROM accounts_user"),
             "code": [(self.var / "store" / one[:2] / one[2:]).read_bytes() for one in digests],
             "key": (self.var / "secret_key").read_text(),
             "keyring": json.loads((self.var / "boinc/public_keys.json").read_text()),
