@@ -131,10 +131,12 @@ def sample_model():
 
 def test_values_and_counters_survive_exactly(sample_model):
     rows = sample_model.objects
+    # MariaDB refuses JSON with an unpaired surrogate.
+    character = "👻" if getattr(connection, "mysql_is_mariadb", False) else "\ud800"
     rows.create(
         text="👻 é\0'\"\\%s\r\n\u2028 ",
         blob=bytes(range(256)),
-        document={"z": [0.1 + 0.2, 2**70, None], "a": "\ud800"},
+        document={"z": [0.1 + 0.2, 2**70, None], "a": character},
         number=1 / 3e300,
         amount=Decimal("-12345.60"),
         moment=datetime(2027, 3, 28, 1, 2, 3, 4, UTC),
