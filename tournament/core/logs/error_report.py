@@ -1,4 +1,4 @@
-"""The facts about a logged error that may leave the server.
+"""Error reports that are safe to send by email or to Sentry.
 
 A report is built only from values that come from the site's own source code: message templates,
 class names, file names and view names. Exception messages, log arguments, variables and URLs can

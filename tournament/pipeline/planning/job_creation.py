@@ -6,7 +6,7 @@ import hashlib
 import logging
 
 from django.db import OperationalError, transaction
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, Func, OuterRef, QuerySet, Subquery
 
 from pacman_engine.layout import Layout
 from tournament.domain.tournaments.models import Entry, Job, Tournament
@@ -60,7 +60,7 @@ def add_jobs(tournament: Tournament) -> None:
         jobs = [_build_job(tournament, pairing, layouts) for pairing in batch]
         with transaction.atomic():
             row = Tournament.objects.select_for_update().get(pk=tournament.pk)
-            if not row.is_live or (row.events.count(), row.jobs.count()) != (events, written):
+            if not row.is_live or _count_events_and_jobs(row) != (events, written):
                 return
             reused = result_reuse.copy_outcomes(jobs, earlier)
             Job.objects.bulk_create(jobs, batch_size=BATCH_SIZE)
@@ -69,6 +69,16 @@ def add_jobs(tournament: Tournament) -> None:
             written += len(jobs)
             row.unpaired = 0 if step.is_last and batch is batches[-1] else max(1, planned - written)
             row.save(update_fields=["unpaired"])
+
+
+def _count_events_and_jobs(tournament: Tournament) -> tuple[int, int]:
+    """Return the numbers of the tournament's activity log entries and jobs, using one query."""
+    events, jobs = (
+        Subquery(rows.order_by().values(total=Func("pk", function="COUNT")))
+        for rows in (tournament.events, tournament.jobs)
+    )
+    counts: tuple[int, int] = Tournament.objects.values_list(events, jobs).get(pk=tournament.pk)
+    return counts
 
 
 def _batches(step: PairingStep) -> list[list[PlannedPairing]]:

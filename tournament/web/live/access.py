@@ -1,6 +1,6 @@
 """Access checks for shared copies that need no query per request.
 
-The checks can only grant access. Every other request goes to its view and through the usual checks.
+These checks never deny access. A request that they do not approve goes through the usual checks.
 """
 
 from __future__ import annotations

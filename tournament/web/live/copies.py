@@ -28,7 +28,7 @@ MIN_REFRESH, MAX_REFRESH = 1.0, 10.0
 """Limits for the number of seconds after which a copy is rendered again."""
 MAX_AGE = 20.0
 CPU_SHARE = 0.125
-"""Share of a core for each kind of table. With more copies in use, each is renewed later."""
+"""Fraction of a CPU core for rendering each kind of table. More copies are refreshed less often."""
 
 _GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))", re.IGNORECASE)
 

@@ -154,7 +154,7 @@ def test_the_size_error_suggests_what_would_fit(teams: int, rounds: int, advice:
 
 def test_jobs_are_created_in_bulk(django_assert_max_num_queries):
     tournament = draft(make_teams(40))
-    with django_assert_max_num_queries(82):
+    with django_assert_max_num_queries(80):
         start(tournament)
     assert Job.objects.count() == 780
 
