@@ -204,6 +204,17 @@ def view_as_student(user: Person) -> None:
     user._views_as_student = True  # type: ignore[union-attr]
 
 
+def drop_staff_rights(user: Person) -> None:
+    """Treat this user object as a student in every course where the user is staff.
+
+    Unlike `view_as_student`, the user stays in their team.
+    """
+    accesses = course_access(user)
+    for pk, access in accesses.items():
+        if access.role in STAFF:
+            accesses[pk] = replace(access, role=CourseRole.STUDENT.value)
+
+
 def is_viewing_as_student(user: Person) -> bool:
     return any(access.is_student_view for access in course_access(user).values())
 

@@ -53,6 +53,7 @@ ORDER = (
     # Users come late, because almost every action inserts a row that refers to a user.
     "accounts.User",
     "accounts.Identity",
+    "accounts.AccessToken",
     "accounts.PasswordResetMail",
     "agents.Membership",
     "agents.TeamInvitationMail",

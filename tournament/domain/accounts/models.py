@@ -1,4 +1,4 @@
-"""Models for user accounts, single sign-on identities, password resets and rate limits."""
+"""Models for accounts, single sign-on identities, password resets, tokens and rate limits."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import secrets
 
 from django.contrib.auth.models import AbstractUser, UserManager
 from django.db import models
+from django.utils import timezone
 
 from tournament.core.background.mail import Mail
 from tournament.core.database.fields import ExactField
@@ -13,6 +14,7 @@ from tournament.core.database.fields import ExactField
 from .names import MAX_USERNAME_LENGTH, clean_email, clean_username
 
 MAX_SHOWN_NAME = 40
+MAX_TOKEN_NAME = 60
 _NOWHERE = "@nobody.invalid"
 
 
@@ -117,6 +119,38 @@ class PasswordResetMail(Mail):
     @property
     def address(self) -> str:
         return self.user.address
+
+
+class TokenScope(models.TextChoices):
+    """What a personal access token may do. Every token has the scope `READ`."""
+
+    READ = "read", "Read"
+    SUBMIT = "submit", "Submit"
+    STAFF = "staff", "Staff"
+
+
+class AccessToken(models.Model):
+    """A personal access token for the REST API. Only the SHA-256 of the token is stored."""
+
+    user = models.ForeignKey(User, on_delete=models.CASCADE, related_name="access_tokens")
+    name = models.CharField(max_length=MAX_TOKEN_NAME)
+    sha256 = models.CharField(max_length=64, unique=True)
+    can_submit = models.BooleanField(default=False)
+    has_staff_rights = models.BooleanField(default=False)
+    created_at = models.DateTimeField(default=timezone.now)
+    expires_at = models.DateTimeField()
+    last_used_at = models.DateTimeField(null=True)
+
+    class Meta:
+        ordering = ["-pk"]
+
+    def __str__(self) -> str:
+        return self.name
+
+    @property
+    def scopes(self) -> list[TokenScope]:
+        granted = (True, self.can_submit, self.has_staff_rights)
+        return [scope for scope, is_granted in zip(TokenScope, granted, strict=True) if is_granted]
 
 
 class Attempts(models.Model):

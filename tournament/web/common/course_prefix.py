@@ -53,6 +53,14 @@ _IMAGE_VIEWS = {"replays:gif", "replays:still"}  # identical for all users, so s
 _COOKIE_MAX_AGE = 365 * 86_400
 
 
+def activate_course(request: HttpRequest) -> None:
+    """Use the time zone and the URL prefix of the request's course for the rest of the request."""
+    course = course_of(request)
+    timezone.activate(course.zone)
+    if len(course_access(request.user)) > 1:
+        set_urlconf(urlconf_of(course.slug))
+
+
 class CourseMiddleware:
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
@@ -83,9 +91,7 @@ class CourseMiddleware:
             return None
         reject_deleted_course(request)
         course = course_of(request)
-        timezone.activate(course.zone)
-        if len(course_access(request.user)) > 1:
-            set_urlconf(urlconf_of(course.slug))
+        activate_course(request)
         is_write = request.method == "POST" and found.app_name in _READ_ONLY_WHEN_ARCHIVED
         if is_write and course.archived_at:
             messages.error(request, ARCHIVED.format(course))

@@ -8,6 +8,7 @@ prefix, to the visitor's own course.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from functools import cache
 from importlib import import_module
 from typing import Any
@@ -74,10 +75,15 @@ def current_access(request: HttpRequest) -> CourseAccess:
     return found
 
 
+def set_current_access(request: HttpRequest, access: CourseAccess) -> None:
+    """Make `current_access` and `course_of` return this course for the rest of the request."""
+    vars(request)["_course_access"] = access
+
+
 def reject_deleted_course(request: HttpRequest) -> None:
     """Raise Http404 if the request refers to an object that remains of a deleted course."""
     if course_of(request).deleted_at:
-        vars(request)["_course_access"] = _default_access(request)  # for the error page
+        set_current_access(request, _default_access(request))  # for the error page
         raise Http404("This page does not exist.")
 
 
@@ -103,8 +109,16 @@ def _course_id_of_object(request: HttpRequest) -> int | None:
     segment = request.path_info.split("/")[1]
     if segment not in _MODELS_BY_SEGMENT or request.resolver_match is None:
         return None
+    return course_id_of(segment, request.resolver_match.kwargs)
+
+
+def course_id_of(segment: str, given: Mapping[str, Any]) -> int | None:
+    """Return the course of the object that a URL identifies, or None if there is no such object.
+
+    `segment` is the URL's first path segment, and `given` has the URL's arguments.
+    """
     label, course_lookup = _MODELS_BY_SEGMENT[segment]
-    model, given = apps.get_model(label), request.resolver_match.kwargs
+    model = apps.get_model(label)
     filters = {name: given[name] for name in ("pk", "slug") if name in given}
     if "token" in given:
         filters = {"pk": model.of_link(given["token"])}

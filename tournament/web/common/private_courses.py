@@ -21,6 +21,7 @@ from tournament.web.common.sign_in import ask_to_sign_in
 
 _SITE_NAMESPACES = {"accounts", "guide", "boinc", "boinc_at_the_top"}
 _SITE_VIEWS = {"guide", "get_started", "kit", "runtime", "image", "favicon", "arrival"}
+_API_NAMESPACE = "api"  # `web.api.access` makes the same check once it knows the token's user
 _OPEN_NAMESPACE = "courses"  # the course list and roster invitations
 _OPEN_VIEWS = {
     # The ways to join a course, and to stop its emails.
@@ -62,7 +63,9 @@ def is_site_view(found: ResolverMatch) -> bool:
 def is_open_view(found: ResolverMatch) -> bool:
     """Return True for a view that people outside a private course may request."""
     return (
-        is_site_view(found) or found.namespace == _OPEN_NAMESPACE or found.view_name in _OPEN_VIEWS
+        is_site_view(found)
+        or found.namespace in (_OPEN_NAMESPACE, _API_NAMESPACE)
+        or found.view_name in _OPEN_VIEWS
     )
 
 

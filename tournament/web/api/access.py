@@ -1,0 +1,172 @@
+"""Authentication and permission checks, which run before every endpoint.
+
+    @router.get("/tournaments/{slug:slug}", auth=BearerToken(Resource.STANDINGS), ...)
+
+Afterwards `request.user` is the token's user, or anonymous, and `course_of(request)` is the course
+of the object in the URL. The pages' helpers, such as `may` and `get_match`, then work unchanged.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from django.conf import settings
+from django.http import Http404, HttpRequest
+from ninja.security import HttpBearer
+
+from tournament.domain.accounts.models import AccessToken, TokenScope
+from tournament.domain.accounts.tokens import ExpiredToken, InvalidToken, verify_token
+from tournament.domain.courses.enrolment import ARCHIVED
+from tournament.domain.permissions import (
+    PERMISSIONS,
+    STAFF,
+    Resource,
+    SignInNeeded,
+    course_access,
+    drop_staff_rights,
+    require,
+)
+from tournament.web.common.course_prefix import activate_course
+from tournament.web.common.current_course import course_id_of, resolved_access, set_current_access
+
+from .middleware import ROOT
+from .problems import Problem
+
+TOKENS_PATH = "/accounts/tokens/"
+_OBJECTS = {
+    "teams": ("teams", "team"),
+    "submissions": ("agents", "submission"),
+    "tournaments": ("tournaments", "tournament"),
+    "matches": ("matches", "match"),
+    "practice": ("practice", "practice"),
+    "gradings": ("gradings", "grading"),
+}
+"""Maps an API URL's first path segment to that of the object's page, and to a noun for messages."""
+
+
+@dataclass(frozen=True)
+class Caller:
+    """The sender of a request. `token` is None for an anonymous request.
+
+    `lacks_staff_scope` is true if the user is on the course's staff, but the token is not a staff
+    token.
+    """
+
+    token: AccessToken | None
+    lacks_staff_scope: bool = False
+
+
+def caller_of(request: HttpRequest) -> Caller:
+    found: Caller = vars(request).get("auth", Caller(None))
+    return found
+
+
+class BearerToken(HttpBearer):
+    """The check that a request may access `resource`, and that its token has `scope`.
+
+    The default scope is `staff` for the staff's resources, and `read` for others. An endpoint must
+    check a resource that belongs to a team, such as `Resource.LOGS`, itself.
+    """
+
+    openapi_description = "A personal access token. Create one on your account page."
+
+    def __init__(self, resource: Resource, scope: TokenScope | None = None) -> None:
+        super().__init__()
+        self.resource = resource
+        self.scope = scope or (
+            TokenScope.STAFF if PERMISSIONS[resource] <= STAFF else TokenScope.READ
+        )
+
+    def __call__(self, request: HttpRequest) -> Caller:
+        caller = Caller(self._token_of(request))
+        _enter_course(request)
+        access = resolved_access(request)
+        is_write = request.method not in ("GET", "HEAD")
+        if caller.token and is_write and access and access.course.archived_at:
+            raise Problem(403, "course-archived", ARCHIVED.format(access.course))
+        require(request.user, self.resource, access.course if access else None)
+        if caller.token is None:
+            return caller
+        if self.scope not in caller.token.scopes:
+            raise _missing_scope(self.scope)
+        if not caller.token.has_staff_rights:
+            drop_staff_rights(request.user)
+            if access:
+                set_current_access(request, course_access(request.user)[access.course.pk])
+                caller = replace(caller, lacks_staff_scope=access.role in STAFF)
+        return caller
+
+    def _token_of(self, request: HttpRequest) -> AccessToken | None:
+        header = request.headers.get("Authorization", "").strip()
+        if not header:
+            return None
+        scheme, _, text = header.partition(" ")
+        if scheme.lower() != "bearer":
+            raise token_required()
+        return self.authenticate(request, text.strip())
+
+    def authenticate(self, request: HttpRequest, token: str) -> AccessToken:
+        try:
+            found = verify_token(token)
+        except InvalidToken as error:
+            code = "token-expired" if isinstance(error, ExpiredToken) else "token-invalid"
+            detail = f"{error} Create a new token at {_tokens_url()}"
+            challenge = {"WWW-Authenticate": 'Bearer error="invalid_token"'}
+            raise Problem(401, code, detail, challenge) from None
+        request.user = found.user
+        return found
+
+
+def _enter_course(request: HttpRequest) -> None:
+    """Make the course in the URL the request's course, if the user may see that course.
+
+    A URL without arguments has no course, so its endpoint must leave out private courses itself.
+    """
+    given = request.resolver_match.kwargs if request.resolver_match else {}
+    if not given:
+        return
+    segment = request.path_info.removeprefix(ROOT).partition("/")[0]
+    accesses = course_access(request.user)
+    if segment == "courses":
+        noun = "course"
+        access = next(
+            (one for one in accesses.values() if one.course.slug == given["course"]), None
+        )
+    else:
+        page_segment, noun = _OBJECTS[segment]
+        key = {"pk": given["id"]} if "id" in given else {"slug": given["slug"]}
+        access = accesses.get(course_id_of(page_segment, key) or 0)
+    if access is None or access.course.deleted_at:
+        raise Http404(f"There is no such {noun}.")
+    if not access.is_visible:
+        if not request.user.is_authenticated:
+            raise SignInNeeded
+        raise Problem(403, "private-course", "This course is private, and you are not enrolled.")
+    set_current_access(request, access)
+    activate_course(request)
+
+
+def token_required() -> Problem:
+    detail = (
+        f"Send a token in the header 'Authorization: Bearer TOKEN'. Create one at {_tokens_url()}"
+    )
+    return Problem(401, "token-required", detail, {"WWW-Authenticate": "Bearer"})
+
+
+def forbidden(request: HttpRequest) -> Problem:
+    """Return the problem for a request that raised `PermissionDenied`."""
+    if caller_of(request).lacks_staff_scope:
+        return _missing_scope(TokenScope.STAFF)
+    if tournament := vars(request).get("withheld"):
+        return Problem(403, "results-hidden", f"The results of {tournament} are not public yet.")
+    return Problem(403, "forbidden", "You do not have permission to do this.")
+
+
+def _missing_scope(scope: TokenScope) -> Problem:
+    detail = f"This needs a token with the scope '{scope}'. Create one at {_tokens_url()}"
+    challenge = {"WWW-Authenticate": f'Bearer error="insufficient_scope", scope="{scope}"'}
+    return Problem(403, "missing-scope", detail, challenge)
+
+
+def _tokens_url() -> str:
+    return f"{settings.SITE_URL}{TOKENS_PATH}"

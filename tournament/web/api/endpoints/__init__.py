@@ -1,0 +1,1 @@
+"""The endpoints of the REST API, with their schemas. Each module has a `router`."""

@@ -1,0 +1,7 @@
+"""Endpoints for grades."""
+
+from __future__ import annotations
+
+from ninja import Router
+
+router = Router(tags=["Grades"])

@@ -1,0 +1,7 @@
+"""Endpoints for matches, replays and logs."""
+
+from __future__ import annotations
+
+from ninja import Router
+
+router = Router(tags=["Results"])

@@ -1,0 +1,54 @@
+"""The URLconf for API requests. It includes the site's URLs, so that endpoints can link to them."""
+
+from __future__ import annotations
+
+from django.http import HttpRequest, HttpResponse
+from django.urls import path
+
+from tournament import urls as site_urls
+
+from .endpoints import (
+    courses,
+    extensions,
+    grades,
+    matches,
+    play_settings,
+    practice,
+    site,
+    standings,
+    submissions,
+    teams,
+    tournament_management,
+    tournaments,
+)
+from .error_handlers import add_error_handlers
+from .middleware import ROOT
+from .openapi import Api
+from .problems import generic_problem
+
+api = Api(title="Pacman tournament API", version="1", urls_namespace="api", docs_url=None)
+add_error_handlers(api)
+for module in (
+    site,
+    courses,
+    play_settings,
+    teams,
+    submissions,
+    practice,
+    tournaments,
+    tournament_management,
+    extensions,
+    standings,
+    matches,
+    grades,
+):
+    api.add_router("", module.router)
+
+urlpatterns = [path(ROOT.removeprefix("/"), api.urls), *site_urls.urlpatterns]
+
+
+def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
+    return generic_problem(404).response()
+
+
+handler400 = site_urls.handler400  # `ApiMiddleware` converts its response
