@@ -24,6 +24,7 @@ PAGES = {
     Reader.STUDENT: (
         "getting-started",
         "submitting",
+        "terminal",
         "rules",
         "api",
         "recipes",
