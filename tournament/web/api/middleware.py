@@ -30,7 +30,10 @@ class ApiMiddleware:
         request.path_info = ROOT if f"{path}/" == ROOT else path
         vars(request)["urlconf"] = URLCONF
         request.COOKIES = {}  # The API has no CSRF check, so it must never accept a session.
+        method = request.method
+        request.method = "GET" if method == "HEAD" else method  # django-ninja would reject HEAD
         response = self.get_response(request)
+        request.method = method
         if response.status_code >= 400 and response.get("Content-Type") != CONTENT_TYPE:
             response = as_problem(response)
         response["Cache-Control"] = "no-store"

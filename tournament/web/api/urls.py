@@ -23,12 +23,11 @@ from .endpoints import (
 )
 from .error_handlers import add_error_handlers
 from .middleware import ROOT
-from .openapi import Api
+from .openapi import DESCRIPTION, Api
 from .problems import generic_problem
+from .routers import merge_routers
 
-api = Api(title="Pacman tournament API", version="1", urls_namespace="api", docs_url=None)
-add_error_handlers(api)
-for module in (
+_MODULES = (
     site,
     courses,
     play_settings,
@@ -41,8 +40,17 @@ for module in (
     standings,
     matches,
     grades,
-):
-    api.add_router("", module.router)
+)
+
+api = Api(
+    title="Pacman tournament API",
+    version="1",
+    description=DESCRIPTION,
+    urls_namespace="api",
+    docs_url=None,
+)
+add_error_handlers(api)
+api.add_router("", merge_routers(module.router for module in _MODULES))
 
 urlpatterns = [path(ROOT.removeprefix("/"), api.urls), *site_urls.urlpatterns]
 

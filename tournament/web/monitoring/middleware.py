@@ -18,7 +18,7 @@ ENDPOINTS: dict[str, Callable[[HttpRequest], HttpResponse]] = {
     "/readyz": views.readyz,
     "/metrics": views.metrics,
 }
-_METHODS = frozenset({"GET", "HEAD", "POST"})
+_METHODS = frozenset({"GET", "HEAD", "POST", "PUT", "DELETE"})
 
 
 class MonitoringMiddleware:
