@@ -13,6 +13,7 @@ from tournament.web.pages import errors, home, proxy_check, runtime_images, stud
 SITE_URLS: list[URLPattern | URLResolver] = [
     path("guide/", guide.index, name="guide"),
     path("guide/", include("tournament.web.guide.urls")),
+    path("", include("tournament.web.api_reference.urls")),
     path("get-started/", student_package.get_started, name="get_started"),
     path("kit/<str:name>", student_package.download, name="kit"),
     path("runtime/", runtime_images.runtime, name="runtime"),

@@ -1,0 +1,23 @@
+"""Views for the API reference, which Swagger UI builds in the browser from the OpenAPI schema."""
+
+from __future__ import annotations
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_safe
+
+from tournament.web.api.middleware import ROOT
+from tournament.web.common.context_processors import assets_without
+
+_UNUSED_SHEETS = ("tables", "reports", "tournaments", "ratings", "layouts", "volunteers")
+
+
+@require_safe
+def reference(request: HttpRequest) -> HttpResponse:
+    context = {"schema_url": f"{ROOT}openapi.json", "page_assets": assets_without(_UNUSED_SHEETS)}
+    return render(request, "api_reference.html", context)
+
+
+@require_safe
+def to_reference(request: HttpRequest) -> HttpResponse:
+    return redirect("api_reference:page")
