@@ -26,6 +26,11 @@ def offered_layouts(
     return chosen + built_in_layouts(own)
 
 
+def listed_layouts(own: Iterable[CourseLayout], *, retired: bool) -> list[CourseLayout]:
+    """Return the course's `own` layouts that a user sees. Pass `retired` for instructors."""
+    return [row for row in own if retired or not row.retired]
+
+
 def built_in_layouts(own: Iterable[CourseLayout]) -> list[Layout]:
     """Return the built-in layouts, except those that share a name with one of the
     course's `own`.

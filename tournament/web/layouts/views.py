@@ -17,7 +17,7 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from pacman_engine.layout import Layout
 from tournament.domain.layouts import services
 from tournament.domain.layouts.models import CourseLayout
-from tournament.domain.layouts.selectors import built_in_layouts, tournaments_using
+from tournament.domain.layouts.selectors import built_in_layouts, listed_layouts, tournaments_using
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.access import SignedInRequest, may, requires
@@ -52,8 +52,7 @@ def index(request: HttpRequest) -> HttpResponse:
     )
     cards = [
         Card(row.layout, row, tuple(played[row.name]))
-        for row in rows
-        if may_manage or not row.retired
+        for row in listed_layouts(rows, retired=may_manage)
     ]
     context = {
         "own": cards,
