@@ -30,6 +30,7 @@ from tournament.core.background import work
 from tournament.processes import sandbox_images
 
 if TYPE_CHECKING:
+    from pacman_engine.client.login import Login
     from tournament.domain.accounts.models import User
     from tournament.domain.agents.models import Team
 
@@ -43,6 +44,10 @@ for _name in (*_SITE_VARIABLES, *_MAKE_VARIABLES, "ALLOW_LIGHT_ISOLATION"):
 os.environ["NUMPY"] = "0"
 # Trial matches after each upload check are slow, so they are also off by default.
 os.environ["WHOLE_MATCHES"] = "0"
+# Neither a test nor a program that it starts may see the developer's own login.
+for _name in ("PACMAN_SITE", "PACMAN_TOKEN", "PACMAN_COURSE"):
+    os.environ.pop(_name, None)
+os.environ["PACMAN_CONFIG_DIR"] = os.path.join(os.devnull, "no-login")
 PASSWORD = "correct horse battery"
 
 
@@ -126,6 +131,40 @@ def _private_site(settings: Any, folder_of_sites: Path) -> None:
     settings.ALLOW_LIGHT_ISOLATION = settings.NATIVE_TRUSTED = False
     settings.WHITENOISE_AUTOREFRESH = True  # otherwise each client scans all static files first
     settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
+
+
+@pytest.fixture(autouse=True)
+def _private_login(_private_site: None, settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give each test its own folder for the command line's login. The folder does not exist yet."""
+    monkeypatch.setenv("PACMAN_CONFIG_DIR", f"{settings.VAR}-login")
+
+
+@pytest.fixture
+def site_url(live_server: Any, transactional_db: None, settings: Any) -> str:
+    """Serve the site over HTTP on this computer, from a thread of this process. Return its URL.
+
+    No background worker runs, so call `finish_work` to check a submission.
+    """
+    settings.SITE_URL = live_server.url
+    return str(live_server.url)
+
+
+@pytest.fixture
+def log_in(site_url: str) -> Callable[..., Login]:
+    """Return a function that saves a login for the command line, called as `log_in(user, *scopes)`.
+
+    The token has all scopes by default, and the course is the site's first one.
+    """
+    from pacman_engine.client.login import Login, save_login
+    from tests.tournament.web.api.clients import token_for
+    from tournament.domain.courses.models import FIRST, Course
+
+    def save(user: User, *scopes: str) -> Login:
+        login = Login(site_url, token_for(user, *scopes), Course.objects.get(pk=FIRST).slug)
+        save_login(login)
+        return login
+
+    return save
 
 
 @pytest.fixture(autouse=True)

@@ -14,6 +14,7 @@ from collections.abc import Sequence
 
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.parser import build_parser
+from pacman_engine.client.errors import ClientError
 from pacman_engine.layout import LayoutError
 from pacman_engine.replay import ReplayError
 from pacman_engine.rules import UnknownRules
@@ -29,7 +30,7 @@ _CHOOSE_MAIN_HINT = (
 )
 _EXPECTED = (
     *(UsageError, ArchiveError, LayoutError, ReplayError, UnknownRules),
-    *(BackendUnavailable, HostFault),
+    *(BackendUnavailable, HostFault, ClientError),
 )
 
 

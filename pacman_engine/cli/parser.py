@@ -21,6 +21,7 @@ from pacman_engine.cli.shared_options import (
     move_count,
     port_number,
 )
+from pacman_engine.cli.site_parser import add_site_commands
 from pacman_engine.comparison import MAX_PAIRS, OPPONENTS
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.teams.backends import BACKENDS
@@ -56,6 +57,7 @@ def build_parser() -> argparse.ArgumentParser:
     _add_debug(commands)
     _add_check(commands)
     _add_compare(commands)
+    add_site_commands(lambda name, text, module: _command(commands, name, text, _lazy(module)))
     _add_replays(commands)
     _add_lists(commands)
     _add_image(commands)

@@ -1,0 +1,151 @@
+"""Sending one HTTP request, with timeouts and a size limit. Redirects are never followed."""
+
+from __future__ import annotations
+
+import socket
+import ssl
+import sys
+import urllib.request
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from email.message import Message
+from functools import cache
+from http.client import HTTPException, HTTPResponse, IncompleteRead
+from time import monotonic
+from urllib.error import URLError
+
+from pacman_engine.client.errors import ClientError, NetworkError
+from pacman_engine.client.site_urls import is_local, parse_url
+
+TIMEOUT = 30.0
+"""The number of seconds for which a connection may be silent."""
+_CHUNK_BYTES = 64 * 1024
+_MIN_BYTES_PER_SECOND = 2_000
+_MAX_ERROR_BYTES = 1_000_000
+OnProgress = Callable[[int], None]
+
+
+@dataclass(frozen=True)
+class Response:
+    status: int
+    headers: Message
+    body: bytes
+
+
+def send(
+    method: str,
+    url: str,
+    headers: Mapping[str, str],
+    body: bytes | None = None,
+    *,
+    max_bytes: int,
+    timeout: float,
+    progress: OnProgress | None = None,
+) -> Response:
+    """Send a request and return the response, whatever its status.
+
+    `progress` receives the number of bytes of the response that have arrived.
+    """
+    site = parse_url(url).origin
+    request = urllib.request.Request(url, headers=dict(headers), method=method)  # noqa: S310
+    if body is not None:
+        # The timeout applies to each write, so a large body must be written in pieces.
+        view = memoryview(body)
+        request.data = (view[at : at + _CHUNK_BYTES] for at in range(0, len(body), _CHUNK_BYTES))
+        request.add_header("Content-Length", str(len(body)))
+    try:
+        with _opener(site).open(request, timeout=timeout) as response:
+            limit = max_bytes if response.status < 300 else _MAX_ERROR_BYTES
+            content = _read(response, site, limit, timeout, progress)
+            return Response(response.status, response.headers, content)
+    except URLError as error:  # urllib raises it only until the whole request has been written
+        raise _not_sent(site, error.reason) from error
+    except (OSError, HTTPException, ValueError) as error:
+        raise _no_response(site, error) from error
+
+
+def _opener(site: str) -> urllib.request.OpenerDirector:
+    opener = urllib.request.OpenerDirector()
+    if site.startswith("http://"):  # never through a proxy, which could read the request
+        opener.add_handler(urllib.request.HTTPHandler())
+        return opener
+    opener.add_handler(urllib.request.HTTPSHandler(context=_tls_context()))
+    if not is_local(site):
+        opener.add_handler(urllib.request.ProxyHandler())  # tunnels the encrypted connection
+    return opener
+
+
+@cache
+def _tls_context() -> ssl.SSLContext:
+    return ssl.create_default_context()
+
+
+def _read(
+    response: HTTPResponse, site: str, limit: int, timeout: float, progress: OnProgress | None
+) -> bytes:
+    expected, started_at = response.length, monotonic()
+    content = bytearray()
+    while max(len(content), expected or 0) <= limit:
+        chunk = response.read1(_CHUNK_BYTES)
+        if not chunk:
+            if response.length:
+                raise IncompleteRead(b"")
+            return bytes(content)
+        content += chunk
+        if monotonic() - started_at > timeout + len(content) / _MIN_BYTES_PER_SECOND:
+            raise TimeoutError
+        if progress:
+            progress(len(content))
+    error = ClientError(
+        f"The response from {site} is larger than the limit of {limit:,} bytes. Check the URL.",
+        "response-too-large",
+    )
+    error.may_have_arrived = True
+    raise error
+
+
+def _not_sent(site: str, reason: object) -> ClientError:
+    if isinstance(reason, ssl.SSLCertVerificationError):
+        return ClientError(_certificate_message(site, reason), "bad-certificate")
+    if isinstance(reason, ssl.SSLError) and reason.errno == ssl.SSL_ERROR_SSL:
+        return ClientError(
+            f"Cannot make a secure connection to {site} ({reason.reason}). Check the URL and its "
+            "port. If your network has a sign-in page, open it in a browser first.",
+            "no-tls",
+        )
+    if isinstance(reason, socket.gaierror):
+        cause = "the host name was not found"
+    elif isinstance(reason, TimeoutError):
+        cause = "the connection timed out"
+    else:
+        cause = getattr(reason, "strerror", None) or str(reason)
+    return NetworkError(
+        f"Cannot reach {site}: {cause}. Check the URL and your network connection (the site may "
+        "need a VPN), then try again.",
+        "unreachable",
+    )
+
+
+def _certificate_message(site: str, error: ssl.SSLCertVerificationError) -> str:
+    macos = (
+        " With Python from python.org, run 'Install Certificates.command' in its folder once."
+        if sys.platform == "darwin"
+        else ""
+    )
+    return (
+        f"The certificate of {site} cannot be verified ({error.verify_message.rstrip('.')}). Check "
+        "the URL. If your network has a sign-in page, open it in a browser first. If your "
+        f"university has its own certificate authority, set SSL_CERT_FILE to its file.{macos}"
+    )
+
+
+def _no_response(site: str, error: Exception) -> NetworkError:
+    if isinstance(error, TimeoutError):
+        message, code = f"{site} did not respond in time.", "timeout"
+    else:
+        message, code = f"The connection to {site} was lost.", "connection-lost"
+    return NetworkError(
+        f"{message} Check the URL and your network connection, then try again.",
+        code,
+        may_have_arrived=True,
+    )
