@@ -15,7 +15,7 @@ from tournament.domain.accounts.models import TokenScope
 from tournament.domain.permissions import PERMISSIONS, Audience
 
 from .access import BearerToken
-from .problems import CONTENT_TYPE
+from .problems import CONTENT_TYPE, Problem
 from .schemas import ProblemDetails
 
 DESCRIPTION = """\
@@ -42,7 +42,12 @@ TAGS = {
 """The groups of endpoints, in the order in which the reference shows them."""
 _ERROR = {
     "description": "The request was rejected.",
-    "content": {CONTENT_TYPE: {"schema": {"$ref": REF_TEMPLATE.format(model="ProblemDetails")}}},
+    "content": {
+        CONTENT_TYPE: {
+            "schema": {"$ref": REF_TEMPLATE.format(model="ProblemDetails")},
+            "example": json.loads(Problem(404, "not-found", "Not found.").response().content),
+        }
+    },
 }
 _PAGE_NAME = re.compile(r"\bPage[_\[](\w+)[_\]]")  # Pydantic's names for `Page[Course]`
 _REFERENCE = re.compile(REF_TEMPLATE.format(model=r"([\w.-]+)"))

@@ -1,7 +1,8 @@
 // The interactive API reference: Swagger UI, with this page's own token field instead of its dialog. The
 // token stays in a variable here. Swagger UI knows only a placeholder, which its curl examples show.
+import { SCHEME, labelControls, siteComponents } from "./components.js";
+
 const PLACEHOLDER = "TOKEN";
-const SCHEME = "BearerToken";
 const root = document.querySelector("#api-reference");
 const form = document.querySelector("#api-token-form");
 const field = form.querySelector("input");
@@ -14,42 +15,19 @@ function addToken(request) {
   return { ...request, headers };
 }
 
-// Return the badge that names the scope that an operation needs. It replaces Swagger UI's padlock.
-function withScope(Summary, { React }) {
-  return (props) => {
-    const security = props.operationProps.get("security")?.toJS() ?? [];
-    const scope = security.every((one) => one[SCHEME]) && security[0]?.[SCHEME][0];
-    const badge = scope && React.createElement("span", { className: "tag", title: "Required scope" }, scope);
-    return React.createElement("div", { className: "api-summary" }, React.createElement(Summary, props), badge);
-  };
-}
-
-const nothing = () => null;
-const siteDesign = () => ({
-  components: {
-    InfoContainer: nothing,
-    ServersContainer: nothing,
-    AuthorizeBtnContainer: nothing,
-    authorizeOperationBtn: nothing,
-    CopyToClipboardBtn: nothing,
-    Models: nothing,
-  },
-  wrapComponents: { OperationSummary: withScope },
-});
-
 const ui = window.SwaggerUIBundle({
   url: root.dataset.schema,
   domNode: root,
-  plugins: [siteDesign],
+  plugins: [siteComponents],
   deepLinking: true,
   tryItOutEnabled: true,
   displayRequestDuration: true,
-  defaultModelExpandDepth: 2,
   syntaxHighlight: false, // its colours do not follow the colour scheme
   validatorUrl: null, // the default is another site
   requestInterceptor: addToken,
   showMutatedRequest: false,
 });
+new MutationObserver(() => labelControls(root)).observe(root, { childList: true, subtree: true });
 
 function report(message, tone) {
   status.textContent = message;
@@ -57,8 +35,8 @@ function report(message, tone) {
 }
 
 function forgetToken() {
+  if (token) ui.authActions.logout([SCHEME]);
   token = "";
-  ui.authActions.logout([SCHEME]);
 }
 
 async function useToken(text) {
