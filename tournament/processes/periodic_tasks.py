@@ -18,6 +18,7 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.series import publication
 from tournament.classroom.series import services as series
 from tournament.classroom.submission_import import staging
+from tournament.domain.accounts import tokens
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.planning import accommodations, extensions, start
@@ -37,6 +38,7 @@ _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...
     (deadline_reminders.due, deadline_reminders.remind),
     (deadline_reminders.due_extensions, deadline_reminders.remind_of_extension),
     (deleted_courses.hidden, deleted_courses.remove_rows),
+    (tokens.obsolete_tokens, tokens.revoke_token),
     (
         lambda: Tournament.objects.filter(public_at__lte=timezone.now()),
         lambda tournament: controls.set_visibility(tournament=tournament, actor=None),

@@ -148,6 +148,10 @@ class AccessToken(models.Model):
         return self.name
 
     @property
+    def is_expired(self) -> bool:
+        return self.expires_at <= timezone.now()
+
+    @property
     def scopes(self) -> list[TokenScope]:
         granted = (True, self.can_submit, self.has_staff_rights)
         return [scope for scope, is_granted in zip(TokenScope, granted, strict=True) if is_granted]

@@ -4,6 +4,7 @@ from django.urls import path
 
 from tournament.web.privacy import views as privacy
 from tournament.web.sso.views import connect
+from tournament.web.tokens import views as tokens
 
 from . import views
 
@@ -17,6 +18,8 @@ urlpatterns = [
     path("accounts/email/", views.change_email, name="change_email"),
     path("accounts/password/", views.change_password, name="change_password"),
     path("accounts/connect/", connect, name="connect"),
+    path("accounts/tokens/", tokens.token_list, name="tokens"),
+    path("accounts/tokens/revoke/", tokens.revoke_token, name="revoke_token"),
     path("accounts/data.zip", privacy.download_data, name="data"),
     path("accounts/delete/", privacy.delete_account, name="delete"),
     path("accounts/reset/", views.Reset.as_view(), name="reset"),

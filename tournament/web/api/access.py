@@ -15,7 +15,7 @@ from django.http import Http404, HttpRequest
 from ninja.security import HttpBearer
 
 from tournament.domain.accounts.models import AccessToken, TokenScope
-from tournament.domain.accounts.tokens import ExpiredToken, InvalidToken, verify_token
+from tournament.domain.accounts.tokens import ExpiredToken, InvalidToken, record_use, verify_token
 from tournament.domain.courses.enrolment import ARCHIVED
 from tournament.domain.permissions import (
     PERMISSIONS,
@@ -31,6 +31,7 @@ from tournament.web.common.current_course import course_id_of, resolved_access, 
 
 from .middleware import ROOT
 from .problems import Problem
+from .rate_limit import count_anonymous_request, count_user_request
 
 TOKENS_PATH = "/accounts/tokens/"
 _OBJECTS = {
@@ -78,7 +79,7 @@ class BearerToken(HttpBearer):
         )
 
     def __call__(self, request: HttpRequest) -> Caller:
-        caller = Caller(self._token_of(request))
+        caller = Caller(self._admit(request))
         _enter_course(request)
         access = resolved_access(request)
         is_write = request.method not in ("GET", "HEAD")
@@ -95,6 +96,20 @@ class BearerToken(HttpBearer):
                 set_current_access(request, course_access(request.user)[access.course.pk])
                 caller = replace(caller, lacks_staff_scope=access.role in STAFF)
         return caller
+
+    def _admit(self, request: HttpRequest) -> AccessToken | None:
+        """Return the request's token, if it has one, after applying the rate limit."""
+        try:
+            token = self._token_of(request)
+        except Problem:
+            count_anonymous_request(request)
+            raise
+        if token is None:
+            count_anonymous_request(request)
+        else:
+            count_user_request(token.user)
+            record_use(token)
+        return token
 
     def _token_of(self, request: HttpRequest) -> AccessToken | None:
         header = request.headers.get("Authorization", "").strip()

@@ -13,10 +13,15 @@ API = "/api/v1"
 
 
 def token_for(user, *scopes):
-    """Return the text of a new token with the given scopes, or with all scopes."""
+    """Return the text of a new token with the given scopes, or with all scopes.
+
+    The token counts as just used, so that its first request makes no more queries than later ones.
+    """
     expires_at = timezone.now() + timedelta(days=90)
     scopes = scopes or TokenScope.values
-    return create_token(user=user, name="Test", scopes=scopes, expires_at=expires_at)[1]
+    token, text = create_token(user=user, name="Test", scopes=scopes, expires_at=expires_at)
+    user.access_tokens.filter(pk=token.pk).update(last_used_at=timezone.now())
+    return text
 
 
 def api_client(user, *scopes):

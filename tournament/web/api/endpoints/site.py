@@ -6,11 +6,12 @@ from datetime import datetime
 
 from django.http import HttpRequest
 from django.urls import reverse
-from ninja import Field, Router, Schema
+from ninja import Field, Router, Schema, Status
 
 from pacman_engine import ENGINE_VERSION
 from tournament import __version__
 from tournament.domain.accounts.models import TokenScope
+from tournament.domain.accounts.tokens import revoke_token
 from tournament.domain.permissions import Resource
 from tournament.web.api.access import TOKENS_PATH, BearerToken, caller_of
 from tournament.web.api.schemas import absolute_url
@@ -59,3 +60,11 @@ def get_account(request: SignedInRequest) -> Account:
     """Return the token's user, and the token's scopes and expiry date."""
     token = Token.from_orm(caller_of(request).token)
     return Account(username=request.user.username, display_name=str(request.user), token=token)
+
+
+@router.delete("/me/token", auth=BearerToken(Resource.ACCOUNT), response={204: None})
+def revoke_own_token(request: SignedInRequest) -> Status[None]:
+    """Revoke the token that this request is sent with. The user's other tokens keep working."""
+    if token := caller_of(request).token:
+        revoke_token(token)
+    return Status(204, None)

@@ -1,0 +1,1 @@
+"""The page on which users create and revoke their personal access tokens."""
