@@ -20,9 +20,10 @@ from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.audit import START_FAILED
 from tournament.domain.tournaments.deadlines import minute_of, team_deadline
-from tournament.domain.tournaments.extra_time import accommodated, accommodations_by_team
-from tournament.domain.tournaments.models import Extension, PlannedExtension, Tournament
+from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
+
+from .planned_deadlines import planned_deadlines
 
 _SALT = "tournament.series.feed"
 MAX_EVENT_AGE = timedelta(days=14)
@@ -119,19 +120,9 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
         if one.all_ready or one.pk in chosen:
             sequence = one.changes + (series[one.series_id].revision if one.series_id else 0)
             yield Deadline(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
-    existing = set(course.tournaments.exclude(night=None).values_list("series", "night"))
-    accommodations = accommodations_by_team(course.pk).get(team, []) if team else []
-    planned = {
-        (one.series_id, one.day): one.until
-        for one in PlannedExtension.objects.filter(team=team or 0)
-    }
-    for rule in series.values():
-        for day in rule.days_from(rule.next_at) if not rule.teams or team in rule.teams else ():
-            if (rule.pk, day) not in existing:
-                closes = rule.moment(day)
-                times = (closes, planned.get((rule.pk, day)), accommodated(closes, accommodations))
-                at = max(filter(None, times))
-                yield Deadline(_uid(rule.pk, day), rule.name_of(day), at, rule.revision)
+    for planned in planned_deadlines(course, team):
+        rule, day = planned.run
+        yield Deadline(_uid(rule.pk, day), str(planned.run), planned.closes, rule.revision)
 
 
 def _uid(series: int | None, day: date) -> str:

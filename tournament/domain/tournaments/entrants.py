@@ -125,6 +125,14 @@ def entrant_after_extension(extension: Extension) -> Entrant:
     return _entrants(extended, Team.objects.filter(pk=extension.team_id))[0]
 
 
+def entrant_before_deadline(team: int, backend: str) -> Entrant:
+    """Return the team and the submission that would play for it as of now.
+
+    The result applies to every tournament with this backend whose deadline the team can still meet.
+    """
+    return _entrants(Tournament(backend=backend), Team.objects.filter(pk=team))[0]
+
+
 def may_take_part(tournament: Tournament, team: Team) -> bool:
     return candidates(tournament).filter(pk=team.pk).exists()
 

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from django.db.models import Count, Subquery, Sum
 
 from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.tournaments.labels import format_estimate
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.time_estimates import (
     MATCHES_PER_JOB,
@@ -57,17 +59,13 @@ class Progress:
 
 def progress(tournament: Tournament) -> Progress:
     """Return the tournament's job counts and estimated time remaining. At most four queries."""
-    counts = _counts(tournament)
-    if tournament.is_live:
-        counts[JobState.WAITING] = counts.get(JobState.WAITING, 0) + tournament.unpaired
-    running = counts.get(JobState.RUNNING, 0)
+    counts = job_counts([tournament])[tournament.pk]
     in_progress = tournament.jobs.filter(state=JobState.RUNNING).aggregate(part=Sum("progress"))
-    open_jobs = running + counts.get(JobState.WAITING, 0)
-    done = counts.get(JobState.DONE, 0)
-    over = done + counts.get(JobState.UNDECIDED, 0)
+    open_jobs, done = counts.running + counts.waiting, counts.done
+    over = done + counts.undecided
     live = tournament.state == TournamentState.RUNNING and open_jobs
-    return Progress(
-        **{state.value: counts.get(state, 0) for state in JobState},
+    return replace(
+        counts,
         share=(over + (in_progress["part"] or 0)) / (over + open_jobs) if over + open_jobs else 0.0,
         estimate=estimate_remaining(tournament, open_jobs=open_jobs, done=done) if live else None,
     )
@@ -88,9 +86,16 @@ def cache_version(tournament: Tournament) -> str:
     return ".".join(str(number or 0) for number in numbers)
 
 
-def _counts(tournament: Tournament) -> dict[str, int]:
-    rows = tournament.jobs.order_by().values_list("state")
-    return dict(rows.annotate(number=Count("pk")))
+def job_counts(tournaments: Sequence[Tournament]) -> dict[int, Progress]:
+    """Return each tournament's progress by ID, without `share` and `estimate`. One query."""
+    counts = {
+        one.pk: Counter({JobState.WAITING.value: one.unpaired if one.is_live else 0})
+        for one in tournaments
+    }
+    rows = Job.objects.filter(tournament__in=counts).order_by().values_list("tournament", "state")
+    for pk, state, number in rows.annotate(number=Count("pk")):
+        counts[pk][state] += number
+    return {pk: Progress(**found) for pk, found in counts.items()}  # type: ignore[arg-type]
 
 
 @dataclass(frozen=True)

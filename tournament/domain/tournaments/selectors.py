@@ -6,6 +6,7 @@ The number of queries does not depend on the number of jobs.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
@@ -52,6 +53,12 @@ def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[
     if drafts:
         return found
     return found.exclude(state=TournamentState.DRAFT).exclude(started_at__isnull=True)
+
+
+def entry_counts(tournaments: Sequence[Tournament]) -> dict[int, int]:
+    """Return the number of entries by tournament ID, for those that have any. One query."""
+    rows = Entry.objects.filter(tournament__in=tournaments).order_by().values_list("tournament")
+    return dict(rows.annotate(number=Count("pk")))
 
 
 def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> QuerySet[Job]:

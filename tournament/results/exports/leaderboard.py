@@ -8,10 +8,10 @@ from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
 
 
 def leaderboard_rows(course: AnyCourse) -> list[Row]:
-    return [_row(line) for line in leaderboard(course=course)]
+    return [leaderboard_row(line) for line in leaderboard(course=course)]
 
 
-def _row(line: LeaderboardLine) -> Row:
+def leaderboard_row(line: LeaderboardLine) -> Row:
     rating = line.rating
     best, worst = line.likely_ranks or (None, None)
     return {

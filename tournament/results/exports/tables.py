@@ -22,7 +22,7 @@ from tournament.results.exports import people
 from tournament.results.exports.xlsx import CONTENT_TYPE as WORKBOOK
 from tournament.results.exports.xlsx import write_workbook
 from tournament.results.standings.points import Tally
-from tournament.results.standings.selectors import standings
+from tournament.results.standings.selectors import StandingsLine, standings
 
 Row = dict[str, Any]
 BATCH_SIZE = 500  # Jobs per query.
@@ -46,18 +46,19 @@ def tally_columns(tally: Tally) -> Row:
 
 
 def standings_rows(tournament: Tournament) -> list[Row]:
-    return [
-        {
-            "rank": line.rank or None,
-            "team": line.entry.team.name,
-            "version": line.entry.agent.version,
-            "state": line.entry.state,
-            **tally_columns(line.tally),
-            "faults": line.faults,
-            "baseline": line.entry.team.is_baseline,
-        }
-        for line in standings(tournament)
-    ]
+    return [standings_row(line) for line in standings(tournament)]
+
+
+def standings_row(line: StandingsLine) -> Row:
+    return {
+        "rank": line.rank or None,
+        "team": line.entry.team.name,
+        "version": line.entry.agent.version,
+        "state": line.entry.state,
+        **tally_columns(line.tally),
+        "faults": line.faults,
+        "baseline": line.entry.team.is_baseline,
+    }
 
 
 def jobs_rows(tournament: Tournament) -> Iterator[Row]:

@@ -88,21 +88,29 @@ def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
     lines = standings(tournament)
     if tournament.system == System.ROUND_ROBIN:
         return {"": lines}
-    found = {"": [line for line in lines if line.rank]}
-    if tournament.system == System.GROUPS:
-        by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]
-        stages = tournament_formats.stages(
-            tournament, entries, aggregates.counted_results(tournament)
-        )
-        found = {
-            f"Group {number}" if number else FINAL_TITLE: [
-                replace(by_key[place.key], tally=place.tally) for place in places
-            ]
-            for number, places in stages.items()
-        }
+    found = stage_tables(tournament, lines) or {"": [line for line in lines if line.rank]}
     found["Baselines"] = [line for line in lines if line.rank == 0]
     found["Removed"] = [line for line in lines if line.rank is None]
     return {title: lines for title, lines in found.items() if lines}
+
+
+def stage_tables(
+    tournament: Tournament, lines: list[StandingsLine]
+) -> dict[str, list[StandingsLine]]:
+    """Split the standings `lines` into the final and the groups, each with its own tallies.
+
+    Returns an empty dict if the tournament has no groups.
+    """
+    if tournament.system != System.GROUPS:
+        return {}
+    by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]
+    stages = tournament_formats.stages(tournament, entries, aggregates.counted_results(tournament))
+    return {
+        f"Group {number}" if number else FINAL_TITLE: [
+            replace(by_key[place.key], tally=place.tally) for place in places
+        ]
+        for number, places in stages.items()
+    }
 
 
 def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tally]:

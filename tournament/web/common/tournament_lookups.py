@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import NoReturn
 
 from django.core.exceptions import PermissionDenied
+from django.db.models import QuerySet
 from django.http import Http404, HttpRequest
 
 from tournament.domain.permissions import Resource, allowed
@@ -15,6 +16,8 @@ from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.domain.tournaments.selectors import job_with_matches
 from tournament.web.common.access import may
 from tournament.web.common.missing_file import Pruned
+
+NO_SUCH_TOURNAMENT = "There is no such tournament."
 
 
 def get_tournament(request: HttpRequest, slug: str) -> Tournament:
@@ -24,7 +27,7 @@ def get_tournament(request: HttpRequest, slug: str) -> Tournament:
     """
     tournament = Tournament.objects.filter(slug=slug).first()
     if tournament is None or not (tournament.started_at or may(request, Resource.MANAGE)):
-        raise Http404("There is no such tournament.")
+        raise Http404(NO_SUCH_TOURNAMENT)
     return (
         tournament.in_full()
         if tournament.withholds and may(request, Resource.STAFF)
@@ -50,14 +53,16 @@ def get_job(request: HttpRequest, pk: int) -> Job:
     return job
 
 
-def get_match(request: HttpRequest, pk: int) -> Match:
-    """Return a match with its job, tournament and teams preloaded.
+def get_match(request: HttpRequest, pk: int, matches: QuerySet[Match] | None = None) -> Match:
+    """Return a match with its job, tournament and teams preloaded, or as `matches` loads it.
 
     Raise `Http404` if the match does not exist, and `PermissionDenied` if it is hidden from the
     user.
     """
-    found = Match.objects.select_related("job__tournament", "job__first__team", "job__second__team")
-    match = found.defer("job__spec").filter(pk=pk).first()
+    if matches is None:
+        related = ("job__tournament", "job__first__team", "job__second__team")
+        matches = Match.objects.select_related(*related).defer("job__spec")
+    match = matches.filter(pk=pk).first()
     if match is None:
         raise Http404("There is no such match.")
     _require_visible(request, match.job)

@@ -167,6 +167,12 @@ class Job(models.Model):
         """The submission that plays this job for the second team."""
         return (self.second_replaced or self.second).agent
 
+    @property
+    def image(self) -> str:
+        """The digest of the runtime image that plays this job, or "" outside the sandbox."""
+        first, second = self.first_replaced or self.first, self.second_replaced or self.second
+        return first.image or second.image or self.tournament.image
+
     def logs_of(self, entry: int) -> str:
         """Return the hash of the stored logs of the entry with this ID, or "" if it has none."""
         return self.first_logs if self.first_id == entry else self.second_logs

@@ -2,6 +2,170 @@
 
 from __future__ import annotations
 
-from ninja import Router
+from collections import defaultdict
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from django.http import HttpRequest
+from ninja import Field, Query, Router, Schema
+
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import EntryState, TournamentState
+from tournament.results.exports.leaderboard import leaderboard_row
+from tournament.results.exports.tables import Row, standings_row, tally_columns
+from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
+from tournament.results.ratings.selectors import plausible_ranks
+from tournament.results.standings.caching import cached_while_live
+from tournament.results.standings.selectors import stage_tables, standings
+from tournament.web.api.access import BearerToken
+from tournament.web.api.pagination import Page, PageQuery, paginate
+from tournament.web.api.schemas import TeamReference, TournamentReference
+from tournament.web.common.current_course import course_of
+from tournament.web.common.tournament_lookups import get_tournament_with_results
 
 router = Router(tags=["Results"])
+_KEYS_BY_COLUMN = {
+    "jobs": "pairings",
+    "points_per_job": "points_per_pairing",
+    "faults": "forfeits",
+    "baseline": "is_baseline",
+}
+"""The API's names for the columns of the exports, where they differ."""
+_LIKELY = "With 95% confidence, the team's true rank is from `likely_best` to `likely_worst`."
+
+
+class PairingTotals(Schema):
+    """A team's results. `won`, `drawn`, `lost` and `void` count pairings of three matches."""
+
+    points: int
+    pairings: int
+    won: int
+    drawn: int
+    lost: int
+    void: int = Field(description="Pairings without points, because neither team's code loaded.")
+    matches_won: int
+    matches_lost: int
+    score_difference: int
+
+
+class StageTotals(PairingTotals):
+    """A team's results in its group or in the final."""
+
+    name: str = Field(description="`Final`, or a group's name such as `Group 1`.")
+    position: int = Field(description="The team's row in the table of this stage, from 1.")
+
+
+class StandingsRow(PairingTotals):
+    rank: int | None = Field(description="Null for a baseline and for a removed team.")
+    team: TeamReference
+    version: int = Field(description="The version of the submission that plays.")
+    is_baseline: bool
+    is_late_entry: bool
+    state: EntryState = Field(description="A team's pairings count only while it is `active`.")
+    reason: str = Field(description="The reason why the team was removed, or empty.")
+    forfeits: int
+    opponents_points: int | None = Field(description="The tie-break of the Swiss format.")
+    likely_best: int | None = Field(description=_LIKELY)
+    likely_worst: int | None
+    stages: list[StageTotals] = Field(description="Empty unless the tournament has groups.")
+
+
+class Standings(Page[StandingsRow]):
+    """One page of a tournament's standings."""
+
+    tournament: TournamentReference
+    is_final: bool = Field(
+        description="True if the tournament has finished and these standings include all results."
+    )
+    frozen_at: datetime | None = Field(
+        description="If set, these standings leave out the results that came in after this time."
+    )
+
+
+class Rating(PairingTotals):
+    """A row of the leaderboard. The totals cover all of the team's submissions."""
+
+    rank: int | None = Field(description="Null for a baseline.")
+    team: TeamReference
+    is_baseline: bool
+    rating: int | None
+    margin: int | None = Field(
+        description="Half the width of the rating's 95% interval. Null if the active submission"
+        " is unrated."
+    )
+    version: int | None = Field(description="The version of the team's active submission.")
+    rated_version: int | None = Field(description="The version that the rating comes from.")
+    rated_matches: int = Field(description="The number of rated matches of the active submission.")
+    likely_best: int | None = Field(description=_LIKELY)
+    likely_worst: int | None
+    tier: str = Field(description="Empty for a baseline or an unrated submission.")
+    movement: int | None = Field(description="The ranks gained in the latest rated tournament.")
+    tournaments: int
+    points_per_pairing: float
+
+
+@router.get(
+    "/tournaments/{slug:slug}/standings", auth=BearerToken(Resource.STANDINGS), response=Standings
+)
+def get_standings(request: HttpRequest, slug: str, query: Query[PageQuery]) -> dict[str, Any]:
+    """Return a tournament's standings in rank order, with removed teams last.
+
+    If the results are hidden from you, the response is a 403 with the code `results-hidden`. A
+    volunteer's result counts only once it has been accepted.
+    """
+    tournament = get_tournament_with_results(request, slug)
+    rows = cached_while_live(tournament, "api-standings", partial(_standings_rows, tournament))
+    return {
+        **paginate(request, query, rows),
+        "tournament": tournament,
+        "is_final": tournament.state == TournamentState.FINISHED and not tournament.cutoff,
+        "frozen_at": tournament.cutoff,
+    }
+
+
+@router.get(
+    "/courses/{slug:course}/ratings", auth=BearerToken(Resource.STANDINGS), response=Page[Rating]
+)
+def list_ratings(request: HttpRequest, course: str, query: Query[PageQuery]) -> dict[str, Any]:
+    """List the course's leaderboard, best team first.
+
+    It is based on the rated tournaments that have finished and whose results are public.
+    """
+    lines = leaderboard(course=course_of(request))
+    return paginate(request, query, lines, lambda page: map(_rating_row, page))
+
+
+def _standings_rows(tournament: Tournament) -> list[Row]:
+    lines = standings(tournament)
+    likely = plausible_ranks(tournament, lines)
+    stages = defaultdict(list)
+    for name, table in stage_tables(tournament, lines).items():
+        for position, line in enumerate(table, start=1):
+            totals = _renamed(tally_columns(line.tally))
+            stages[line.entry.pk].append({"name": name, "position": position, **totals})
+    return [
+        {
+            **_renamed(standings_row(line)),
+            "team": {"slug": entry.team.slug, "name": entry.team.name},
+            "is_late_entry": entry.joined_late and entry.is_active,
+            "reason": "" if entry.is_active else entry.reason,
+            "opponents_points": line.opponents if tournament.system == System.SWISS else None,
+            "likely_best": best,
+            "likely_worst": worst,
+            "stages": stages[entry.pk],
+        }
+        for line in lines
+        for entry in [line.entry]
+        for best, worst in [likely.get(entry.pk, (None, None))]
+    ]
+
+
+def _rating_row(line: LeaderboardLine) -> Row:
+    return {**_renamed(leaderboard_row(line)), "team": line.team}
+
+
+def _renamed(row: Row) -> Row:
+    return {_KEYS_BY_COLUMN.get(column, column): value for column, value in row.items()}

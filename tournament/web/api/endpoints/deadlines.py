@@ -1,0 +1,119 @@
+"""The endpoint for the caller's upcoming deadlines."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from functools import cache
+from typing import Any
+
+from django.http import HttpRequest
+from ninja import Field, Query, Router, Schema
+
+from tournament.classroom.series.planned_deadlines import PlannedDeadline, planned_deadlines
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.deadlines import is_open
+from tournament.domain.tournaments.entrants import Entrant, entrant_before_deadline
+from tournament.domain.tournaments.team_deadlines import TeamDeadline, open_deadlines
+from tournament.web.api.access import BearerToken
+from tournament.web.api.pagination import Page, PageQuery, paginate
+from tournament.web.api.schemas import TournamentReference
+from tournament.web.common.current_course import current_access
+
+router = Router(tags=["Tournaments"])
+
+
+class OwnExtension(Schema):
+    """The extra time that your team has for a tournament."""
+
+    reason: str
+    is_penalised: bool = Field(description="True if the late penalty applies to the extra time.")
+    penalty_after: datetime | None = Field(
+        description="If set, the late penalty applies only after this time."
+    )
+
+
+class PlayingSubmission(Schema):
+    id: int
+    version: int
+
+
+class Deadline(Schema):
+    """A tournament that still accepts your team's submissions."""
+
+    name: str = Field(description="The tournament's name.")
+    tournament: TournamentReference | None = Field(
+        description="Null for a later run of a series, whose tournament does not exist yet."
+    )
+    deadline: datetime = Field(
+        description="Your team's deadline, with any extension. It includes its whole minute."
+    )
+    extension: OwnExtension | None
+    submission: PlayingSubmission | None = Field(
+        description="The submission that will play unless your team submits or activates another."
+    )
+    status: str = Field(description="A text such as `v3 will play`. Empty if you have no team.")
+
+
+@router.get(
+    "/courses/{slug:course}/deadlines",
+    auth=BearerToken(Resource.STANDINGS),
+    response=Page[Deadline],
+)
+def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -> dict[str, Any]:
+    """List the deadlines that your team can still meet, earliest first.
+
+    Without a team, you get the common deadlines of the tournaments that are open to all teams.
+    """
+    access = current_access(request)
+
+    @cache
+    def entrant_for(backend: str) -> Entrant | None:
+        return entrant_before_deadline(access.team, backend) if access.team else None
+
+    found = [_existing(one, entrant_for) for one in open_deadlines(access.course, access.team)]
+    if not access.course.archived_at:
+        planned = planned_deadlines(access.course, access.team)
+        found += [_planned(one, entrant_for) for one in planned if is_open(one.closes)]
+    return paginate(request, query, sorted(found, key=lambda one: one["deadline"]))
+
+
+def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
+    extension = one.extension and _extension(
+        one.extension.reason, one.extension.is_penalised, one.extension.accommodated_until
+    )
+    return {
+        "name": one.tournament.name,
+        "tournament": one.tournament,
+        "deadline": one.closes,
+        "extension": extension,
+        **_submission(entrant_for(one.tournament.backend)),
+    }
+
+
+def _planned(one: PlannedDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
+    granted = one.extension
+    reason, is_penalised = (granted.reason, granted.is_penalised) if granted else ("", False)
+    is_extended = one.closes > one.run.deadline
+    return {
+        "name": str(one.run),
+        "tournament": None,
+        "deadline": one.closes,
+        "extension": (
+            _extension(reason, is_penalised, one.accommodated_until) if is_extended else None
+        ),
+        **_submission(entrant_for(one.run.series.pattern.get("backend", ""))),
+    }
+
+
+def _extension(reason: str, is_penalised: bool, free_until: datetime | None) -> OwnExtension:
+    penalty_after = free_until if is_penalised else None
+    return OwnExtension(reason=reason, is_penalised=is_penalised, penalty_after=penalty_after)
+
+
+def _submission(entrant: Entrant | None) -> dict[str, Any]:
+    agent = entrant.agent if entrant else None
+    return {
+        "submission": PlayingSubmission(id=agent.pk, version=agent.version) if agent else None,
+        "status": entrant.status_text if entrant else "",
+    }
