@@ -9,6 +9,7 @@ from tournament import urls as site_urls
 
 from .endpoints import (
     courses,
+    deadlines,
     extensions,
     grades,
     matches,
@@ -30,6 +31,7 @@ from .routers import merge_routers
 _MODULES = (
     site,
     courses,
+    deadlines,
     play_settings,
     teams,
     submissions,
