@@ -11,7 +11,7 @@ from ninja import Field, Query, Router, Schema
 from pacman_engine.faults import Side
 from pacman_engine.replay import End, Winner
 from tournament.domain.agents.models import Team
-from tournament.domain.permissions import Resource, allowed
+from tournament.domain.permissions import Resource, allowed, is_member
 from tournament.domain.tournaments import models
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.match_list import MatchList, matches_with_teams
@@ -96,6 +96,7 @@ class Match(Schema):
     digest: str
     image: str | None = Field(description="The digest of the runtime image.")
     has_replay: bool = Field(description="False once the replay and logs have been removed.")
+    own_sides: list[Side] = Field(description="The side on which your team played, if any.")
     readable_logs: list[Side] = Field(description="The sides whose logs you can read.")
 
 
@@ -199,6 +200,7 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
         digest=match.digest,
         image=job.image or None,
         has_replay=not job.pruned_after_days,
+        own_sides=[side for side, entry in entries.items() if is_member(request.user, entry.team)],
         readable_logs=[
             side
             for side, entry in entries.items()
