@@ -18,14 +18,13 @@ from django.utils.cache import get_conditional_response, patch_cache_control
 from django.utils.http import quote_etag
 from django.utils.safestring import SafeString, mark_safe
 
-from tournament.core.cache import cached
 from tournament.domain.permissions import course_access, may_see_members
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.exports.people import participants
 from tournament.results.ratings.selectors import plausible_ranks
+from tournament.results.standings.caching import cached_while_live, results_version
 from tournament.results.standings.selectors import StandingsLine, standings, tables
 from tournament.web.standings.cross_table import Block, blocks, cross_table, format_rows
 from tournament.web.standings.podium import podium
@@ -49,13 +48,13 @@ class Table:
 
     def html_for(self, team: int | None) -> SafeString:
         """Return the table's HTML for embedding in a page, with the given team highlighted."""
-        return _highlight_team(self._html(self._version()), team)
+        return _highlight_team(self._html(results_version(self.tournament)), team)
 
     def response_for(self, request: HttpRequest, team: int | None) -> HttpResponse:
         """Return the table as a standalone fragment, or a 304 response if the browser's copy is
         current.
         """
-        version = self._version()
+        version = results_version(self.tournament)
         etag = quote_etag(f"{version}.{team}{self.audience}")
         response = get_conditional_response(request, etag=etag)
         if response is None:
@@ -64,19 +63,8 @@ class Table:
         patch_cache_control(response, private=True, no_cache=True)
         return response
 
-    def _version(self) -> str:
-        cutoff = self.tournament.cutoff
-        until = f"-{cutoff.timestamp()}" if cutoff else ""
-        return f"{self.tournament.state}.{cache_version(self.tournament)}{until}"
-
-    @property
-    def _cache_suffix(self) -> str:
-        return "-frozen" if self.tournament.cutoff else ""
-
     def _html(self, version: str) -> str:
-        if not self.tournament.is_live:  # not cached, since GIFs may still be added
-            return self.make()
-        return cached(f"{self.name}-{self.tournament.pk}{self._cache_suffix}", version, self.make)
+        return cached_while_live(self.tournament, self.name, self.make, version)
 
 
 def standings_table(tournament: Tournament, user: Person | None) -> Table:
