@@ -29,6 +29,13 @@ from pymw_bridge import Master, get_interface
 with Master(get_interface("multicore", workers=1)) as master:
     print(master.submit(pow, 2, 10).result())
 """
+API_REFERENCE = """
+import django.test
+django.setup()
+client = django.test.Client(SERVER_NAME="localhost")
+for path in ("/api/v1/docs", "/api/v1/openapi.json", "/static/ninja/swagger-ui-bundle.js"):
+    assert client.get(path).status_code == 200, path
+"""
 ENTRANTS = entrants.entrant_names()
 ONLY_THE_DEMO = {"NUMPY": "0", "WHOLE_MATCHES": "0"}
 SHORT_DEMO = ("demo", "--no-serve", "--length", "40")
@@ -135,6 +142,7 @@ def test_the_installed_package_plays_a_match_and_a_tournament(wheel, bin, home, 
 
     run(home, bin / "pacman-tournament", *SHORT_DEMO, "--teams", "3", **here)
     assert len(results(tmp_path / "var")) == 9
+    run(tmp_path, bin / "python", "-c", API_REFERENCE, **settings)
     assert os.listdir(home) == ["my_team"]
 
 

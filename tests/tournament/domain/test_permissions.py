@@ -42,6 +42,7 @@ ENDPOINTS = [
     Endpoint("/", allow(A, S, M, I)),
     Endpoint("/guide/", allow(A, S, M, I)),
     Endpoint("/get-started/", allow(A, S, M, I)),
+    *(Endpoint(f"/api{end}", allow(A, S, M, I)) for end in ("", "/", "/v1/docs", "/v1/docs/")),
     Endpoint("/runtime/", allow(A, S, M, I)),
     Endpoint("/arrival/", allow(A, S, M, I)),
     Endpoint("/live-strip/", allow(A, S, M, I)),
@@ -53,6 +54,8 @@ ENDPOINTS = [
     Endpoint("/accounts/name/", allow(S, M, I)),
     Endpoint("/accounts/email/", allow(S, M, I)),
     Endpoint("/accounts/password/", allow(S, M, I)),
+    *(Endpoint("/accounts/tokens/", allow(S, M, I), method) for method in ("get", "post")),
+    Endpoint("/accounts/tokens/revoke/", allow(S, M, I), "post"),
     Endpoint("/my-team/", allow(S, M, I)),
     Endpoint("/my-team/status/", allow(S, M, I)),
     Endpoint("/my-team/versions/", allow(S, M, I)),
@@ -268,7 +271,7 @@ def test_the_permission_matrix_covers_every_url() -> None:
     elsewhere += [f"/images/{'0' * 64}.wasm", "/favicon.ico", "/kit/a.whl"]
     names = {"slug": "owls", "agent": 1, "membership": 1, "invitation": 1, "token": "x"}
     names["secret"] = "x"
-    apps = ("", "accounts", "agents", "play", "courses", "course", "rosters")
+    apps = ("", "accounts", "agents", "play", "courses", "course", "rosters", "api_reference")
     assert uncovered_patterns(ENDPOINTS, *apps, person=1, elsewhere=elsewhere, **names) == []
 
 

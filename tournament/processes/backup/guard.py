@@ -28,6 +28,7 @@ from django.db import DatabaseError, connections
 from tournament.core import env
 from tournament.core.database.request_scope import Application
 from tournament.processes.backup.archive import BackupError
+from tournament.web.api import problems
 
 log = logging.getLogger(__name__)
 
@@ -208,8 +209,13 @@ def _unavailable(environ: dict[str, Any], start_response: Any) -> Iterable[bytes
     if environ.get("PATH_INFO") == "/healthz":
         start_response("200 OK", headers)
         return [b"ok\n"]
+    message = "The site is being restored from a backup. Try again in a few minutes."
+    body = f"{message}\n".encode()
+    if environ.get("PATH_INFO", "").startswith("/api/"):
+        headers[0] = ("Content-Type", problems.CONTENT_TYPE)
+        body = problems.Problem(503, "unavailable", message).response().content
     start_response("503 Service Unavailable", [*headers, ("Retry-After", "30")])
-    return [b"The site is being restored from a backup. Try again in a few minutes.\n"]
+    return [body]
 
 
 def _is_locked(path: Path) -> bool:

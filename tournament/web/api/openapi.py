@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from functools import cached_property
 from typing import Any
 
 from ninja import NinjaAPI
@@ -15,6 +16,7 @@ from tournament.domain.accounts.models import TokenScope
 from tournament.domain.permissions import PERMISSIONS, Audience
 
 from .access import BearerToken
+from .middleware import ROOT
 from .problems import CONTENT_TYPE, Problem
 from .schemas import ProblemDetails
 
@@ -115,8 +117,12 @@ def _fields(part: object) -> Iterator[dict[str, Any]]:
 
 
 class Api(NinjaAPI):
+    @cached_property
+    def _schema(self) -> OpenAPISchema:
+        return _Schema(self, ROOT)
+
     def get_openapi_schema(self, **arguments: Any) -> OpenAPISchema:
-        return _Schema(self, self.get_root_path({}))
+        return self._schema
 
     def get_openapi_operation_id(self, operation: Operation) -> str:
         return str(operation.view_func.__name__)
