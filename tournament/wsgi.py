@@ -8,6 +8,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.wsgi import get_wsgi_application
 
 from tournament.core.database.request_scope import Application, with_connection_pool
+from tournament.core.logs.redaction import redact_server_logs
 from tournament.processes.backup import guard
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
@@ -28,4 +29,5 @@ def _start() -> Application:
 
 
 _django = get_wsgi_application()
+redact_server_logs()
 application = guard.web_application(_start)

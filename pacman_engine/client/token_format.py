@@ -21,6 +21,8 @@ _FINGERPRINT_LENGTH, _RANDOM_LENGTH, _CHECKSUM_LENGTH = 12, 32, 6
 PATTERN = re.compile(
     f"{PREFIX}[0-9A-Za-z]{{{_FINGERPRINT_LENGTH + _RANDOM_LENGTH + _CHECKSUM_LENGTH}}}"
 )
+# Also matches a token that is incomplete, percent-encoded or in upper case.
+_TOKEN_LIKE = re.compile(PREFIX.replace("_", "(?:_|%(?:25)*5F)") + "[0-9A-Z]+", re.IGNORECASE)
 _DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
@@ -40,6 +42,11 @@ def is_well_formed(token: str) -> bool:
 def was_issued_by(token: str, site_url: str) -> bool:
     """Return True if the token belongs to the site with this URL's scheme, host and port."""
     return token.startswith(PREFIX + _fingerprint(site_url))
+
+
+def redact(text: str) -> str:
+    """Return the text with a placeholder in place of everything that looks like a token."""
+    return _TOKEN_LIKE.sub(f"{PREFIX}[redacted]", text)
 
 
 def is_loopback(host: str) -> bool:

@@ -1,7 +1,7 @@
 """Merging two accounts of one student within a course.
 
 The records in the course move to the kept account, and the duplicate leaves the course. Passwords,
-sign-in identities, volunteer computers and other courses are never touched.
+sign-in identities, access tokens, volunteer computers and other courses are never touched.
 """
 
 from __future__ import annotations

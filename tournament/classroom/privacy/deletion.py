@@ -236,6 +236,7 @@ def _anonymise_account(user: User) -> None:
     user.set_unusable_password()
     user.save()
     user.identities.all().delete()
+    user.access_tokens.all().delete()
     user.password_reset_mails.all().delete()
 
 

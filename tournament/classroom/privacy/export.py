@@ -32,7 +32,7 @@ from tournament.volunteers.models import ProjectEvent, Volunteer
 def write_personal_data(file: BinaryIO, user: User) -> None:
     """Write a zip file with the user's uploads and a `data.json` of their personal data.
 
-    Passwords, keys and results that are not yet public are left out.
+    Passwords, keys, tokens' hashes and results that are not yet public are left out.
     """
     courses = Course.objects.filter(enrolments__user=user)
     grades = [grade.pk for course in courses for grade in own_grades(user.pk, course)]
@@ -46,6 +46,10 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
             " mails_notices mails_deadlines",
         ),
         "sign_ins": (user.identities.all(), "provider uid"),
+        "access_tokens": (
+            user.access_tokens.all(),
+            "name can_submit has_staff_rights created_at expires_at last_used_at",
+        ),
         "courses": (
             user.enrolments.all(),
             "course__name role has_left first_name last_name email login number roster_team",

@@ -16,6 +16,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import NamedTuple
 
+from pacman_engine.client.token_format import redact
+
 SAFE_ARGUMENTS = {"has_safe_arguments": True}
 """Pass this as `extra` to a log call whose arguments can never contain users' data."""
 
@@ -80,7 +82,7 @@ def report_for(record: logging.LogRecord) -> ErrorReport | None:
         time=datetime.fromtimestamp(record.created).astimezone(),
         logger=record.name,
         line=record.lineno,
-        message=_message(record, view),
+        message=redact(_message(record, view)),
         view=view,
         failures=_failures(error),
     )

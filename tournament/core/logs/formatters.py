@@ -1,4 +1,4 @@
-"""The two formats of log lines: text and JSON."""
+"""The two formats of log lines, text and JSON. Both leave out personal access tokens."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import re
 import time
 from datetime import datetime
 
+from pacman_engine.client.token_format import redact
 from tournament.core.logs.error_report import report_for
 
 _STARTS_WITH_DATE = re.compile(r"\[?\d{4}-\d\d-\d\d[ T]\d\d:")
@@ -20,6 +21,9 @@ def timestamp(seconds: float) -> str:
 
 class TextFormatter(logging.Formatter):
     """Writes the time, level, logger and message, followed by the traceback if there is one."""
+
+    def format(self, record: logging.LogRecord) -> str:
+        return redact(super().format(record))
 
     def formatMessage(self, record: logging.LogRecord) -> str:
         line = f"{timestamp(record.created)} {record.levelname} {record.name}: {record.message}"
@@ -39,11 +43,12 @@ class JsonFormatter(logging.Formatter):
             fields["traceback"] = self.formatException(record.exc_info)
         if report := report_for(record):
             fields["error_id"] = report.error_id
-        return json.dumps(fields)
+        return redact(json.dumps(fields))
 
 
 def dated(line: str) -> str:
     """Return a line of a process's output, with the current time in front if it has no date."""
+    line = redact(line)
     return line if _STARTS_WITH_DATE.match(line) else f"{timestamp(time.time())} {line}"
 
 
@@ -55,7 +60,7 @@ def as_json(process: str, line: str) -> str:
         fields = None
     if not isinstance(fields, dict) or "logger" not in fields:
         fields = _fields(time.time(), "INFO", "output", line)
-    return json.dumps(fields | {"process": process})
+    return redact(json.dumps(fields | {"process": process}))
 
 
 def _fields(seconds: float, level: str, logger: str, message: str) -> dict[str, str]:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from tournament.classroom import accounts
-from tournament.domain.accounts.models import User
+from tournament.domain.accounts.models import AccessToken, User
 
 INSTRUCTOR = "ada"
 STUDENTS = (
@@ -55,13 +55,19 @@ def student(number: int) -> User:
 
 
 def reset_passwords() -> list[Login]:
-    """Reset the password of every demo account and return the new credentials."""
+    """Reset every demo account's password, revoke its tokens, and return the new credentials."""
+    _revoke_tokens()
     return [_set_password(user) for user in User.objects.filter(is_demo=True).order_by("pk")]
 
 
 def close_accounts() -> int:
     """Deactivate all demo accounts and return the number deactivated."""
+    _revoke_tokens()
     return User.objects.filter(is_demo=True, is_active=True).update(is_active=False)
+
+
+def _revoke_tokens() -> None:
+    AccessToken.objects.filter(user__is_demo=True).delete()
 
 
 def _create_account(username: str) -> Login:

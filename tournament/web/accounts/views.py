@@ -11,6 +11,7 @@ from django.contrib import messages
 from django.contrib.auth import login, update_session_auth_hash
 from django.contrib.auth import views as auth
 from django.contrib.auth.forms import PasswordChangeForm
+from django.db import transaction
 from django.forms import Form
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render, resolve_url
@@ -21,6 +22,7 @@ from django.views.decorators.http import require_http_methods, require_safe
 from tournament.classroom import accounts
 from tournament.core.errors import Refusal
 from tournament.domain.accounts import throttle
+from tournament.domain.accounts.tokens import revoke_all_tokens, unexpired_tokens
 from tournament.domain.permissions import Resource
 from tournament.web.agents.offers import Offer, offer_at, welcome
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason_for
@@ -28,6 +30,12 @@ from tournament.web.common.access import SignedInRequest, requires, sign_in_reas
 from .forms import EmailForm, NameForm, SignInForm, SignUpForm, ThrottledPasswordResetForm
 
 SIGN_IN_REASON = "Sign in to change your name, email address or password."
+TOKENS_REVOKED = (
+    "Your access tokens have been revoked. Create new ones for the command line and your CI jobs."
+)
+TOKENS_KEPT = (
+    "Your access tokens still work. If someone else may have used your account, revoke them."
+)
 
 
 def _next_url(request: HttpRequest) -> str:
@@ -112,6 +120,8 @@ def change_password(request: SignedInRequest) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         update_session_auth_hash(request, form.save())
         messages.success(request, "Your password has been changed.")
+        if unexpired_tokens(request.user).exists():
+            messages.warning(request, TOKENS_KEPT)
         return redirect("accounts:account")
     return render(request, "accounts/change_password.html", {"form": form}, status=_status(form))
 
@@ -181,5 +191,11 @@ class ResetConfirm(auth.PasswordResetConfirmView):
         return form
 
     def form_valid(self, form: Any) -> HttpResponse:
+        """Set the password and revoke all tokens, because an intruder may have created some."""
+        with transaction.atomic():
+            response = super().form_valid(form)
+            revoked = revoke_all_tokens(form.user)
         messages.success(self.request, "Your password has been reset. You can now sign in.")
-        return super().form_valid(form)
+        if revoked:
+            messages.warning(self.request, TOKENS_REVOKED)
+        return response

@@ -31,7 +31,7 @@ OF_THE_ACCOUNT = """
     accounts.Identity.user accounts.PasswordResetMail.user accounts.User_groups.user
     accounts.User_user_permissions.user agents.MergedAccount.user courses.Enrolment.user
     volunteers.Device.user volunteers.Host.user volunteers.ProjectEvent.user volunteers.Result.user
-    volunteers.Volunteer.user courses.DeletedCourse_instructors.user
+    volunteers.Volunteer.user courses.DeletedCourse_instructors.user accounts.AccessToken.user
 """
 AUTHORS_OF_ACTIONS = """
     agents.Agent.added_by agents.CourseEvent.actor courses.Enrolment.invited_by
