@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, render
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
+from pacman_engine.faults import Side
 from tournament.classroom.practice import opponents
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.core.http.csp import with_sandbox
@@ -23,7 +24,7 @@ from .views import PRIVATE_MESSAGE, get_visible_practice
 @require_safe
 @sign_in_reason(PRIVATE_MESSAGE)
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
-    found = _get_match(request, pk, number)
+    found = get_match(request, pk, number)
     practice = found.practice
     agent, setup = practice.match_at(number - 1)
     opponent = opponents.for_match(practice, setup)
@@ -43,22 +44,31 @@ def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
     """Look up a practice match for the replay viewer's JSON endpoints, if the visitor
     may see it.
     """
-    found = _get_match(request, pk, number)
+    found = get_match(request, pk, number)
     if days := found.practice.pruned_after_days:
         raise Pruned(days, found.get_absolute_url())
     return _watchable(found)
 
 
-def _get_match(request: HttpRequest, pk: int, number: int) -> PracticeMatch:
-    return get_object_or_404(get_visible_practice(request, pk).matches, number=number)
+def get_match(request: HttpRequest, pk: int, number: int) -> PracticeMatch:
+    found = get_visible_practice(request, pk).matches.filter(number=number).first()
+    if found is None:
+        raise Http404("There is no such match.")
+    return found
+
+
+def stored_logs(match: PracticeMatch, side: Side) -> dict[Side, StoredLog]:
+    """Return the log of the requesting team, which played on `side`, and that of any partner."""
+    logs = {side: StoredLog(match.practice.team, match.logs)}
+    if match.practice.partner:
+        logs[side.other] = StoredLog(match.practice.partner, match.partner_logs)
+    return logs
 
 
 def _watchable(match: PracticeMatch) -> WatchableMatch:
     practice = match.practice
     agent, setup = practice.match_at(match.number - 1)
-    logs = {setup.side: StoredLog(practice.team, match.logs)}
-    if practice.partner:
-        logs[setup.side.other] = StoredLog(practice.partner, match.partner_logs)
+    logs = stored_logs(match, setup.side)
 
     def load_agents() -> list[Agent]:
         others = (one.agent for one in opponents.by_key(practice.opponents).values())

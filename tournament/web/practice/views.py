@@ -153,11 +153,16 @@ def live(request: HttpRequest, pk: int) -> HttpResponse:
 
 @require_POST
 def stop(request: HttpRequest, pk: int) -> HttpResponse:
+    return redirect(stop_practice(request, pk))
+
+
+def stop_practice(request: HttpRequest, pk: int) -> Practice:
+    """Stop a practice run, if the user is an instructor or in the team that requested it."""
     practice = get_visible_practice(request, pk)
     if not may(request, Resource.MANAGE):
         require(request.user, Resource.UPLOAD, practice.team)
     services.end(practice=practice, state=PracticeState.CANCELLED, why="Stopped early.")
-    return redirect(practice)
+    return practice
 
 
 @require_POST
