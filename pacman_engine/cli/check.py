@@ -6,8 +6,8 @@ import argparse
 from typing import Any
 
 from pacman_engine.check import check_agent
+from pacman_engine.cli.course_defaults import image_for_teams, load_course
 from pacman_engine.cli.files import check_writable, write_json
-from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.play import find_layout
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault, print_output
@@ -36,8 +36,11 @@ def run(options: argparse.Namespace) -> int:
     """
     check_writable(options.json)
     archive = find_team(options.team, options.main)
-    layouts = [find_layout(text) for text in options.layout]
-    image = chosen_image(options.sandbox, options.image)
+    course = load_course(options)
+    layouts = [find_layout(text, course) for text in options.layout]
+    if course and not layouts:
+        layouts = course.check_layouts
+    image = image_for_teams(options.sandbox, options.image, course, [archive])
     progress = Progress("Checking", delay=0.0)
     progress(0.0, _TITLES["load"])
 
@@ -57,7 +60,7 @@ def run(options: argparse.Namespace) -> int:
     if verbose:
         _print_report(report)
     if report["verdict"] == "ready" and not options.quick:
-        report["trial"] = play_trial(archive, options, image, layouts, verbose=verbose)
+        report["trial"] = play_trial(archive, options, image, layouts, course, verbose=verbose)
     if verbose:
         but = (
             ", but the team failed on every real layout that was tried"

@@ -14,18 +14,23 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
+from pacman_engine.cli.course_defaults import (
+    apply_conditions,
+    condition_arguments,
+    image_for_teams,
+    load_course,
+)
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
-from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.match_pool import MatchRequest, play_in_parallel
 from pacman_engine.cli.play import check_seed, find_layout
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
+from pacman_engine.client.course_settings import CourseSettings
 from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES, Comparison, Plan
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout, layout_names
 from pacman_engine.playback.escape import escape_controls
-from pacman_engine.practice import LENGTH
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 
 _VERSIONS = 2
@@ -39,8 +44,13 @@ def run(options: argparse.Namespace) -> int:
     against = _split_values(options.against or OPPONENTS)
     versions = [options.old, options.new]
     teams = [*(find_team(one, options.main) for one in versions), *map(find_team, against)]
-    boards = _split_values(options.layout) if options.layout else layout_names()
-    layouts = [find_layout(text) for text in boards]
+    course = load_course(options)
+    apply_conditions(options, course)
+    if course and not options.layout:
+        boards, layouts = course.offered, [course.layouts[name] for name in course.offered]
+    else:
+        boards = _split_values(options.layout) if options.layout else layout_names()
+        layouts = [find_layout(text, course) for text in boards]
     plan = Plan(len(against), len(layouts), options.seed or secrets.token_hex(4))
     comparison = Comparison(plan, _names(versions), max_pairs=options.matches // 2)
     if options.json != "-":
@@ -50,7 +60,7 @@ def run(options: argparse.Namespace) -> int:
             "to detect a relative score of 60%. Larger differences take fewer.",
             flush=True,
         )
-    stopped = _play(comparison, teams, layouts, options)
+    stopped = _play(comparison, teams, layouts, options, course)
     found = comparison.document()
     if options.json:
         keys = ("verdict", "matches", "score", "margin", "interval")
@@ -62,7 +72,7 @@ def run(options: argparse.Namespace) -> int:
             text if Path(text).is_file() else one.name
             for text, one in zip(boards, layouts, strict=True)
         ]
-        for line in _worst_match_lines(comparison, against, layout_arguments, options):
+        for line in _worst_match_lines(comparison, against, layout_arguments, options, course):
             print(line)
     if stopped:
         raise KeyboardInterrupt
@@ -100,9 +110,10 @@ def _play(
     teams: Sequence[TeamArchive],
     layouts: Sequence[Layout],
     options: argparse.Namespace,
+    course: CourseSettings | None,
 ) -> bool:
     """Play matches until the comparison is finished. Return True if Ctrl-C interrupted it."""
-    image = chosen_image(METERED_BACKEND, options.image)
+    image = image_for_teams(METERED_BACKEND, options.image, course, teams)
     assert image is not None  # noqa: S101 - the sandbox always has one
 
     def requests() -> Iterator[MatchRequest]:
@@ -111,6 +122,7 @@ def _play(
             match = {"board": layouts[setup.board].name, "layout": layouts[setup.board].text}
             match |= {"side": setup.side, "seed": setup.seed}
             rules = {"rules": options.rules, "length": options.length}
+            rules["limits"] = options.limits.document()
             for version in range(_VERSIONS):
                 yield MatchRequest({**match, **rules}, version, _VERSIONS + setup.opponent)
 
@@ -141,6 +153,7 @@ def _worst_match_lines(
     against: Sequence[str],
     boards: Sequence[str],
     options: argparse.Namespace,
+    course: CourseSettings | None,
 ) -> Iterator[str]:
     """Yield a line with the command for watching the worst match of the newer of two compared
     teams.
@@ -162,9 +175,8 @@ def _worst_match_lines(
         f"{setup.side}-main": options.main,
         "layout": boards[setup.board],
         "seed": setup.seed,
-        "length": options.length != LENGTH and options.length,
-        "rules": options.rules != "modern" and options.rules,
-        "image": options.image,
     }
     args = [word for name, value in given.items() if value for word in (f"--{name}", str(value))]
+    args += condition_arguments(options, course)
+    args += ["--image", options.image] if options.image else []
     yield f"Watch the worst match of {comparison.new}: {command()} play {shlex.join(args)} --view"

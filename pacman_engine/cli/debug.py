@@ -4,26 +4,32 @@ from __future__ import annotations
 
 import argparse
 import sys
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
+from pacman_engine.cli.course_defaults import image_for_teams, load_course
 from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.files import check_writable, read_replay, write_json
+from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.logs_file import write_logs
+from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of
 from pacman_engine.cli.report import print_fault, print_output, print_summary
+from pacman_engine.cli.site_images import site_image
+from pacman_engine.client.errors import ClientError
 from pacman_engine.faults import Side
 from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.pinned_runtime import RuntimeMissing, image_for
+from pacman_engine.match_log import log_for_display
+from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256
 from pacman_engine.playback.escape import escape_controls
-from pacman_engine.recorded_opponent import RecordedMatch, describe_repetition
-from pacman_engine.referee import play_match
-from pacman_engine.replay import Replay, faults_of, resimulate
+from pacman_engine.recorded_opponent import RecordedMatch, describe_repetition, find_divergence
+from pacman_engine.referee import MatchRecord, play_match
+from pacman_engine.replay import faults_of, resimulate
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, find_team
 from pacman_engine.timeout_search import TeamTimeouts
-from pacman_engine.versions import version_of
+from pacman_engine.versions import is_supported, version_of
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -32,6 +38,7 @@ _OTHER_IMAGE = (
     "Note: This computer does not have the match's runtime image, so timeouts may differ. To use "
     "that image, download it from the site and pass it with --image."
 )
+_WITHOUT_IMAGE = "To debug without the match's runtime image, add --image or --sandbox none."
 _NO_SANDBOX = (
     "Note: The match was recorded with another --sandbox. Code that depends on the time or on the "
     "order of a set may choose other moves here."
@@ -41,11 +48,12 @@ _NO_SANDBOX = (
 def run(options: argparse.Namespace) -> int:
     """Play the match again, and print the team's output, its error and the first difference."""
     check_writable(options.save)
-    replay = read_replay(options.replay)
+    recorded = load_match(options.replay)
+    replay = recorded.replay
     resimulate(replay)  # raises ReplayError for impossible moves, which would be blamed on a team
     team = find_team(options.team, options.main)
-    side = Side(options.side) if options.side else _side_of(team, replay)
-    image = _image(options, replay)
+    side = Side(options.side) if options.side else _side_of(team, recorded)
+    image = _image(options, recorded, team)
     own, substitute = (
         opener(options.sandbox, one, image) for one in (team, builtin_team(BASELINE))
     )
@@ -54,41 +62,93 @@ def run(options: argparse.Namespace) -> int:
         record = play_match(match.spec, match.red, match.blue, limits=match.limits)
     contestant = match.red if side is Side.RED else match.blue
     TeamTimeouts(team, image, contestant.options).update_log(record, side)
-    name, log = f"{replay[side]} ({side})", record.logs[side]
-    print_summary(record.replay)
-    print_output(name, log)
-    if log["fault"]:
-        print_fault(name, log["fault"])
-    print(f"\n{describe_repetition(replay, record.replay, side)}")
+    if options.json:
+        write_json("-", _document(recorded, record, side, image))
+    else:
+        name, log = f"{replay[side]} ({side})", record.logs[side]
+        print_summary(record.replay)
+        print_output(name, log)
+        if log["fault"]:
+            print_fault(name, log["fault"])
+        print(f"\n{describe_repetition(replay, record.replay, side)}")
     if options.save:
         write_json(options.save, record.replay)
         write_logs(options.save, record.replay, record.logs)
     return 0
 
 
-def _side_of(team: TeamArchive, replay: Replay) -> Side:
-    """Return the only side that ran this code, or else the only side that forfeited."""
+def _document(
+    recorded: LoadedMatch, record: MatchRecord, side: Side, image: Image | None
+) -> dict[str, Any]:
+    divergence = find_divergence(recorded.replay, record.replay, side)
+    return {
+        "side": str(side),
+        "image": image and image.sha256,
+        "recorded": recorded.document(),
+        "played": result_of(record.replay),
+        "divergence": divergence and divergence._asdict(),
+        "summary": describe_repetition(recorded.replay, record.replay, side),
+        "log": log_for_display(record.logs[side]),
+    }
+
+
+def _side_of(team: TeamArchive, match: LoadedMatch) -> Side:
+    """Return the user's side on the site, or else the only side that ran this code, or else the
+    only side that forfeited.
+    """
+    replay, own = match.replay, match.on_site.own_sides if match.on_site else []
     archives = replay.get("evidence", {}).get("archives", ())
     same_code = [
         side for side, sha256 in zip(Side, archives, strict=False) if sha256 == team.sha256
     ]
-    for sides in (same_code, [fault.team for fault in faults_of(replay)]):
+    for sides in (own, same_code, [fault.team for fault in faults_of(replay)]):
         if len(sides) == 1:
             return sides[0]
     choices = " or ".join(f"--side {side} for {replay[side]}" for side in Side)
     raise UsageError(escape_controls(f"Choose your team's side: {choices}."))
 
 
-def _image(options: argparse.Namespace, replay: Replay) -> Image | None:
-    """Return the image named by `--image`, or else the match's image, or else the newest one."""
-    runtime = replay.get("evidence", {}).get("runtime", {})
+def _image(options: argparse.Namespace, match: LoadedMatch, team: TeamArchive) -> Image | None:
+    """Return the image named by `--image`, or else the match's image, or else the default one."""
+    runtime = match.replay.get("evidence", {}).get("runtime", {})
     if options.sandbox != runtime.get("backend", options.sandbox):
         print(_NO_SANDBOX, file=sys.stderr)
-    elif runtime and options.sandbox == METERED_BACKEND and options.image is None:
+    if options.sandbox != METERED_BACKEND or options.image is not None:
+        return chosen_image(options.sandbox, options.image)
+    is_pinned = runtime.get("backend") == METERED_BACKEND and is_sha256(runtime["image"])
+    if is_pinned and match.on_site:
+        return _site_match_image(match.on_site.site_url, runtime)
+    if is_pinned and _is_available(runtime):
+        return chosen_image(METERED_BACKEND, runtime["image"])
+    course = load_course(options)
+    if is_pinned and course:
         try:
-            image_for(METERED_BACKEND, runtime["engine_version"], runtime)
-        except RuntimeMissing:
-            print(_OTHER_IMAGE, file=sys.stderr)
-        else:
+            site_image(course.site_url, runtime["image"])
+        except ClientError as error:
+            print(f"Note: {error}", file=sys.stderr)
+        if _is_available(runtime):
             return chosen_image(METERED_BACKEND, runtime["image"])
-    return chosen_image(options.sandbox, options.image)
+    if runtime.get("backend") == METERED_BACKEND:
+        print(_OTHER_IMAGE, file=sys.stderr)
+    return image_for_teams(METERED_BACKEND, None, course, [team])
+
+
+def _site_match_image(site_url: str, runtime: Mapping[str, str]) -> Image | None:
+    try:
+        site_image(site_url, runtime["image"])
+    except ClientError as error:
+        raise ClientError(f"{error}\n{_WITHOUT_IMAGE}", error.code) from error
+    if not (_is_available(runtime) and is_supported(runtime["engine_version"], METERED_BACKEND)):
+        raise UsageError(
+            "This installation does not support the match's engine version or instruction costs. "
+            f"Install the package from the site's Get started page.\n{_WITHOUT_IMAGE}"
+        )
+    return chosen_image(METERED_BACKEND, runtime["image"])
+
+
+def _is_available(runtime: Mapping[str, str]) -> bool:
+    try:
+        image_for(METERED_BACKEND, runtime["engine_version"], runtime)
+    except RuntimeMissing:
+        return False
+    return True

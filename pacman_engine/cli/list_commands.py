@@ -1,4 +1,4 @@
-"""The `layouts` and `teams` commands, which list the built-in layouts and teams."""
+"""The `layouts` and `teams` commands, which list the available layouts and teams."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import argparse
 from pathlib import Path
 
 from pacman_engine.agents import BAD_TEAMS, team_names
+from pacman_engine.cli.course_defaults import load_course
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from pacman_engine.layout_file import read_layout_file
 from pacman_engine.layout_flaws import find_flaws
@@ -15,10 +16,11 @@ LIST = "list"
 
 
 def layouts(options: argparse.Namespace) -> int:
-    """List the built-in layouts, or check layout files. Return 1 if a file is unplayable."""
+    """List the available layouts, or check layout files. Return 1 if a file is unplayable."""
     if options.what in ([], [LIST]):
-        for name in layout_names():
-            _print_layout(load_layout(name))
+        course = load_course(options)
+        for layout in course.layouts.values() if course else map(load_layout, layout_names()):
+            _print_layout(layout)
         return 0
     good = [_check_layout_file(Path(file)) for file in options.what]
     return 0 if all(good) else 1

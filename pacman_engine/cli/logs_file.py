@@ -16,7 +16,11 @@ from pacman_engine.schema import schema_errors
 
 LOGS_FORMAT = "pacman-logs/1"
 _MAX_BYTES = 8_000_000
-_SCHEMA = {"format": str, "digest": str, "logs": MATCH_SCHEMAS[RESULT_FORMAT]["logs"]}
+_LOG = MATCH_SCHEMAS[RESULT_FORMAT]["logs"]["red"]
+_SCHEMAS = [  # A file from the site's API has only one side.
+    {"format": str, "digest": str, "logs": dict.fromkeys(sides, _LOG)}
+    for sides in (("red", "blue"), ("red",), ("blue",))
+]
 Logs = Mapping[Side, LogDoc]
 
 
@@ -51,7 +55,8 @@ def read_logs(name: str, replay: Replay) -> Logs:
         return {}
     except (ValueError, RecursionError):
         document = None
-    if any(schema_errors(document, _SCHEMA)) or document["format"] != LOGS_FORMAT:
+    is_valid = any(not any(schema_errors(document, schema)) for schema in _SCHEMAS)
+    if not is_valid or document["format"] != LOGS_FORMAT:
         print(
             f"Cannot read the logs in {path}. Showing the match without the agents' output.",
             file=sys.stderr,
@@ -62,5 +67,5 @@ def read_logs(name: str, replay: Replay) -> Logs:
             file=sys.stderr,
         )
     else:
-        return {side: document["logs"][str(side)] for side in Side}
+        return {side: document["logs"][str(side)] for side in Side if side in document["logs"]}
     return {}

@@ -22,7 +22,10 @@ It is a working team with one attacker and one defender. Edit it, then try:
 
 Teams run in the same sandbox as on the server. To use a debugger, add
 --sandbox none, which runs them directly, without the sandbox.
-To submit, drop the folder on the "My team" page of your course's site.
+
+To submit, drop the folder on the "My team" page of your course's site, or run:
+  {command} login URL
+  {command} submit {team}
 """
 
 

@@ -15,6 +15,7 @@ from pacman_engine.cli.shared_options import (
     add_fps,
     add_image_option,
     add_main,
+    add_no_course,
     add_rules,
     add_sandbox,
     at_least,
@@ -31,6 +32,7 @@ _REPLAY = (
     "save the replay to FILE, and the teams' output and debug drawings to a .logs.json file next "
     "to it"
 )
+_MATCH = "a replay file, or the ID or URL of a match on the site"
 _NUMPY = (
     "build the image that includes numpy, from PyPI packages. This takes several minutes at low "
     "priority. Later matches use this image automatically"
@@ -48,7 +50,8 @@ def build_parser() -> argparse.ArgumentParser:
         prog=command(),
         description="Play, check and replay matches of Pacman capture the flag.",
         epilog="Exit codes: 0 success; 1 a team was rejected or verification failed; 2 invalid "
-        "input, or something required is missing.",
+        "input, or something required is missing; 3 submit could not get the result of the "
+        "check.",
     )
     parser.add_argument("--version", action="version", version=f"engine {ENGINE_VERSION}")
     commands = parser.add_subparsers(metavar="COMMAND", required=True)
@@ -123,6 +126,7 @@ def _add_play(commands: Commands) -> None:
     )
     add_rules(parser)
     add_sandbox(parser)
+    add_no_course(parser)
     parser.add_argument(
         "--rng",
         choices=("own", "shared"),
@@ -152,16 +156,19 @@ def _add_play(commands: Commands) -> None:
 def _add_debug(commands: Commands) -> None:
     text = "Play your team again in a recorded match, against the opponent's recorded moves."
     parser = _command(commands, "debug", text, _lazy("debug"))
-    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
+    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
     parser.add_argument("team", metavar="TEAM", help=f"your team: {_TEAM}")
     add_main(parser, "--main")
     parser.add_argument(
         "--side",
         choices=("red", "blue"),
-        help="your team's side (default: the side that ran this code, or else that forfeited)",
+        help="your team's side (default: your side in a match from the site, or else the side "
+        "that ran this code, or else the side that forfeited)",
     )
     add_sandbox(parser)
+    add_no_course(parser)
     parser.add_argument("--save", metavar="FILE", help=_REPLAY)
+    parser.add_argument("--json", action="store_true", help="print the result as JSON")
 
 
 def _add_check(commands: Commands) -> None:
@@ -178,9 +185,10 @@ def _add_check(commands: Commands) -> None:
         default=[],
         metavar="NAME",
         help="a layout to check the team on, as a name or a file; can be repeated (default: "
-        "built-in layouts)",
+        "those of your course's check, or else built-in layouts)",
     )
     add_sandbox(parser)
+    add_no_course(parser)
     parser.add_argument(
         "--quick", action="store_true", help="skip the trial matches that follow the check"
     )
@@ -205,7 +213,7 @@ def _add_compare(commands: Commands) -> None:
         "--layout",
         action="append",
         metavar="NAME,NAME",
-        help="layout names or files (default: all built-in layouts)",
+        help="layout names or files (default: all layouts that the layouts command lists)",
     )
     parser.add_argument(
         "--seed", metavar="SEED", help="random seed; the same seed gives the same matches"
@@ -225,6 +233,7 @@ def _add_compare(commands: Commands) -> None:
         help="number of matches to play in parallel (default: one per CPU core)",
     )
     add_image_option(parser)
+    add_no_course(parser)
     parser.add_argument(
         "--json", metavar="FILE|-", help="write the result as JSON (use - for stdout)"
     )
@@ -233,10 +242,10 @@ def _add_compare(commands: Commands) -> None:
 def _add_replays(commands: Commands) -> None:
     _add_verify(commands)
     parser = _command(commands, "gif", "Save a replay as an animated GIF.", _lazy("replays", "gif"))
-    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
+    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
     parser.add_argument("out", metavar="OUT", help="the GIF file to write")
     parser = _command(commands, "watch", "Show a replay in the terminal.", _lazy("watch"))
-    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
+    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
     add_fps(parser)
     parser.add_argument(
         "--from",
@@ -258,7 +267,7 @@ def _add_replays(commands: Commands) -> None:
 def _add_view(commands: Commands) -> None:
     text = "Open a replay in your browser, with the teams' output and debug drawings."
     parser = _command(commands, "view", text, _lazy("view"))
-    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
+    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
     parser.add_argument(
         "other", nargs="?", metavar="OTHER", help="a second replay to show side by side"
     )
@@ -274,12 +283,17 @@ def _add_view(commands: Commands) -> None:
         metavar="N",
         help="port for the local web server (default: any free port)",
     )
+    parser.add_argument(
+        "--json",
+        action="store_true",
+        help="print the result, replay and debug logs as JSON instead of starting a web server",
+    )
 
 
 def _add_verify(commands: Commands) -> None:
     text = "Verify replays by re-simulating their moves. Exits with 1 on a mismatch."
     parser = _command(commands, "verify", text, _lazy("verify"))
-    parser.add_argument("replays", nargs="+", metavar="REPLAY", help="a replay file")
+    parser.add_argument("replays", nargs="+", metavar="REPLAY", help=_MATCH)
     parser.add_argument(
         "--replay-agents",
         action="store_true",
@@ -306,10 +320,12 @@ def _add_verify(commands: Commands) -> None:
 
 def _add_lists(commands: Commands) -> None:
     text = (
-        "List the built-in layouts, or check layout files. Exits with 1 if a layout is unplayable."
+        "List your course's layouts and the built-in ones, or check layout files. Exits with 1 if "
+        "a layout is unplayable."
     )
     parser = _command(commands, "layouts", text, _lazy("list_commands", "layouts"))
     parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
+    add_no_course(parser)
     parser = _command(
         commands, "teams", "List the built-in teams.", _lazy("list_commands", "teams")
     )

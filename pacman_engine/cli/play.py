@@ -9,12 +9,18 @@ from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING, Any
 
+from pacman_engine.cli.course_defaults import (
+    apply_conditions,
+    course_layout,
+    image_for_teams,
+    load_course,
+)
 from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
-from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.keep_files import LocalTeam, require_source_folder
 from pacman_engine.cli.logs_file import Logs, write_logs
+from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.report import (
     print_fault,
@@ -29,7 +35,7 @@ from pacman_engine.cli.watch import show_replay
 from pacman_engine.evidence import MAX_OPTIONS_LENGTH, Evidence, are_valid_options, build_evidence
 from pacman_engine.faults import Side
 from pacman_engine.fuel import FuelDoc
-from pacman_engine.layout import RANDOM_PREFIX, Layout, load_layout
+from pacman_engine.layout import RANDOM_PREFIX, Layout, LayoutError, load_layout
 from pacman_engine.layout_file import read_layout_file
 from pacman_engine.layout_flaws import find_flaws
 from pacman_engine.pinned_runtime import runtime_of
@@ -37,10 +43,10 @@ from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.timeout_search import TeamTimeouts, is_timeout
 
 if TYPE_CHECKING:
+    from pacman_engine.client.course_settings import CourseSettings
     from pacman_engine.runtime import Image
 
 LocalTeams = tuple[LocalTeam, LocalTeam]
@@ -59,8 +65,10 @@ def run(options: argparse.Namespace) -> int:
     )
     if options.keep_files:
         require_source_folder(*teams)
-    layout = find_layout(options.layout)
-    image = chosen_image(options.sandbox, options.image)
+    course = load_course(options)
+    apply_conditions(options, course)
+    layout = find_layout(options.layout, course)
+    image = image_for_teams(options.sandbox, options.image, course, [one.archive for one in teams])
     options.seed = options.seed or secrets.token_hex(8)
     if options.rng == "shared":
         _play_shared(options, teams, layout)
@@ -132,17 +140,30 @@ def _is_valid_name(value: str) -> bool:
     return 0 < len(value) <= MAX_NAME_LENGTH and value.translate(_JOINERS).isprintable()
 
 
-def find_layout(text: str) -> Layout:
+def find_layout(text: str, course: CourseSettings | None = None) -> Layout:
     """Return the layout for a `--layout` value: a name, a file, "RANDOM" or "RANDOM<seed>"."""
     if text == RANDOM_PREFIX:
         return load_layout(f"{RANDOM_PREFIX}{secrets.randbelow(_RANDOM_MAZE_SEEDS)}")
     path = Path(text)
     if not path.is_file():
-        return load_layout(text)
+        return course_layout(text, course) or _built_in_layout(text, course)
     layout = read_layout_file(path, path.stem[:MAX_NAME_LENGTH])
     for flaw in find_flaws(layout):
         print(f"Note: {flaw}", file=sys.stderr)
     return layout
+
+
+def _built_in_layout(name: str, course: CourseSettings | None) -> Layout:
+    try:
+        return load_layout(name)
+    except LayoutError:
+        if course is None or name.startswith(RANDOM_PREFIX):
+            raise
+        raise LayoutError(
+            f"There is no layout named {name!r}. Choose one of {', '.join(course.offered)}, or "
+            f"{RANDOM_PREFIX} followed by a number for a generated maze. If the layout is new, run "
+            f"`{command()} status` to update the course's settings."
+        ) from None
 
 
 def _play(
@@ -165,6 +186,7 @@ def _play(
             spec_of(match, image),
             red,
             blue,
+            limits=options.limits,
             progress=None if screen else progress,
             watch=screen.show if screen else None,
         )
@@ -190,7 +212,7 @@ def _evidence(
         pinned=runtime_of(options.sandbox, image.sha256 if image else ""),
         archives=[team.archive.sha256 for team in teams],
         options=[parse_team_options(options.red_opts), parse_team_options(options.blue_opts)],
-        limits=TimeLimits(),
+        limits=options.limits,
         fuel=fuel,
     )
 

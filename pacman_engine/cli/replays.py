@@ -7,7 +7,8 @@ from pathlib import Path
 
 from pacman_engine import original_recordings as recordings
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.files import check_writable, read_replay
+from pacman_engine.cli.files import check_writable
+from pacman_engine.cli.match_source import load_match
 from pacman_engine.cli.progress import Progress
 from pacman_engine.trial_text import format_count
 
@@ -19,7 +20,7 @@ def gif(options: argparse.Namespace) -> int:
     from pacman_engine.render import render_gif  # Pillow is slow to import
 
     check_writable(options.out)
-    data = render_gif(read_replay(options.replay))
+    data = render_gif(load_match(options.replay).replay)
     Path(options.out).write_bytes(data)
     print(f"{options.out}: {len(data) / 1000:.0f} kB")
     return 0

@@ -10,6 +10,7 @@ from pacman_engine.replay import MAX_LENGTH
 from pacman_engine.teams.backends import BACKENDS, DEFAULT, OPT_IN_VARIABLE
 
 MIN_FPS, MAX_FPS = 0.1, 1000.0
+DEFAULT_LENGTH, DEFAULT_RULES = 1200, "modern"
 _SANDBOX = (
     f"where teams run (default: {DEFAULT}). wasm: in the sandbox, which measures time by counting "
     "instructions, so a match has the same result on every computer. native: in a Linux jail, "
@@ -24,15 +25,27 @@ def add_rules(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--length",
         type=_length,
-        default=1200,
         metavar="N",
-        help="total number of moves for all four agents (default: 1200)",
+        help="total number of moves for all four agents (default: your course's, or else "
+        f"{DEFAULT_LENGTH})",
     )
     parser.add_argument(
         "--rules",
         choices=("classic", "modern"),
-        default="modern",
-        help="rule set (default: modern)",
+        help=f"rule set (default: your course's, or else {DEFAULT_RULES})",
+    )
+    parser.add_argument(
+        "--default-limits",
+        action="store_true",
+        help="use the default time limits instead of your course's, as a check does",
+    )
+
+
+def add_no_course(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--no-course",
+        action="store_true",
+        help="ignore the layouts, limits and runtime image of the course that you are logged in to",
     )
 
 
@@ -55,7 +68,8 @@ def add_image_option(parser: argparse.ArgumentParser) -> None:
         "--image",
         metavar="FILE|SHA",
         help=f"the runtime image to use, such as one downloaded from your site: {IMAGE_HELP} "
-        "(default: this engine's image, with numpy if that image has been built)",
+        "(default: your course's image, or else this engine's, with numpy if that image has been "
+        "built)",
     )
 
 

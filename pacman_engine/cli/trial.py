@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pacman_engine.cli.course_defaults import condition_arguments
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault
@@ -21,6 +22,7 @@ from pacman_engine.trial_matches import distinct_forfeits, new_trial, play
 from pacman_engine.trial_text import describe_outcome, match_title, rerun_arguments
 
 if TYPE_CHECKING:
+    from pacman_engine.client.course_settings import CourseSettings
     from pacman_engine.runtime import Image
 
 
@@ -29,6 +31,7 @@ def play_trial(
     options: argparse.Namespace,
     image: Image | None,
     layouts: Sequence[Layout],
+    course: CourseSettings | None,
     *,
     verbose: bool,
 ) -> dict[str, Any]:
@@ -54,7 +57,7 @@ def play_trial(
             _print_match(matches[index])
     for match in distinct_forfeits(trial) if verbose else ():
         print_fault("The team", match["fault"])
-        print(f"To watch this match, run: {_command(match, options)}")
+        print(f"To watch this match, run: {_command(match, options, course)}")
     return trial
 
 
@@ -67,7 +70,9 @@ def _print_match(match: dict[str, Any]) -> None:
         print(f"Warning: {escape_controls(warning)}", flush=True)
 
 
-def _command(match: dict[str, Any], options: argparse.Namespace) -> str:
+def _command(
+    match: dict[str, Any], options: argparse.Namespace, course: CourseSettings | None
+) -> str:
     files = {f"{Path(text).stem}.lay": text for text in options.layout}
     arguments = [files.get(word, word) for word in rerun_arguments(match, options.team)]
     if options.main:
@@ -77,4 +82,5 @@ def _command(match: dict[str, Any], options: argparse.Namespace) -> str:
         arguments += ["--sandbox", options.sandbox]
     if options.image:
         arguments += ["--image", options.image]
+    arguments += condition_arguments(options, course, is_trial=True)
     return f"{command()} {shlex.join(arguments)}"

@@ -7,10 +7,11 @@ from typing import TYPE_CHECKING
 
 from pacman_engine.cli.archives import ArchiveMismatch, find_archive
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.files import read_replay
 from pacman_engine.cli.image_option import ensure_compiled, given_image
+from pacman_engine.cli.match_source import LoadedMatch, load_match
 from pacman_engine.cli.progress import STARTING, Progress
-from pacman_engine.pinned_runtime import RuntimeMissing, image_for
+from pacman_engine.cli.site_images import site_image
+from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256
 from pacman_engine.replay import Replay, Winner, unsupported_rules_error
 from pacman_engine.replay import verify as verify_replay
 from pacman_engine.rerun import first_difference, rerun_match, unsupported_version_error
@@ -32,7 +33,8 @@ def run(options: argparse.Namespace) -> int:
     _check_options(options)
     progress, bad, unknown = Progress("Verifying"), 0, 0
     for number, name in enumerate(options.replays):
-        replay = read_replay(name)
+        match = load_match(name)
+        replay = match.replay
         if foreign := unsupported_rules_error(replay):
             print(f"{name}: cannot be verified here\n  {foreign}")
             unknown += 1
@@ -43,7 +45,7 @@ def run(options: argparse.Namespace) -> int:
         verdict = "verification failed"
         if not problems and options.replay_agents:
             try:
-                problems = _differences(options, name, replay)
+                problems = _differences(options, name, match)
             except _CannotRerun as lacking:
                 verdict, problems = "the agents cannot be re-run here", [str(lacking)]
         _print(name, replay, verdict, problems, replayed=options.replay_agents)
@@ -78,11 +80,12 @@ def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, repl
         print(f"  evidence digest {replay['evidence']['evidence_digest']}")
 
 
-def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list[str]:
+def _differences(options: argparse.Namespace, name: str, match: LoadedMatch) -> list[str]:
     """Re-run the agents and return a list with the first difference from the replay, if any.
 
     Raises `_CannotRerun` if the required engine version or runtime is missing.
     """
+    replay = match.replay
     if "evidence" not in replay:
         raise UsageError(
             f"{name} has no evidence (the record of its teams and runtime), so the agents cannot "
@@ -94,7 +97,7 @@ def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list
         raise _CannotRerun(lacking)
     try:
         teams = _teams(options, replay)
-        image = _image(options, replay)
+        image = _image(options, match)
     except ArchiveMismatch as error:
         return [str(error)]
     except RuntimeMissing as error:
@@ -135,10 +138,12 @@ def _teams(options: argparse.Namespace, replay: Replay) -> list[TeamArchive]:
     ]
 
 
-def _image(options: argparse.Namespace, replay: Replay) -> Image | None:
-    runtime = replay["evidence"]["runtime"]
+def _image(options: argparse.Namespace, match: LoadedMatch) -> Image | None:
+    runtime = match.replay["evidence"]["runtime"]
     pinned = {name: runtime[name] for name in ("image", "wasmtime")}
     given = None if options.image is None else given_image(options.image)
+    if given is None and match.on_site and is_sha256(runtime["image"]):
+        given = site_image(match.on_site.site_url, runtime["image"])
     image = image_for(runtime["backend"], runtime["engine_version"], pinned, given)
     if image is not None:
         ensure_compiled(image)

@@ -8,9 +8,12 @@ import sys
 import webbrowser
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from typing import Any
 
-from pacman_engine.cli.files import check_writable, read_replay
-from pacman_engine.cli.logs_file import Logs, read_logs
+from pacman_engine.cli.files import check_writable, write_json
+from pacman_engine.cli.logs_file import Logs
+from pacman_engine.cli.match_source import LoadedMatch, load_match
+from pacman_engine.match_log import log_for_display
 from pacman_engine.playback import DebugLog, Playback, build_debug_log, build_playback
 from pacman_engine.playback.html_export import side_by_side_page, viewer_page
 from pacman_engine.replay import Replay
@@ -22,9 +25,8 @@ def run(options: argparse.Namespace) -> int:
     """Serve the viewer page for one or two replays, or write the page to a file."""
     check_writable(options.output)
     names = [options.replay, *([options.other] if options.other else [])]
-    matches = [
-        (replay, read_logs(name, replay)) for name in names for replay in [read_replay(name)]
-    ]
+    loaded = [load_match(name, with_logs=True) for name in names]
+    matches = [(one.replay, one.logs) for one in loaded]
     text = (
         side_by_side_page(map(_viewer_documents, matches))
         if options.other
@@ -32,10 +34,18 @@ def run(options: argparse.Namespace) -> int:
     )
     if options.output:
         Path(options.output).write_text(text, encoding="utf-8")
+    if options.json:
+        write_json("-", {"matches": [*map(_document, loaded)], "output": options.output})
+    elif options.output:
         print(f"{options.output}: {len(text) / 1000:.0f} kB. Open it in a browser.")
     else:
         serve(text, options.port)
     return 0
+
+
+def _document(match: LoadedMatch) -> dict[str, Any]:
+    logs = {str(side): log_for_display(log) for side, log in match.logs.items()}
+    return {**match.document(), "replay": match.replay, "logs": logs}
 
 
 def render_page(replay: Replay, logs: Logs) -> str:

@@ -6,7 +6,7 @@ import argparse
 from itertools import islice
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.files import read_replay
+from pacman_engine.cli.match_source import load_match
 from pacman_engine.cli.report import print_forfeits, print_summary
 from pacman_engine.cli.terminal_viewer import Screen
 from pacman_engine.replay import (
@@ -23,7 +23,7 @@ def run(options: argparse.Namespace) -> int:
 
     Raises `ReplayError` if the moves cannot be simulated.
     """
-    replay = read_replay(options.replay)
+    replay = load_match(options.replay).replay
     if options.start > len(replay["moves"]):
         raise UsageError(
             f"--from must be at most {len(replay['moves'])}, the number of moves in this match."

@@ -1,0 +1,47 @@
+"""Loading the match named on the command line, from a replay file or from a site."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import dataclass
+from typing import Any
+
+from pacman_engine.cli.files import read_replay
+from pacman_engine.cli.logs_file import Logs, read_logs
+from pacman_engine.client.site_match import SiteMatch, fetch_match, parse_reference
+from pacman_engine.replay import Replay, Winner
+
+_RESULT_KEYS = ("red", "blue", "layout_name", "seed", "score", "end", "faults", "digest")
+
+
+@dataclass(frozen=True)
+class LoadedMatch:
+    """A replay with its logs. `on_site` is None for a file."""
+
+    replay: Replay
+    logs: Logs
+    on_site: SiteMatch | None = None
+
+    def document(self) -> dict[str, Any]:
+        """Return the match's URL and result for `--json`."""
+        return {"url": self.on_site and self.on_site.url, **result_of(self.replay)}
+
+
+def load_match(text: str, *, with_logs: bool = False) -> LoadedMatch:
+    """Load the replay file `text`. If there is no such file, `text` may be a match's ID or URL."""
+    is_file = os.path.exists(text) and not os.path.isdir(text)  # a pipe counts as a file
+    reference = None if is_file else parse_reference(text)
+    if reference is None:
+        replay = read_replay(text)
+        return LoadedMatch(replay, read_logs(text, replay) if with_logs else {})
+    found = fetch_match(reference, with_logs=with_logs)
+    return LoadedMatch(found.replay, found.logs, found)
+
+
+def result_of(replay: Replay) -> dict[str, Any]:
+    """Return a match's result, with the keys that `play --json` uses."""
+    return {
+        **{name: replay[name] for name in _RESULT_KEYS},
+        "winner": str(Winner.by_score(replay["score"])),
+        "moves": len(replay["moves"]),
+    }
