@@ -85,7 +85,7 @@ def test_metrics_name_the_endpoint_but_no_text_from_the_client(settings):
     client.get(f"{API}/no-such-url")
     assert set(request_times.recorder().totals()) == {
         ("api:get_course", "HEAD", 200),
-        ("api:revoke_token", "DELETE", 401),
+        ("api:revoke_own_token", "DELETE", 401),
         ("unmatched", "GET", 404),
     }
 
