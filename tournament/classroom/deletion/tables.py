@@ -83,6 +83,7 @@ TEAMS: Tables = {
     "agents.Check": "agent__team__course",
     "agents.Trial": "agent__team__course",
     "agents.Choice": "team__course",
+    "agents.UploadKey": "agent__team__course",
     "agents.Agent": "team__course",
     "tournaments.PlannedExtension": "series__course",
     "agents.Team": "course",

@@ -214,6 +214,19 @@ class Agent(models.Model):
         return reverse("agents:agent", args=[self.pk])
 
 
+class UploadKey(models.Model):
+    """A client's idempotency key, with the submission that its upload created or repeated.
+
+    `digest` is the SHA-256 of the team's primary key and the key.
+    """
+
+    agent = models.ForeignKey(Agent, on_delete=models.CASCADE, related_name="+")
+    digest = models.CharField(max_length=64, unique=True)
+
+    def __str__(self) -> str:
+        return f"upload key {self.digest[:8]}"
+
+
 class Choice(models.Model):
     """A team's choice of its active submission. If `agent` is None, the newest version is active.
 

@@ -12,6 +12,7 @@ from django.utils import timezone
 
 from tournament.core.background.work import WorkState
 from tournament.domain.accounts.models import User
+from tournament.domain.accounts.names import natural_sort_key
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import FIRST, AnyCourse, Enrolment
 
@@ -47,6 +48,12 @@ def playing_agent(team: Team) -> AgentWithPriority | None:
     return by_priority(team.agents.filter(state=AgentState.READY)).first()
 
 
+def playing_agents_of(teams: Iterable[int]) -> QuerySet[AgentWithPriority]:
+    """Return the active submissions of the teams with the given primary keys. One query."""
+    ready = Agent.objects.filter(state=AgentState.READY)
+    return active_versions(Team.objects.filter(pk__in=teams), ready)
+
+
 def latest_ready_agent(team: Team) -> Agent | None:
     """Return the team's newest submission that passed its check. One query."""
     return team.agents.filter(state=AgentState.READY).order_by("-version").first()
@@ -59,11 +66,19 @@ def team_of(user: User, course: AnyCourse = FIRST) -> Team | None:
 
 def versions(team: Team) -> QuerySet[Agent]:
     """Return the team's submissions, newest first, with their checks and uploaders. One query."""
-    return (
-        team.agents.select_related("check_row", "uploaded_by", "added_by", "team")
-        .defer("check_row__report")
-        .order_by("-version")
-    )
+    return with_details(team.agents.order_by("-version"))
+
+
+def newest_versions(teams: Iterable[Team]) -> QuerySet[Agent]:
+    """Return each team's newest submission, with its check and uploader. One query."""
+    newest = Agent.objects.filter(team=OuterRef("team")).order_by("-version").values("pk")[:1]
+    return with_details(Agent.objects.filter(team__in=teams, pk=Subquery(newest)))
+
+
+def with_details(agents: QuerySet[Agent]) -> QuerySet[Agent]:
+    """Load each submission's team, uploader and check with it, but not the check's report."""
+    related = ("check_row", "uploaded_by", "added_by", "team")
+    return agents.select_related(*related).defer("check_row__report")
 
 
 def authored_by(user: User) -> QuerySet[Agent]:
@@ -73,16 +88,22 @@ def authored_by(user: User) -> QuerySet[Agent]:
 
 
 def members(team: Team) -> QuerySet[Membership]:
-    """Return the team's memberships in the order of joining. Runs one query.
+    """Return the team's memberships, as `members_of` does."""
+    return members_of([team])
+
+
+def members_of(teams: Iterable[Team]) -> QuerySet[Membership]:
+    """Return the teams' memberships in the order of joining. Runs one query.
 
     Each row has two annotations:
 
     - `enrolment` is the primary key of the member's enrolment in the course.
     - `roster_name` is the member's full name on the course roster.
     """
-    enrolled = Enrolment.objects.filter(course=team.course_id, user=OuterRef("user"))
+    enrolled = Enrolment.objects.filter(course=OuterRef("course"), user=OuterRef("user"))
     name = Trim(Concat("first_name", Value(" "), "last_name"))
-    return team.memberships.select_related("user").annotate(
+    memberships = Membership.objects.filter(team__in=teams)
+    return memberships.select_related("user").annotate(
         enrolment=Subquery(enrolled.values("pk")), roster_name=Subquery(enrolled.values(name=name))
     )
 
@@ -133,10 +154,7 @@ def team_rows(teams: Iterable[Team]) -> list[TeamRow]:
     placed = enrolled.annotate(team=Subquery(own.values("team"))).select_related("user")
     for person in placed.filter(team__in=members):
         members[person.team].append(person)
-    newest = Agent.objects.filter(team=OuterRef("team")).order_by("-version").values("pk")[:1]
-    agents = Agent.objects.filter(team__in=teams, pk=Subquery(newest))
-    agents = agents.select_related("check_row").defer("check_row__report")
-    latest = {agent.team_id: agent for agent in agents}
+    latest = {agent.team_id: agent for agent in newest_versions(teams)}
     return [TeamRow(team, members[team.pk], latest.get(team.pk)) for team in teams]
 
 
@@ -147,6 +165,11 @@ def teams_matching(search: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
         return teams
     found = Q(name__icontains=search) | Q(members__in=people(course, search=search).values("user"))
     return teams.filter(found).distinct()
+
+
+def in_natural_order(teams: Iterable[Team]) -> list[Team]:
+    """Sort teams by name, so that "Team 2" comes before "Team 10"."""
+    return sorted(teams, key=lambda team: natural_sort_key(team.name_key))
 
 
 def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:

@@ -141,18 +141,22 @@ def late_submission(
 
     The result also names the tournament in which that submission plays instead.
     """
-    if newest is None or newest.state == AgentState.REJECTED:
+    if newest is None or not (missed := missed_by(team_deadlines, newest)):
         return None
-    missed = [deadline.tournament for deadline in team_deadlines if deadline.was_missed_by(newest)]
-    plays = next(
-        (
-            deadline.tournament
-            for deadline in team_deadlines
-            if _will_play(deadline.entrant, newest)
-        ),
-        None,
-    )
-    return LateSubmission(missed[-1], plays) if missed else None
+    plays = first_played_by(team_deadlines, newest)
+    return LateSubmission(missed[-1].tournament, plays.tournament if plays else None)
+
+
+def missed_by(team_deadlines: list[TeamDeadline], agent: Agent) -> list[TeamDeadline]:
+    """Return the deadlines that a submission was too late for, unless it was rejected anyway."""
+    if agent.state == AgentState.REJECTED:
+        return []
+    return [deadline for deadline in team_deadlines if deadline.was_missed_by(agent)]
+
+
+def first_played_by(team_deadlines: list[TeamDeadline], agent: Agent) -> TeamDeadline | None:
+    """Return the first deadline in whose tournament a submission plays if it passes its check."""
+    return next((one for one in team_deadlines if _will_play(one.entrant, agent)), None)
 
 
 def _will_play(entrant: Entrant | None, agent: Agent) -> bool:

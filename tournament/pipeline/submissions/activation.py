@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Agent, Choice
+from tournament.domain.agents.models import Agent, Choice, Team
 from tournament.domain.agents.selectors import latest_ready_agent, lock_team
 from tournament.domain.agents.states import AgentState
 from tournament.pipeline.submissions.uploads_during_start import submitting
@@ -29,3 +29,9 @@ def choose(*, agent: Agent, user: User) -> None:
             team=team, agent=None if is_newest else agent, chosen_by=user, chosen_at=arrival
         )
         queue.enqueue_for_version(agent)
+
+
+def use_latest(*, team: Team, user: User) -> None:
+    """Make the team's newest accepted submission active, if it has one."""
+    if latest := latest_ready_agent(team):
+        choose(agent=latest, user=user)

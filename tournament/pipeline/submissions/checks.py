@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 import logging
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -15,6 +17,7 @@ from pacman_engine.layout import Layout
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from pacman_engine.worker_tasks import report_at
+from tournament import __version__
 from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.core.background.transient_errors import transient_cause
@@ -50,6 +53,8 @@ WAITS_FOR_NUMPY = "waits_for_numpy"
 
 Its value is the current step of the numpy runtime image build that the check is waiting for.
 """
+CONDITIONS = "conditions"
+"""Key in the check's report. Its value is the result of `conditions_digest` when the check ran."""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
 
 log = logging.getLogger(__name__)
@@ -77,7 +82,9 @@ def run_check(check: Check, *, layouts: Sequence[Layout] = (), gif: bool = True)
         work.postpone(check, report={**check.report, WAITS_FOR_NUMPY: step})
         return
     has_numpy = uses_numpy and not missing_numpy()
+    layouts = layouts or upcoming_layouts(agent.team.course_id)
     notes = {
+        CONDITIONS: conditions_digest(layouts),
         "warnings": check.report.get("warnings", []),
         HAD_NUMPY: has_numpy,
         WITHOUT_NUMPY: not may_use(archive, "numpy"),
@@ -96,6 +103,12 @@ def run_check(check: Check, *, layouts: Sequence[Layout] = (), gif: bool = True)
         )
         if agent.state == AgentState.READY and settings.WHOLE_MATCHES:
             trials.queue(agent=agent)
+
+
+def conditions_digest(layouts: Sequence[Layout]) -> str:
+    """Return a digest of the inputs of a check on `layouts`, other than the submission's code."""
+    conditions = [__version__, settings.SANDBOX, missing_numpy(), [one.text for one in layouts]]
+    return hashlib.sha256(json.dumps(conditions).encode()).hexdigest()
 
 
 def _run_engine_check(

@@ -25,11 +25,30 @@ from tournament.domain.agents.states import AgentState
 from tournament.pipeline.submissions.uploads_during_start import submitting
 
 from .checks import queue
+from .repeated_uploads import RepeatedUpload, reject_repeat, remember_key
 
 MAX_NOTES = 5
 WAIT_FOR_CHECK = (
     "Your previous submission is still being checked. Submit again when the check has finished."
 )
+
+
+class CheckRunning(Refusal):
+    """The team's previous submission is still being checked."""
+
+    def __init__(self) -> None:
+        super().__init__(WAIT_FOR_CHECK)
+
+
+class QuotaReached(Refusal):
+    """The team has used its hourly quota of submissions, and must wait for `seconds`."""
+
+    def __init__(self, wait: timedelta) -> None:
+        self.seconds = int(wait.total_seconds()) + 1
+        super().__init__(
+            f"Your team has reached the limit of {settings.UPLOADS_PER_HOUR} submissions per hour."
+            f" You can submit again in {wait // timedelta(minutes=1) + 1} min."
+        )
 
 
 class NewerSubmission(Refusal):
@@ -59,17 +78,62 @@ def upload(
     """Store an upload as the team's next submission and queue its check.
 
     `user` must have given the consent that the upload form asks for. `main` optionally names the
-    file that defines the team. Raise Refusal if the team has reached its quota or has an unfinished
-    check, and ArchiveError if the content is invalid. Both messages explain what to change.
+    file that defines the team. Raise CheckRunning or QuotaReached if the team must wait, and
+    ArchiveError if the content is invalid. The messages explain what to change.
 
     `based_on` is the newest version that the user knows of, or 0 for none. If it is given, raise
     NewerSubmission instead of replacing a later version from a teammate.
     """
     check_quota(team)
-    archive = read_upload(data, filename, Limits(upload_bytes=settings.UPLOAD_MAX_BYTES), main)
+    archive = _read_archive(data, filename, main)
     return add_version(
         team=team, user=user, filename=filename, archive=archive, note=note, based_on=based_on
     )
+
+
+def upload_once(
+    *,
+    team: Team,
+    user: User,
+    filename: str,
+    data: bytes,
+    main: str = "",
+    note: str = "",
+    based_on: int | None = None,
+    key: str = "",
+) -> tuple[Agent, bool]:
+    """Store an upload as `upload` does, unless it repeats an earlier one (see `repeated_uploads`).
+
+    Return the submission, and True if it is new. A repeat succeeds even if the team must wait
+    before its next upload. `key` is the client's idempotency key, if it sent one. Raise KeyReused
+    if the team has used that key for other content.
+    """
+    archive = _read_archive(data, filename, main)
+    try:
+        try:
+            check_quota(team)  # before the archive is written to the file store
+        except Refusal:
+            reject_repeat(team, archive.sha256, key)
+            raise
+        agent = add_version(
+            team=team,
+            user=user,
+            filename=filename,
+            archive=archive,
+            note=note,
+            based_on=based_on,
+            key=key,
+        )
+    except RepeatedUpload as repeat:
+        with transaction.atomic():
+            lock_team(team.pk)
+            remember_key(repeat.original, key)
+        return repeat.original, False
+    return agent, True
+
+
+def _read_archive(data: bytes, filename: str, main: str) -> TeamArchive:
+    return read_upload(data, filename, Limits(upload_bytes=settings.UPLOAD_MAX_BYTES), main)
 
 
 def add_version(
@@ -81,16 +145,22 @@ def add_version(
     quota: bool = True,
     note: str = "",
     based_on: int | None = None,
+    key: str | None = None,
 ) -> Agent:
     """Store an already parsed archive as the team's next submission and queue its check.
 
     `user` is None for the submissions of baseline teams. Pass `quota=False` for a submission that
     the staff provide, which `check_quota` must not reject.
+
+    If `key` is not None, raise RepeatedUpload instead of storing a repeat. `key` is then the
+    client's idempotency key, or "".
     """
     content = archive.to_zip()
     sha256 = store.put(content)
     with transaction.atomic(), submitting(team) if user else nullcontext(arrival_time()) as arrival:
         lock_team(team.pk)
+        if key is not None:
+            reject_repeat(team, sha256, key)
         if quota:
             check_quota(team)
         if based_on is not None:
@@ -106,24 +176,21 @@ def add_version(
             uploaded_at=arrival,
             consent_at=arrival,
         )
+        remember_key(agent, key or "")
         queue(Check.objects.create(agent=agent, report=first_report(archive)))
     return agent
 
 
 def check_quota(team: Team) -> None:
-    """Raise Refusal if the team must wait before its next upload."""
+    """Raise CheckRunning or QuotaReached if the team must wait before its next upload."""
     if has_unfinished_check(team):
-        raise Refusal(WAIT_FOR_CHECK)
+        raise CheckRunning
     hour = timezone.now() - timedelta(hours=1)
     recent = Agent.objects.filter(team=team, uploaded_at__gt=hour)
     if recent.count() < settings.UPLOADS_PER_HOUR:
         return
     oldest = recent.order_by("uploaded_at").values_list("uploaded_at", flat=True)[0]
-    minutes = int((oldest - hour).total_seconds() // 60) + 1
-    raise Refusal(
-        f"Your team has reached the limit of {settings.UPLOADS_PER_HOUR} submissions per hour."
-        f" You can submit again in {minutes} min."
-    )
+    raise QuotaReached(oldest - hour)
 
 
 def _check_nothing_newer(team: Team, user: User | None, based_on: int, sha256: str) -> None:

@@ -110,6 +110,11 @@ SHORT_STEP_TITLES = {
 }
 
 
+def fault_of(check: Check) -> Any:
+    """Return the agent error in a check's report, or None. An accepted submission can have one."""
+    return check.report.get("layout_fault") or check.report.get("fault")
+
+
 def steps_of(check: Check) -> list[dict[str, Any]]:
     """Return the five steps of a submission's automatic check, for display.
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, nullcontext
+from threading import Lock
 from typing import Any
 
 from django import forms
@@ -21,11 +23,13 @@ from tournament.domain.agents.models import MAX_NOTE, MAX_TEAM_NAME, Agent, Team
 from tournament.domain.agents.selectors import teams_matching
 from tournament.pipeline.submissions.uploads import NewerSubmission
 from tournament.web.common.number_fields import IntegerField
+from tournament.web.common.upload_handler import MAX_IN_MEMORY_BYTES
 
 CONSENT = (
     "I agree that this code may run on the course's computers and, in tournaments that use"
     " volunteers, on volunteers' computers."
 )
+_LARGE_FILE_LOCK = Lock()  # limits memory use to one large file at a time
 
 
 class TeamForm(forms.Form):
@@ -182,6 +186,22 @@ class UploadForm(forms.Form):
         """The newest version that the user built on or agreed to replace, if the form says so."""
         versions = (self.cleaned_data[name] for name in ("based_on", "replace"))
         return max((version for version in versions if version is not None), default=None)
+
+    @contextmanager
+    def upload_arguments(self) -> Iterator[dict[str, Any]]:
+        """Read a valid form's file, and yield the form's arguments for the upload service.
+
+        Only one thread at a time is inside this context with a large file.
+        """
+        file = self.cleaned_data["file"]
+        with _LARGE_FILE_LOCK if file.size > MAX_IN_MEMORY_BYTES else nullcontext():
+            yield {
+                "filename": file.name,
+                "data": file.read(),
+                "main": self.cleaned_data["main"],
+                "note": self.cleaned_data["note"],
+                "based_on": self.known_version,
+            }
 
     def reject(self, message: str, choices: Sequence[str] = ()) -> None:
         """Add `message` as an error on the file field.

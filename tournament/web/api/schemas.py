@@ -38,3 +38,9 @@ class ProblemDetails(Schema):
     code: str = Field(description="A stable name for the kind of error.")
     detail: str = Field(description="A message for the user.")
     errors: list[FieldError] = Field([], description="The invalid parameters.")
+    choices: list[str] = Field(
+        [], description="The possible main files, if an upload must name one in `main`."
+    )
+    newer_version: int | None = Field(
+        None, description="The teammate's version that an upload would have replaced."
+    )

@@ -10,7 +10,6 @@ from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
 from tournament.core.files.downloads import download
-from tournament.domain.accounts.names import natural_sort_key
 from tournament.domain.agents import selectors
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.permissions import Resource
@@ -29,7 +28,7 @@ def teams(request: HttpRequest) -> HttpResponse:
     search = request.GET.get("q", "").strip()[:100]
     course = course_of(request)
     found = selectors.teams_matching(search, course)
-    pages = Paginator(sorted(found, key=lambda team: natural_sort_key(team.name_key)), PER_PAGE)
+    pages = Paginator(selectors.in_natural_order(found), PER_PAGE)
     page = pages.get_page(request.GET.get("page"))
     lines = selectors.team_rows(page)
     context = {

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext
-from threading import Lock
-
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import get_object_or_404, redirect, render
@@ -23,20 +20,17 @@ from tournament.pipeline.controls import reject_during_extension
 from tournament.pipeline.submissions.checks import retry_check
 from tournament.pipeline.submissions.uploads import NewerSubmission, upload
 from tournament.results.agent_status import failing_ids
-from tournament.web.agents.check_progress import queue_position, steps_of
+from tournament.web.agents.check_progress import fault_of, queue_position, steps_of
 from tournament.web.agents.forms import UploadForm
 from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.time_plot import TimeUse, time_plot
-from tournament.web.common.upload_handler import MAX_IN_MEMORY_BYTES
 from tournament.web.play.submissions import describe_submission
 
 from .team import sender_id, team_page
 from .trial_matches import TEAM_ONLY_REASON
-
-_LARGE_FILE_LOCK = Lock()  # limits memory use to one large file at a time
 
 NO_TEAM = "Create or join a team before you submit."
 SENDER_CHANGED = (
@@ -80,18 +74,9 @@ def submit(request: SignedInRequest) -> HttpResponse:
 def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Agent | None:
     if not form.is_valid():
         return None
-    file = form.cleaned_data["file"]
     try:
-        with _LARGE_FILE_LOCK if file.size > MAX_IN_MEMORY_BYTES else nullcontext():
-            return upload(
-                team=team,
-                user=request.user,
-                filename=file.name,
-                data=file.read(),
-                main=form.cleaned_data["main"],
-                note=form.cleaned_data["note"],
-                based_on=form.known_version,
-            )
+        with form.upload_arguments() as arguments:
+            return upload(team=team, user=request.user, **arguments)
     except NewerSubmission as conflict:
         form.conflict = conflict
     except Refusal as error:
@@ -106,7 +91,8 @@ def _was_too_large(request: HttpRequest) -> bool:
     return getattr(request, "upload_too_large", False)
 
 
-def _agent(request: HttpRequest, pk: int, resource: Resource) -> Agent:
+def get_submission_for(request: HttpRequest, pk: int, resource: Resource) -> Agent:
+    """Return a submission, if the user may access `resource` of its team."""
     agents = Agent.objects.select_related("team", "check_row", "trial", "uploaded_by", "added_by")
     agent = get_object_or_404(agents, pk=pk)
     require(request.user, resource, agent.team)
@@ -127,10 +113,10 @@ def report_fragment(request: SignedInRequest, pk: int) -> HttpResponse:
 
 
 def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
-    agent = _agent(request, pk, Resource.LOGS)
+    agent = get_submission_for(request, pk, Resource.LOGS)
     check = agent.check_row
     trial = trial_progress(agent)
-    fault = check.report.get("layout_fault") or check.report.get("fault")
+    fault = fault_of(check)
     context = {
         "agent": agent,
         "previous": agent.team.agents.filter(version__lt=agent.version).first(),
@@ -154,7 +140,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
 @sign_in_reason(TEAM_ONLY_REASON)
 def source(request: HttpRequest, pk: int) -> HttpResponse:
     """Send a submission's files as a zip archive."""
-    agent = _agent(request, pk, Resource.SOURCE)
+    agent = get_submission_for(request, pk, Resource.SOURCE)
     name = f"{agent.team.slug}-v{agent.version}.zip"
     return _file_response(agent.sha256, "application/zip", name)
 
@@ -164,7 +150,9 @@ def gif(request: HttpRequest, pk: int) -> HttpResponse:
     """Send the GIF of the match that the submission played against the baseline during
     its check.
     """
-    return _file_response(_agent(request, pk, Resource.LOGS).check_row.gif_sha256, "image/gif")
+    return _file_response(
+        get_submission_for(request, pk, Resource.LOGS).check_row.gif_sha256, "image/gif"
+    )
 
 
 def _file_response(sha256: str, content_type: str, attachment: str = "") -> HttpResponse:
@@ -178,7 +166,7 @@ def _file_response(sha256: str, content_type: str, attachment: str = "") -> Http
 @require_POST
 def retry(request: HttpRequest, pk: int) -> HttpResponse:
     """Requeue a submission's check that failed because of a server error."""
-    agent = _agent(request, pk, Resource.LOGS)
+    agent = get_submission_for(request, pk, Resource.LOGS)
     with flash_result(request):
         retry_check(agent=agent)
     return redirect(agent)

@@ -1,0 +1,160 @@
+"""The schemas of check reports, and their conversion from the stored reports."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ninja import Field, Schema
+
+from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
+from tournament.domain.agents.models import Agent
+from tournament.pipeline.submissions.checks import WAITS_FOR_NUMPY
+from tournament.web.agents.check_progress import fault_of, queue_position, steps_of
+from tournament.web.agents.trial_progress import TrialProgress, trial_progress
+from tournament.web.api.schemas import absolute_url
+from tournament.web.common.templatetags.components import fault_title, last_own
+from tournament.web.guide.hint_links import guide_link
+
+from .submission_schemas import SubmissionStatus, status_of
+
+
+class CheckStep(Schema):
+    name: str
+    title: str
+    state: str = Field(description="`waiting`, `running`, `passed`, `failed` or `skipped`.")
+    seconds: float | None = Field(description="The time that the team's code has used.")
+    detail: str
+
+
+class CheckFrame(Schema):
+    """One frame of a traceback."""
+
+    file: str = ""
+    line: int | None = None
+    function: str = ""
+    code: str = ""
+    own: bool = Field(False, description="Whether the file is part of the submission.")
+
+
+class CheckError(Schema):
+    """An error of the team's agents."""
+
+    kind: str
+    title: str
+    message: str
+    hint: str | None
+    guide_url: str | None = Field(description="The section of the guide that explains the hint.")
+    file: str | None = Field(description="The last of the team's own files in the traceback.")
+    line: int | None
+    move: int | None
+    traceback: list[CheckFrame]
+
+
+class CheckWarning(Schema):
+    message: str
+    guide_url: str | None
+
+
+class TrialMatch(Schema):
+    title: str
+    state: str = Field(description="`waiting`, `running`, `passed`, `warned` or `skipped`.")
+    seconds: float | None = Field(description="The time that the team's code has used.")
+    detail: str
+    url: str | None
+
+
+class TrialError(CheckError):
+    """An error of the team's agents in one or more trial matches."""
+
+    command: str = Field(description="A command that reproduces the first such match locally.")
+
+
+class TrialMatches(Schema):
+    """The full-length matches that follow a successful check. They never reject a submission."""
+
+    is_finished: bool
+    matches: list[TrialMatch]
+    errors: list[TrialError]
+    warnings: list[CheckWarning]
+
+
+class CheckReport(Schema):
+    """The progress and the result of a submission's automatic check."""
+
+    status: SubmissionStatus
+    is_finished: bool = Field(description="Whether the check is over. Trial matches may follow.")
+    queue_position: int | None = Field(description="1 if the check is next. Null if not known.")
+    waits_for_numpy: bool = Field(description="Whether the server must first set up numpy.")
+    main: str | None = Field(description="The submission's main file.")
+    layout: str | None
+    steps: list[CheckStep]
+    error: CheckError | None = Field(
+        description="The reason for a rejection. An accepted submission has an error if it failed"
+        " on every real layout, so that it will probably forfeit its matches."
+    )
+    warnings: list[CheckWarning]
+    stdout: str
+    stderr: str
+    trial: TrialMatches | None
+    url: str
+
+
+def describe_check(agent: Agent) -> CheckReport:
+    """Describe a submission's check. While it runs, a preloaded check needs no further query."""
+    check = agent.check_row
+    report, fault = check.report, fault_of(check)
+    position, trial = queue_position(check), trial_progress(agent)
+    return CheckReport(
+        status=status_of(agent),
+        is_finished=check.is_over,
+        queue_position=position.number if position else None,
+        waits_for_numpy=WAITS_FOR_NUMPY in report and not check.is_over,
+        main=report.get("main") or None,
+        layout=report.get("board") or None,
+        steps=[CheckStep.model_validate(step) for step in steps_of(check)],
+        error=_error(fault) if fault else None,
+        warnings=_warnings(report.get("warnings", [])),
+        stdout=report.get("stdout", ""),
+        stderr=readable_stderr(report.get("stderr", "")),
+        trial=_trial(trial) if trial else None,
+        url=absolute_url(agent.get_absolute_url()),
+    )
+
+
+def _error(fault: Mapping[str, Any]) -> CheckError:
+    frames = fault.get("traceback") or []
+    own = last_own(frames) or {}
+    hint = guide_link(fault["hint"]) if fault.get("hint") else None
+    return CheckError(
+        kind=fault.get("kind", ""),
+        title=fault_title(fault.get("kind", "")),
+        message=readable_message(fault.get("message", "")),
+        hint=hint.text if hint else None,
+        guide_url=absolute_url(hint.url) if hint else None,
+        file=own.get("file"),
+        line=own.get("line"),
+        move=fault.get("move"),
+        traceback=[CheckFrame.model_validate(frame) for frame in frames],
+    )
+
+
+def _warnings(texts: Iterable[str]) -> list[CheckWarning]:
+    return [
+        CheckWarning(message=link.text, guide_url=absolute_url(link.url) if link.code else None)
+        for link in map(guide_link, texts)
+    ]
+
+
+def _trial(trial: TrialProgress) -> TrialMatches:
+    return TrialMatches(
+        is_finished=trial.over,
+        matches=[
+            TrialMatch.model_validate(
+                {**step, "url": absolute_url(step["url"]) if step["url"] else None}
+            )
+            for step in trial.steps
+        ],
+        errors=[TrialError(**dict(_error(one)), command=one["again"]) for one in trial.faults],
+        warnings=_warnings(trial.warnings),
+    )

@@ -1,0 +1,120 @@
+"""The schemas of submissions, which the endpoints for submissions and for teams share."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from enum import StrEnum
+
+from ninja import Field, Schema
+
+from tournament.domain.agents.models import Agent
+from tournament.domain.agents.selectors import playing_agents_of
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.team_deadlines import deadlines_for, first_played_by, missed_by
+from tournament.results.agent_status import CHECK_FAILED, display_status, failing_ids
+from tournament.web.api.schemas import TeamReference, TournamentReference, absolute_url
+
+
+class SubmissionStatus(StrEnum):
+    """The outcome of a submission's check. `check_failed` means that a server error stopped it."""
+
+    CHECKING = "checking"
+    ACCEPTED = "accepted"
+    REJECTED = "rejected"
+    CHECK_FAILED = "check_failed"
+
+
+_STATUSES: dict[str, SubmissionStatus] = {
+    AgentState.CHECKING: SubmissionStatus.CHECKING,
+    AgentState.READY: SubmissionStatus.ACCEPTED,
+    AgentState.REJECTED: SubmissionStatus.REJECTED,
+    CHECK_FAILED: SubmissionStatus.CHECK_FAILED,
+}
+
+
+class SubmissionSummary(Schema):
+    """One upload of a team's code."""
+
+    id: int
+    version: int = Field(description="The number within the team: 1 for v1.")
+    team: TeamReference
+    status: SubmissionStatus
+    is_active: bool = Field(description="Whether this is the team's active submission.")
+    is_failing: bool = Field(description="Whether it was accepted but often forfeits matches.")
+    is_native_only: bool = Field(description="Whether it needs a module that the sandbox lacks.")
+    sha256: str = Field(description="The digest of the zip file that the site stores.")
+    size: int = Field(description="The size of that zip file, in bytes.")
+    filename: str
+    note: str
+    submitted_at: datetime
+    submitted_by: str | None = Field(description="Null if the staff provided the code.")
+    url: str
+
+
+class MissedDeadline(Schema):
+    tournament: TournamentReference
+    deadline: datetime = Field(description="The team's deadline, including any extension.")
+
+
+class NextTournament(TournamentReference):
+    """A tournament that a submission is going to play in."""
+
+    deadline: datetime | None = Field(description="The team's deadline, including any extension.")
+
+
+class Submission(SubmissionSummary):
+    """One upload of a team's code, with the tournaments that it affects."""
+
+    missed_deadlines: list[MissedDeadline] = Field(
+        description="The current tournaments that this submission was too late for."
+    )
+    next_tournament: NextTournament | None = Field(
+        description="The first tournament that this submission will play in, if it is accepted."
+    )
+
+
+def status_of(agent: Agent) -> SubmissionStatus:
+    return _STATUSES[display_status(agent, failing=())]
+
+
+def summarise(agent: Agent, active: Collection[int], failing: Collection[int]) -> SubmissionSummary:
+    """Describe a submission. `active` and `failing` contain the primary keys of submissions."""
+    return SubmissionSummary(
+        id=agent.pk,
+        version=agent.version,
+        team=TeamReference.from_orm(agent.team),
+        status=status_of(agent),
+        is_active=agent.pk in active,
+        is_failing=agent.pk in failing,
+        is_native_only=agent.native_only,
+        sha256=agent.sha256,
+        size=agent.size,
+        filename=agent.filename,
+        note=agent.note,
+        submitted_at=agent.uploaded_at,
+        submitted_by=str(agent.uploaded_by) if agent.uploaded_by else None,
+        url=absolute_url(agent.get_absolute_url()),
+    )
+
+
+def summarise_all(agents: Sequence[Agent]) -> list[SubmissionSummary]:
+    """Describe submissions from `selectors.with_details`, with a fixed number of queries."""
+    playing = playing_agents_of({agent.team_id for agent in agents})
+    active, failing = set(playing.values_list("pk", flat=True)), failing_ids(agents)
+    return [summarise(agent, active, failing) for agent in agents]
+
+
+def describe(agent: Agent) -> Submission:
+    deadlines = deadlines_for(agent.team, agent)
+    missed = [
+        MissedDeadline(tournament=TournamentReference.from_orm(one.tournament), deadline=one.closes)
+        for one in missed_by(deadlines, agent)
+        if one.closes
+    ]
+    upcoming = None
+    if first := first_played_by(deadlines, agent):
+        tournament = first.tournament
+        upcoming = NextTournament(slug=tournament.slug, name=tournament.name, deadline=first.closes)
+    (summary,) = summarise_all([agent])
+    return Submission(**dict(summary), missed_deadlines=missed, next_tournament=upcoming)
