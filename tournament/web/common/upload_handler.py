@@ -65,6 +65,10 @@ class CappedUpload(FileUploadHandler):
             raise SkipFile
         self.file.write(raw_data)
 
+    def upload_interrupted(self) -> None:
+        if hasattr(self, "file"):
+            self.file.close()
+
     def file_complete(self, file_size: int) -> UploadedFile:
         self.file.seek(0)
         return UploadedFile(

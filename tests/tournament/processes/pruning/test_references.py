@@ -32,6 +32,7 @@ NOT_REFERENCES = {
     "accounts.Attempts": "key",
     "agents.Check": "report",
     "agents.ImportedSubmitter": "key name people sha256",  # only compared with the next import
+    "agents.UploadKey": "digest",
     "contests.Contest": "evidence_digest",
     "files.ReleasedFile": "sha256",
     "grades.Grading": "baselines calculated_from thresholds",
