@@ -49,6 +49,7 @@ ORDER = (
     "agents.Agent",
     "agents.Trial",
     "agents.Choice",
+    "agents.UploadKey",
     "practice.Practice",
     # Users come late, because almost every action inserts a row that refers to a user.
     "accounts.User",
