@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cached_property
 from typing import overload
 
 from django.db.models import Q, QuerySet
@@ -26,7 +27,8 @@ def matches_with_teams() -> QuerySet[Match]:
 class MatchList(Sequence[Match]):
     """A course's matches, newest pairing first. Only a slice of it is ever loaded.
 
-    Every finished job has three matches, so counting and skipping need only the jobs.
+    Every finished job has three matches, so counting and skipping need only the jobs. `team` and
+    `tournament` must belong to the course.
     """
 
     def __init__(
@@ -37,18 +39,29 @@ class MatchList(Sequence[Match]):
         team: Team | None = None,
         tournament: Tournament | None = None,
     ) -> None:
-        jobs = Job.objects.filter(tournament__course=course, state=JobState.DONE)
-        if not with_hidden:
-            jobs = jobs.filter(public_jobs())
-        if tournament:
-            jobs = jobs.filter(tournament=tournament)
-        if team:
+        jobs = Job.objects.filter(Q() if with_hidden else public_jobs())
+        jobs = jobs.order_by("-finished_at", "-pk")
+        if team or tournament:
+            # A filter on `state` would make SQLite scan all finished jobs in order of time.
             entries = Entry.objects.filter(team=team).values("pk")
-            jobs = jobs.filter(Q(first__in=entries) | Q(second__in=entries))
-        self._jobs = jobs.order_by("-finished_at", "-pk")
+            self._jobs = self._counted = jobs.filter(
+                Q(first__in=entries) | Q(second__in=entries) if team else Q(),
+                Q(tournament=tournament) if tournament else Q(),
+                outcome__gt="",
+            )
+        else:
+            # Both select the same jobs. The first reads the index `job_latest`, which needs no
+            # sorting, and the second reads `job_by_tournament`, which skips other courses.
+            done = jobs.filter(state=JobState.DONE)
+            self._jobs = done.filter(tournament__course=course)
+            self._counted = done.filter(tournament__in=course.tournaments.values("pk"))
+
+    @cached_property
+    def _length(self) -> int:
+        return self._counted.count() * MATCHES_PER_JOB
 
     def __len__(self) -> int:
-        return self._jobs.count() * MATCHES_PER_JOB
+        return self._length
 
     @overload
     def __getitem__(self, index: int) -> Match: ...
@@ -57,9 +70,12 @@ class MatchList(Sequence[Match]):
     def __getitem__(self, index: int | slice) -> Match | list[Match]:
         if isinstance(index, int):
             return self[index : index + 1][0]
-        first_job, skipped = divmod(index.start, MATCHES_PER_JOB)
-        last_job = (index.stop - 1) // MATCHES_PER_JOB
+        start, stop, _ = index.indices(len(self))
+        if start >= stop:
+            return []
+        first_job, skipped = divmod(start, MATCHES_PER_JOB)
+        last_job = (stop - 1) // MATCHES_PER_JOB
         jobs = list(self._jobs.values_list("pk", flat=True)[first_job : last_job + 1])
         found = matches_with_teams().filter(job__in=jobs).order_by()
         ordered = sorted(found, key=lambda match: (jobs.index(match.job_id), match.number))
-        return ordered[skipped : skipped + index.stop - index.start]
+        return ordered[skipped : skipped + stop - start]

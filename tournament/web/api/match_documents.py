@@ -10,6 +10,7 @@ from typing import Any, Literal
 from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Field, Schema
 
+from pacman_engine.cli.logs_file import LOGS_FORMAT
 from pacman_engine.faults import Side
 from pacman_engine.match_log import LogDoc, log_for_display, stored_log
 from pacman_engine.replay import FORMAT, End, ReplayError
@@ -17,8 +18,6 @@ from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, require
 from tournament.web.common.match_viewer import WatchableMatch, load_replay
-
-_LOGS_FORMAT = "pacman-logs/1"
 
 
 class ReplayFault(Schema):
@@ -107,7 +106,7 @@ class TeamLog(Schema):
 class MatchLogs(Schema):
     """One team's log, in the format of the `.logs.json` file next to a replay."""
 
-    format: str = Field(description=f"`{_LOGS_FORMAT}`.")
+    format: str = Field(description=f"`{LOGS_FORMAT}`.")
     digest: str = Field(description="The digest of the match's replay.")
     logs: dict[Literal["red", "blue"], TeamLog] = Field(description="Only the requested side.")
 
@@ -127,7 +126,7 @@ def match_logs(request: HttpRequest, match: WatchableMatch, side: Side) -> dict[
     except ReplayError as error:
         raise Http404(f"This replay cannot be loaded: {error}") from error
     log = _by_call(log_for_display(match.logs[side].read()), side)
-    return {"format": _LOGS_FORMAT, "digest": digest, "logs": {side.value: plain_document(log)}}
+    return {"format": LOGS_FORMAT, "digest": digest, "logs": {side.value: plain_document(log)}}
 
 
 def _by_call(log: LogDoc, side: Side) -> LogDoc:

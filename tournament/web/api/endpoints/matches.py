@@ -157,6 +157,7 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
     entries = {Side.RED: match.red, Side.BLUE: match.blue}
     counts = job.counts and match.ruling != models.Ruling.ANNULLED
     counts_for = {job.first_id: job.counts_for_first, job.second_id: job.counts_for_second}
+    has_replay = not job.pruned_after_days
     red, blue = (
         MatchSide(
             team=TeamReference.from_orm(entry.team),
@@ -199,11 +200,12 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
         is_public=job.tournament.shows(job.finished_at),
         digest=match.digest,
         image=job.image or None,
-        has_replay=not job.pruned_after_days,
+        has_replay=has_replay,
         own_sides=[side for side, entry in entries.items() if is_member(request.user, entry.team)],
         readable_logs=[
             side
             for side, entry in entries.items()
-            if job.logs_of(entry.pk) and allowed(request.user, Resource.LOGS, entry.team)
+            if has_replay and job.logs_of(entry.pk)
+            if allowed(request.user, Resource.LOGS, entry.team)
         ],
     )
