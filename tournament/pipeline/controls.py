@@ -20,7 +20,7 @@ from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents import publishing
 from tournament.domain.tournaments.audit import VISIBILITY_CHANGED, record
-from tournament.domain.tournaments.deadlines import active_extensions, earliest_open, format_moment
+from tournament.domain.tournaments.deadlines import format_moment, open_extensions
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import (
     HIDDEN,
@@ -157,10 +157,7 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
 
 def reject_during_extension(tournaments: QuerySet[Tournament]) -> None:
     """Raise ExtensionActive if a team can still submit to one of these tournaments."""
-    running = active_extensions().filter(
-        tournament__in=tournaments.exclude(state=TournamentState.CANCELLED),
-        until__gte=earliest_open(),
-    )
+    running = open_extensions().filter(tournament__in=tournaments)
     if last := running.order_by("until").last():
         ends = format_moment(last.until, last.tournament.course.zone)
         raise ExtensionActive(

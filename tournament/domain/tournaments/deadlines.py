@@ -11,6 +11,7 @@ from django.db.models import F, Q, QuerySet
 from django.utils import timezone
 
 from tournament.domain.tournaments.models import Extension, Tournament
+from tournament.domain.tournaments.states import TournamentState
 
 MINUTE = timedelta(minutes=1)
 GRACE = timedelta(minutes=1)
@@ -83,6 +84,12 @@ def active_extensions() -> QuerySet[Extension]:
         | Q(until__gt=F("tournament__submissions_close_at"))
     )
     return Extension.objects.filter(is_later, outcome="")
+
+
+def open_extensions() -> QuerySet[Extension]:
+    """Return the extensions under which a team can still submit."""
+    running = active_extensions().filter(until__gte=earliest_open())
+    return running.exclude(tournament__state=TournamentState.CANCELLED)
 
 
 def format_moment(moment: datetime, zone: tzinfo) -> str:

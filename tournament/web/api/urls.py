@@ -12,6 +12,7 @@ from .endpoints import (
     deadlines,
     extensions,
     grades,
+    gradings,
     matches,
     play_settings,
     practice,
@@ -42,6 +43,7 @@ _MODULES = (
     standings,
     matches,
     grades,
+    gradings,
 )
 
 api = Api(

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from django.contrib import messages
 from django.db.models import Q
 from django.http import HttpResponse
@@ -28,7 +31,7 @@ def grant(
         return None
     given = dict(form.cleaned_data)
     target = tournament or given.pop("tournament")
-    if (given["counts_for_all"] or given["team"].is_baseline) and "confirm" not in request.POST:
+    if needs_preview(given) and "confirm" not in request.POST:
         return _preview(request, form, target)
     try:
         if isinstance(target, FutureRun):
@@ -39,11 +42,25 @@ def grant(
         form.add_error(None, str(refusal))
         return None
     (messages.error if outcome.is_refused else messages.success)(request, outcome.message)
-    if tournament is None and isinstance(target, Tournament) and has_published_code(target):
-        messages.warning(
-            request, f"Source code from {target} is public, so the team could copy it."
-        )
+    is_course_page = tournament is None
+    if (
+        is_course_page
+        and isinstance(target, Tournament)
+        and (text := published_code_warning(target))
+    ):
+        messages.warning(request, text)
     return redirect(request.path)
+
+
+def needs_preview(given: Mapping[str, Any]) -> bool:
+    """Return True if the extension in a form's cleaned data can change other teams' results."""
+    return bool(given["counts_for_all"] or given["team"].is_baseline)
+
+
+def published_code_warning(tournament: Tournament) -> str:
+    if not has_published_code(tournament):
+        return ""
+    return f"Source code from {tournament} is public, so the team could copy it."
 
 
 def has_published_code(tournament: Tournament) -> bool:

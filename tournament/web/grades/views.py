@@ -27,7 +27,7 @@ PER_PAGE = 25  # keeps the pages under 150 kB, of which shared styles and script
 @requires(Resource.STAFF)
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
     """Show a preview of the grades that a grading scheme produces."""
-    grading = _get_grading(pk)
+    grading = get_grading(pk)
     context = _preview_context(grading)
     preview = context["preview"]
     values = [one.value for one in preview.grades]
@@ -53,7 +53,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def publish(request: SignedInRequest, pk: int) -> HttpResponse:
     """Let the instructor choose the teams to publish and the grades to lower, and publish them."""
-    grading, data = _get_grading(pk), request.POST
+    grading, data = get_grading(pk), request.POST
     # The form sends one empty `only`, so that selecting no team does not mean all teams.
     only, lower = data.getlist("only") if "only" in data else None, data.getlist("lower")
     if request.method == "POST":
@@ -85,7 +85,7 @@ def publish(request: SignedInRequest, pk: int) -> HttpResponse:
     return render(request, "grades/publish.html", context, status=422 if data else 200)
 
 
-def _get_grading(pk: int) -> Grading:
+def get_grading(pk: int) -> Grading:
     return get_object_or_404(Grading.objects.select_related("tournament", "series"), pk=pk)
 
 

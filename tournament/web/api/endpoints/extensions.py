@@ -2,6 +2,142 @@
 
 from __future__ import annotations
 
-from ninja import Router
+from datetime import datetime
+from typing import Any
+
+from django.http import Http404, HttpRequest
+from ninja import Field, Query, Router, Schema, Status
+
+from tournament.domain.agents.models import Team
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments import models
+from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning.extension_preview import possible_changes
+from tournament.web.api.access import BearerToken
+from tournament.web.api.error_handlers import cleaned_data
+from tournament.web.api.form_input import (
+    DeadlineText,
+    Slug,
+    StrictBody,
+    confirmation_required,
+    form_values,
+    short_list,
+    team_keys,
+)
+from tournament.web.api.pagination import Page, PageQuery, paginate
+from tournament.web.api.schemas import TeamReference
+from tournament.web.common.access import SignedInRequest
+from tournament.web.common.current_course import course_of
+from tournament.web.common.tournament_lookups import get_tournament
+from tournament.web.extensions.forms import ExtensionForm
+from tournament.web.extensions.granting import needs_preview, published_code_warning
+from tournament.web.extensions.rows import row_of
 
 router = Router(tags=["Extensions"])
+_PATH = "/tournaments/{slug:slug}/extensions"
+_NAMES = {"until": "deadline", "is_penalised": "has_late_penalty"}
+
+
+class Extension(Schema):
+    """A later deadline for one team in one tournament."""
+
+    team: TeamReference
+    deadline: datetime = Field(description="The team's deadline, which includes its whole minute.")
+    reason: str
+    has_late_penalty: bool
+    counts_for_all: bool = Field(description="Whether new results count for the opponents too.")
+    accommodation_deadline: datetime | None = Field(
+        description="The deadline that the team's accommodation gives it, if it has one."
+    )
+    is_settled: bool = Field(description="Whether the extension has ended and been processed.")
+    note: str = Field(description="The extension's outcome, or the reason why it has no effect.")
+
+
+class GrantedExtension(Extension):
+    warnings: list[str] = Field(
+        description="Problems that need your attention, such as a team that could not enter."
+    )
+
+
+class NewExtension(StrictBody):
+    team: Slug = Field(description="The team's slug.")
+    deadline: DeadlineText | None = Field(
+        description="A time without an offset is in the course's time zone. Null adds the team to a"
+        " started tournament now, with its active submission."
+    )
+    reason: str = Field(description="Visible to the team and the staff.")
+    has_late_penalty: bool = Field(False, description="The grading scheme sets the penalty.")
+    counts_for_all: bool = Field(
+        False, description="Count the new results for the opponents too. Needs `confirm`."
+    )
+    confirm: bool = Field(False, description="Accept that other teams' results can change.")
+
+
+@router.get(_PATH, auth=BearerToken(Resource.MANAGE), response=Page[Extension])
+def list_extensions(request: HttpRequest, slug: str, query: Query[PageQuery]) -> dict[str, Any]:
+    """List a tournament's extensions, earliest deadline first."""
+    rows = get_tournament(request, slug).extensions.select_related("team")
+    return paginate(request, query, rows, lambda page: map(_describe, page))
+
+
+@router.post(_PATH, auth=BearerToken(Resource.MANAGE), response={201: GrantedExtension})
+def grant_extension(
+    request: SignedInRequest, slug: str, body: NewExtension
+) -> Status[dict[str, Any]]:
+    """Give a team a later deadline, which replaces its current extension. The team is notified.
+
+    An extension does not delay the tournament. When the extension ends, the team enters with its
+    active submission, and the other teams keep their points. With `counts_for_all`, or for a
+    baseline, their points can change. The response is then 409 with the possible changes, unless
+    you send `confirm`.
+    """
+    tournament, course = get_tournament(request, slug), course_of(request)
+    data = form_values(body.model_dump(), _NAMES)
+    (data["team"],) = team_keys(course, "team", [body.team])
+    given = cleaned_data(ExtensionForm(data, course=course), _NAMES)
+    if needs_preview(given) and not body.confirm:
+        raise confirmation_required(_consequence(tournament, given["team"]))
+    outcome = extensions.extend(tournament=tournament, actor=request.user, **given)
+    warnings = [outcome.message if outcome.is_refused else "", published_code_warning(tournament)]
+    granted = _describe(_extension_of(tournament, body.team))
+    return Status(201, {**granted, "warnings": list(filter(None, warnings))})
+
+
+@router.delete(_PATH + "/{slug:team}", auth=BearerToken(Resource.MANAGE), response={204: None})
+def revoke_extension(request: SignedInRequest, slug: str, team: str) -> Status[None]:
+    """Revoke a team's extension, unless it is settled. Extra time from an accommodation remains."""
+    extension = _extension_of(get_tournament(request, slug), team)
+    extensions.revoke(extension=extension, actor=request.user)
+    return Status(204, None)
+
+
+def _extension_of(tournament: models.Tournament, team: str) -> models.Extension:
+    found = tournament.extensions.select_related("team").filter(team__slug=team).first()
+    if found is None:
+        raise Http404("This team has no extension in this tournament.")
+    return found
+
+
+def _describe(extension: models.Extension) -> dict[str, Any]:
+    return {
+        "team": extension.team,
+        "deadline": extension.until,
+        "reason": extension.reason,
+        "has_late_penalty": extension.is_penalised,
+        "counts_for_all": extension.counts_for_all,
+        "accommodation_deadline": extension.accommodated_until,
+        "is_settled": bool(extension.outcome),
+        "note": row_of(extension).status,
+    }
+
+
+def _consequence(tournament: models.Tournament, team: Team) -> str:
+    text = (
+        f"If {team} enters a new submission, its new results count for all teams. Points, ranks and"
+        " ratings can change. Published grades change only when you publish them again."
+    )
+    changes = [
+        f"{one.line.entry.team} (now {one.line.tally.points}, then {one.lowest} to {one.highest})"
+        for one in (possible_changes(tournament, team) if tournament.started_at else [])
+    ]
+    return f"{text} These teams' points can change: {short_list(changes)}." if changes else text

@@ -1,7 +1,208 @@
-"""Endpoints for grades."""
+"""Endpoints for reading grades."""
 
 from __future__ import annotations
 
-from ninja import Router
+from functools import partial
+from typing import Any
+
+from django.http import HttpRequest
+from ninja import Field, Query, Router, Schema
+
+from tournament.classroom.grades import calculated, models, overrides, selectors
+from tournament.classroom.grades.gradebook import listing
+from tournament.classroom.grades.gradebook.student import Item, report_for
+from tournament.classroom.grades.gradebook.table import Columns, Row, load_rows
+from tournament.classroom.grades.preview import Change
+from tournament.domain.courses.models import Enrolment
+from tournament.domain.permissions import Resource
+from tournament.web.api.access import BearerToken
+from tournament.web.api.pagination import Page, PageQuery, paginate
+from tournament.web.api.problems import Problem
+from tournament.web.api.schemas import TeamReference
+from tournament.web.common.access import SignedInRequest
+from tournament.web.common.current_course import course_of
+from tournament.web.grades.views import get_grading
 
 router = Router(tags=["Grades"])
+
+
+class GradedStudent(Schema):
+    id: int = Field(description="Identifies the student within the course.")
+    full_name: str
+    email: str
+    login: str = Field(description="The login from the roster, or empty.")
+    number: str = Field(description="The student number from the roster, or empty.")
+    has_left: bool
+
+
+class Marks(Schema):
+    value: float
+    out_of: float
+
+
+class ExplainedMarks(Marks):
+    explanation: str
+
+
+class Grade(Schema):
+    """One student's grade under a grading scheme."""
+
+    student: GradedStudent
+    team: TeamReference | None = Field(description="The team that the student is graded with.")
+    published: ExplainedMarks | None = Field(description="The grade that the student sees.")
+    current: ExplainedMarks | None = Field(
+        description="The grade that publishing would give now, with overrides."
+    )
+    is_outdated: bool = Field(description="Whether publishing would change the published grade.")
+    is_overridden: bool = Field(description="Whether an override applies to `current`.")
+    is_kept: bool = Field(
+        description="Whether `current` keeps a published result that a recalculation would lower."
+    )
+
+
+class GradebookGrade(Marks):
+    """The published grade, or else the calculated grade with overrides."""
+
+    grading: int = Field(description="The grading scheme's ID.")
+    is_published: bool
+    is_overridden: bool
+    is_outdated: bool = Field(description="Whether publishing would change the published grade.")
+
+
+class GradebookRow(Schema):
+    student: GradedStudent
+    team_name: str | None = Field(description="The name of the student's current team.")
+    grades: list[GradebookGrade]
+    total: Marks | None = Field(
+        description="The weighted total of the schemes graded so far, including unpublished grades."
+        " Null if one of those grades is missing, or if the gradebook has no total."
+    )
+
+
+class Gradebook(Page[GradebookRow]):
+    total_obstacle: str = Field(description="The reason why there are no totals, or empty.")
+    calculating: list[int] = Field(
+        description="The IDs of the schemes whose unpublished grades are being recalculated."
+    )
+
+
+class GradebookQuery(PageQuery):
+    has_left: bool = Field(False, description="List the students who have left the course instead.")
+
+
+class OwnGrade(Schema):
+    """A grading scheme in which you have a published grade, or whose rules you may read."""
+
+    name: str
+    grade: ExplainedMarks | None
+    weight: float | None = Field(description="The share of the term's total, in percent.")
+    rules: list[str] = Field(description="Empty unless the staff show the rules to students.")
+
+
+class OwnGrades(Page[OwnGrade]):
+    total: Marks | None = Field(description="The weighted total of your published grades.")
+
+
+@router.get("/gradings/{int:id}/grades", auth=BearerToken(Resource.STAFF), response=Page[Grade])
+def list_grades(request: HttpRequest, id: int, query: Query[PageQuery]) -> dict[str, Any]:
+    """List the students who have or would get a grade under a grading scheme, best team first.
+
+    While the grades are being recalculated, the response is 409 with the code `grades-pending`.
+    """
+    grading = get_grading(id)
+    preview = selectors.preview_of(grading)
+    if preview.is_pending:
+        detail = "The grades are being calculated. Try again in a moment."
+        raise Problem(409, "grades-pending", detail, {"Retry-After": "5"})
+    describe = partial(_grade, overrides.of_scheme(grading))
+    return paginate(request, query, preview.rows, lambda rows: map(describe, rows))
+
+
+@router.get(
+    "/courses/{slug:course}/gradebook", auth=BearerToken(Resource.STAFF), response=Gradebook
+)
+def get_gradebook(
+    request: HttpRequest, course: str, query: Query[GradebookQuery]
+) -> dict[str, Any]:
+    """List a course's students by name, each with their grades and weighted total."""
+    columns = Columns.of(course_of(request))
+    people = listing.find_students(columns.course)
+    book = listing.summary_of(columns, people).book
+    if query.has_left:
+        people = listing.find_students(columns.course, has_left=True)
+    rows = partial(load_rows, columns, book, has_left=query.has_left)
+    return {
+        **paginate(request, query, people, lambda keys: map(_gradebook_row, rows(keys))),
+        "total_obstacle": book.total_obstacle,
+        "calculating": sorted(calculated.pending_schemes(columns.course.pk)),
+    }
+
+
+@router.get(
+    "/courses/{slug:course}/my-grades", auth=BearerToken(Resource.ACCOUNT), response=OwnGrades
+)
+def list_my_grades(
+    request: SignedInRequest, course: str, query: Query[PageQuery]
+) -> dict[str, Any]:
+    """List your published grades, newest scheme first, and then the announced schemes."""
+    report = report_for(request.user.pk, course_of(request))
+    total = report.total
+    describe = partial(_own_grade, shows_weight=total is not None)
+    return {
+        **paginate(request, query, report.items, lambda items: map(describe, items)),
+        "total": Marks(value=total.value, out_of=total.most) if total and total.parts else None,
+    }
+
+
+def _student(person: Enrolment) -> GradedStudent:
+    return GradedStudent(
+        id=person.pk,
+        full_name=str(person),
+        email=person.address,
+        login=person.login,
+        number=person.number,
+        has_left=person.has_left,
+    )
+
+
+def _explained(grade: models.Grade | None) -> ExplainedMarks | None:
+    if grade is None:
+        return None
+    return ExplainedMarks(value=grade.value, out_of=grade.most, explanation=grade.reason)
+
+
+def _grade(changes: overrides.SchemeOverrides, row: Change) -> Grade:
+    new = row.new
+    return Grade(
+        student=_student(row.person),
+        team=TeamReference.from_orm(row.team) if row.team else None,
+        published=_explained(row.old),
+        current=_explained(new),
+        is_outdated=bool(row.old) and row.changes_value,
+        is_overridden=bool(
+            new and (new.person_id in changes.people or new.team_id in changes.teams)
+        ),
+        is_kept=row.is_kept,
+    )
+
+
+def _gradebook_row(row: Row) -> GradebookRow:
+    total = row.total
+    return GradebookRow(
+        student=_student(row.person),
+        team_name=row.team or None,
+        grades=[
+            GradebookGrade(grading=pk, out_of=cell.most, **cell._asdict())
+            for pk, cell in sorted(row.cells.items())
+        ],
+        total=Marks(value=total.value, out_of=total.most) if total and not total.missing else None,
+    )
+
+
+def _own_grade(item: Item, *, shows_weight: bool) -> OwnGrade:
+    return OwnGrade(
+        name=item.scheme.name,
+        grade=_explained(item.grade),
+        weight=item.scheme.weight if shows_weight else None,
+        rules=item.rules,
+    )

@@ -1,0 +1,82 @@
+"""Helpers for endpoints that pass a JSON body to one of the pages' forms."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Annotated, Any
+
+from django.forms import BaseForm
+from pydantic import AfterValidator, BaseModel, ConfigDict, Field
+from pydantic_core import PydanticCustomError
+
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import Course
+
+from .error_handlers import invalid
+from .problems import Problem
+
+_TIME = re.compile(
+    r"(?P<minute>\d{4}-\d\d-\d\d[T ]\d\d:\d\d)(:[0-5]\d(\.\d{1,9})?)?"
+    r"(?P<offset>Z|[+-]\d\d(:?[0-5]\d)?)?",
+    re.ASCII,
+)
+_MAX_LISTED = 10
+
+
+class StrictBody(BaseModel):
+    """A request body that rejects unknown keys and values of the wrong JSON type."""
+
+    model_config = ConfigDict(extra="forbid", strict=True, allow_inf_nan=False)
+
+
+def _match_time(text: str) -> re.Match[str]:
+    if found := _TIME.fullmatch(text.strip().upper()):
+        return found
+    raise PydanticCustomError(
+        "time", "Enter a date and a time, such as 2027-03-01T23:59 or 2027-03-01T23:59:00+01:00."
+    )
+
+
+def _without_seconds(text: str) -> str:
+    found = _match_time(text)
+    return found["minute"] + (found["offset"] or "")
+
+
+# Times stay text, so that the form applies the course's time zone exactly as it does for a page.
+_EXAMPLE = Field(examples=["2027-03-01T23:59"])
+TimeText = Annotated[str, AfterValidator(lambda text: _match_time(text)[0]), _EXAMPLE]
+DeadlineText = Annotated[str, AfterValidator(_without_seconds), _EXAMPLE]
+"""A deadline includes its whole minute, so its seconds are dropped."""
+Slug = Annotated[str, Field(max_length=100)]
+
+
+def initial_values(form: BaseForm) -> dict[str, Any]:
+    """Return the data that a browser would send for the unchanged form."""
+    return {field.name: field.initial for field in form if field.initial is not None}
+
+
+def team_keys(course: Course, field: str, slugs: Iterable[str]) -> list[int]:
+    """Return the primary keys of the course's teams, or raise a Problem about `field`."""
+    known = dict(Team.objects.filter(course=course).values_list("slug", "pk"))
+    wanted = list(slugs)
+    if unknown := [ascii(slug) for slug in wanted if slug not in known]:
+        raise invalid((field, f"This course has no team with the slug {short_list(unknown)}."))
+    return [known[slug] for slug in wanted]
+
+
+def form_values(given: Mapping[str, Any], names: Mapping[str, str]) -> dict[str, Any]:
+    """Rename the API's fields to the form's. `names` maps the form's names to the API's."""
+    form_names = {api_name: name for name, api_name in names.items()}
+    return {form_names.get(name, name): value for name, value in given.items()}
+
+
+def confirmation_required(consequence: str) -> Problem:
+    """Return the problem for an action about which the page would warn first."""
+    detail = f'{consequence} Nothing was changed. To proceed, send "confirm": true.'
+    return Problem(409, "confirmation-required", detail)
+
+
+def short_list(names: list[str]) -> str:
+    rest = len(names) - _MAX_LISTED
+    return ", ".join(names[:_MAX_LISTED]) + (f" and {rest} more" if rest > 0 else "")
