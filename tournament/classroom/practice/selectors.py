@@ -91,9 +91,26 @@ def conditions_of(course: int) -> dict[str, Any]:
     Practice uses these settings because they affect which submission plays better.
     """
     begun = Tournament.objects.filter(course=course, started_at__isnull=False)
-    like = begun.order_by("-started_at").first() or Tournament()
+    return _conditions(begun.order_by("-started_at").first() or Tournament())
+
+
+def _conditions(like: Tournament) -> dict[str, Any]:
     limits = TimeLimits.parse(like.limits).document()
     return {"rules": str(like.rules), "length": like.length, "limits": limits}
+
+
+def trial_arguments(course: int) -> list[str]:
+    """Return the options that `pacman-engine play` needs to repeat a trial match after `login`.
+
+    A trial match has the default conditions, but `play` defaults to those of `conditions_of`.
+    """
+    found, usual = conditions_of(course), _conditions(Tournament())
+    options = {
+        "length": ["--length", str(usual["length"])],
+        "rules": ["--rules", usual["rules"]],
+        "limits": ["--default-limits"],
+    }
+    return [word for name in options if found[name] != usual[name] for word in options[name]]
 
 
 def queue() -> list[Practice]:

@@ -27,7 +27,7 @@ class CourseLayout(Schema):
     name: str
     text: str = Field(description="The content of the layout's `.lay` file.")
     is_built_in: bool = False
-    is_retired: bool = Field(False, description="Only instructors get retired layouts.")
+    is_retired: bool = Field(default=False, description="Only instructors get retired layouts.")
 
 
 class AgentTimeLimits(Schema):
