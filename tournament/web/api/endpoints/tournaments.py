@@ -42,7 +42,7 @@ class TournamentMatchSettings(Schema):
     """The conditions under which a tournament's matches are played."""
 
     layouts: list[str]
-    limits: dict[str, float] = Field(description="The time limits, with times in seconds.")
+    limits: dict[str, int | float] = Field(description="The time limits, with times in seconds.")
     backend: models.Backend
     image: str | None = Field(description="The runtime image's digest, which is set at the start.")
 
