@@ -9,7 +9,7 @@ from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
 from tournament.classroom.grades import calculated, models, overrides, selectors
-from tournament.classroom.grades.gradebook import listing
+from tournament.classroom.grades.gradebook import listing, totals
 from tournament.classroom.grades.gradebook.student import Item, report_for
 from tournament.classroom.grades.gradebook.table import Columns, Row, load_rows
 from tournament.classroom.grades.preview import Change
@@ -150,7 +150,7 @@ def list_my_grades(
     describe = partial(_own_grade, shows_weight=total is not None)
     return {
         **paginate(request, query, report.items, lambda items: map(describe, items)),
-        "total": Marks(value=total.value, out_of=total.most) if total and total.parts else None,
+        "total": _marks(total) if total and total.parts else None,
     }
 
 
@@ -165,10 +165,14 @@ def _student(person: Enrolment) -> GradedStudent:
     )
 
 
+def _marks(marks: totals.Marks) -> Marks:
+    return Marks(value=float(marks.value), out_of=float(marks.most))
+
+
 def _explained(grade: models.Grade | None) -> ExplainedMarks | None:
     if grade is None:
         return None
-    return ExplainedMarks(value=grade.value, out_of=grade.most, explanation=grade.reason)
+    return ExplainedMarks(**_marks(grade).model_dump(), explanation=grade.reason)
 
 
 def _grade(changes: overrides.SchemeOverrides, row: Change) -> Grade:
@@ -192,10 +196,10 @@ def _gradebook_row(row: Row) -> GradebookRow:
         student=_student(row.person),
         team_name=row.team or None,
         grades=[
-            GradebookGrade(grading=pk, out_of=cell.most, **cell._asdict())
+            GradebookGrade(grading=pk, out_of=float(cell.most), **cell._asdict())
             for pk, cell in sorted(row.cells.items())
         ],
-        total=Marks(value=total.value, out_of=total.most) if total and not total.missing else None,
+        total=_marks(total) if total and not total.missing else None,
     )
 
 
@@ -203,6 +207,6 @@ def _own_grade(item: Item, *, shows_weight: bool) -> OwnGrade:
     return OwnGrade(
         name=item.scheme.name,
         grade=_explained(item.grade),
-        weight=item.scheme.weight if shows_weight else None,
+        weight=float(item.scheme.weight) if shows_weight and item.scheme.weight else None,
         rules=item.rules,
     )

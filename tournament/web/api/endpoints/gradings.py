@@ -84,7 +84,7 @@ class GradePublicationOptions(StrictBody):
     )
 
 
-_DEFAULT_OPTIONS = GradePublicationOptions()
+_DEFAULT_OPTIONS = GradePublicationOptions.model_validate({})
 
 
 class GradePublication(Schema):

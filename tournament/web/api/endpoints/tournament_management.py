@@ -42,7 +42,8 @@ class PublishOptions(StrictBody):
     confirm: bool = Field(False, description="Publish even if a team can still submit.")
 
 
-_DEFAULT_START, _DEFAULT_PUBLISH = StartOptions(), PublishOptions()
+_DEFAULT_START = StartOptions.model_validate({})
+_DEFAULT_PUBLISH = PublishOptions.model_validate({})
 
 
 @router.post("/courses/{slug:course}/tournaments", auth=_INSTRUCTORS, response={201: Tournament})
