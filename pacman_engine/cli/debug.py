@@ -14,7 +14,7 @@ from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.logs_file import write_logs
-from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of
+from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of, with_json_errors
 from pacman_engine.cli.report import print_fault, print_output, print_summary
 from pacman_engine.cli.site_images import site_image
 from pacman_engine.client.errors import ClientError
@@ -45,6 +45,7 @@ _NO_SANDBOX = (
 )
 
 
+@with_json_errors
 def run(options: argparse.Namespace) -> int:
     """Play the match again, and print the team's output, its error and the first difference."""
     check_writable(options.save)

@@ -12,13 +12,13 @@ from pacman_engine.faults import Side
 from pacman_engine.job_documents import MATCH_SCHEMAS, RESULT_FORMAT
 from pacman_engine.match_log import LogDoc, stored_log
 from pacman_engine.replay import Replay
-from pacman_engine.schema import schema_errors
+from pacman_engine.schema import Shape, schema_errors
 
 LOGS_FORMAT = "pacman-logs/1"
 _MAX_BYTES = 8_000_000
-_LOG = MATCH_SCHEMAS[RESULT_FORMAT]["logs"]["red"]
+_LOGS: Shape = MATCH_SCHEMAS[RESULT_FORMAT]["logs"]
 _SCHEMAS = [  # A file from the site's API has only one side.
-    {"format": str, "digest": str, "logs": dict.fromkeys(sides, _LOG)}
+    {"format": str, "digest": str, "logs": {side: _LOGS[side] for side in sides}}
     for sides in (("red", "blue"), ("red",), ("blue",))
 ]
 Logs = Mapping[Side, LogDoc]

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import argparse
 import os
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import wraps
 from typing import Any
 
-from pacman_engine.cli.files import read_replay
+from pacman_engine.cli.files import read_replay, write_json
 from pacman_engine.cli.logs_file import Logs, read_logs
+from pacman_engine.client.errors import ClientError
 from pacman_engine.client.site_match import SiteMatch, fetch_match, parse_reference
 from pacman_engine.replay import Replay, Winner
 
@@ -36,6 +40,24 @@ def load_match(text: str, *, with_logs: bool = False) -> LoadedMatch:
         return LoadedMatch(replay, read_logs(text, replay) if with_logs else {})
     found = fetch_match(reference, with_logs=with_logs)
     return LoadedMatch(found.replay, found.logs, found)
+
+
+def with_json_errors(
+    command: Callable[[argparse.Namespace], int],
+) -> Callable[[argparse.Namespace], int]:
+    """Decorate a command, so that with `--json` it reports errors as the site's commands do."""
+
+    @wraps(command)
+    def run(options: argparse.Namespace) -> int:
+        try:
+            return command(options)
+        except Exception as error:
+            if options.json and not isinstance(error, BrokenPipeError):
+                code = error.code if isinstance(error, ClientError) else "usage"
+                write_json("-", {"error": {"code": code, "message": str(error)}})
+            raise
+
+    return run
 
 
 def result_of(replay: Replay) -> dict[str, Any]:

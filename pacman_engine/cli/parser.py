@@ -12,6 +12,7 @@ from pacman_engine.cli import new
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
+    CommandParser,
     add_fps,
     add_image_option,
     add_main,
@@ -54,7 +55,9 @@ def build_parser() -> argparse.ArgumentParser:
         "check.",
     )
     parser.add_argument("--version", action="version", version=f"engine {ENGINE_VERSION}")
-    commands = parser.add_subparsers(metavar="COMMAND", required=True)
+    commands: Commands = parser.add_subparsers(
+        metavar="COMMAND", required=True, parser_class=CommandParser
+    )
     _add_new(commands)
     _add_play(commands)
     _add_debug(commands)

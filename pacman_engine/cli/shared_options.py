@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from itertools import pairwise
+from typing import Any
 
 from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
 from pacman_engine.replay import MAX_LENGTH
@@ -19,6 +21,17 @@ _SANDBOX = (
     "only for your own code"
 )
 IMAGE_HELP = "an image file, or the SHA-256 (at least 8 digits) of an image on this computer"
+
+
+class CommandParser(argparse.ArgumentParser):
+    """The parser of one command. Where `--json` is a flag, it also accepts `--json -`."""
+
+    def parse_known_args(self, args: Sequence[str] | None = None, namespace: Any = None) -> Any:  # type: ignore[override]
+        if args and self.get_default("json") is False:
+            args = [
+                now for before, now in pairwise(["", *args]) if (before, now) != ("--json", "-")
+            ]
+        return super().parse_known_args(args, namespace)
 
 
 def add_rules(parser: argparse.ArgumentParser) -> None:

@@ -13,11 +13,12 @@ from pacman_engine.faults import Side
 from pacman_engine.job_documents import MATCH_SCHEMAS, RESULT_FORMAT
 from pacman_engine.match_log import LogDoc
 from pacman_engine.replay import MAX_BYTES, Replay, ReplayError, parse_replay
-from pacman_engine.schema import schema_errors
+from pacman_engine.schema import Shape, schema_errors
 
 if TYPE_CHECKING:
     from pacman_engine.client.connection import Connection
 
+_LOGS: Shape = MATCH_SCHEMAS[RESULT_FORMAT]["logs"]
 _NUMBER = "([0-9]{1,18})"
 _ID = re.compile(f"#?{_NUMBER}")
 _PREFIX = r"(?:/api/v1)?(?:/courses/[-\w]+)?"
@@ -112,7 +113,7 @@ def _connect(reference: MatchReference) -> Connection:
 
 def _log(connection: Connection, reference: MatchReference, side: Side) -> LogDoc:
     log: LogDoc = connection.get(f"{reference.path}/logs/{side}")["logs"][side]
-    for error in schema_errors(log, MATCH_SCHEMAS[RESULT_FORMAT]["logs"][side], "The log"):
+    for error in schema_errors(log, _LOGS[side], "The log"):
         raise ReplayError(error)
     return log
 
