@@ -2,7 +2,8 @@
 
 Start with `parser`, which defines the commands and names the module that implements each one. The
 exit code is 0 for success and 1 for a rejected team or a failed verification. It is 2 for invalid
-input or a missing requirement, with a message on stderr that explains what to do.
+input or a missing requirement, with a message on stderr that explains what to do. The commands
+that use a site's API are defined in `site_parser`.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from collections.abc import Sequence
 
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.parser import build_parser
+from pacman_engine.cli.site_parser import parse_arguments
 from pacman_engine.client.errors import ClientError
 from pacman_engine.layout import LayoutError
 from pacman_engine.replay import ReplayError
@@ -36,7 +38,7 @@ _EXPECTED = (
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run one command and return its exit code. For invalid options, argparse exits with 2."""
-    options = build_parser().parse_args(arguments)
+    options = parse_arguments(build_parser(), sys.argv[1:] if arguments is None else arguments)
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # the terminal may lack some characters
     try:

@@ -7,7 +7,7 @@ from typing import Any
 
 from pacman_engine.client.connection import Connection
 from pacman_engine.client.errors import ClientError
-from pacman_engine.client.site_urls import is_same_site, parse_url
+from pacman_engine.client.lookups import matching
 
 Course = dict[str, Any]
 
@@ -43,13 +43,8 @@ def find_course(
 
 
 def _named(courses: list[Course], wanted: str, site_url: str) -> Course:
-    name = wanted.strip().casefold()
-    if "://" in wanted and is_same_site(wanted, site_url):
-        name = parse_url(wanted).course or name
-    for key in ("slug", "name"):
-        found = [course for course in courses if course[key].casefold() == name]
-        if len(found) == 1:
-            return found[0]
+    if found := matching(courses, wanted, "courses", site_url):
+        return found
     advice = (
         f"Choose one with --course: {_listed(courses)}."
         if courses

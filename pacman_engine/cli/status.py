@@ -1,0 +1,79 @@
+"""The `status` command, which summarises the user's team, submissions and deadlines."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from pacman_engine.cli.site_command import Outcome, open_session, site_command, warn
+from pacman_engine.cli.site_text import (
+    describe_submission,
+    expiry_warning,
+    format_rating,
+    format_time,
+    time_left,
+)
+
+Document = Mapping[str, Any]
+_MAX_DEADLINES = 3
+_TEAM_KEYS = ("team", "active_submission", "latest_submission")
+_RANK_KEYS = ("rank", "ranked_teams", "rating", "rating_margin")
+
+
+@site_command
+def run(options: argparse.Namespace) -> Outcome:
+    with open_session(options) as session:
+        connection, course = session.connection, session.course
+        account = connection.get("/me")
+        own = connection.get(session.path("my-team")) if course["team"] else None
+        deadlines = connection.items(session.path("deadlines"))
+        rows = [
+            ("Site", connection.site_url),
+            ("User", account["username"]),
+            ("Course", course["name"] + (" (archived)" if course["is_archived"] else "")),
+            *_team_rows(own, course),
+            *_deadline_rows(deadlines, course),
+        ]
+        document = {
+            "site_url": connection.site_url,
+            "user": account,
+            "course": course,
+            **{key: own[key] if own else None for key in (*_TEAM_KEYS, *_RANK_KEYS)},
+            "deadlines": deadlines,
+        }
+        session.refresh_settings()
+        if warning := expiry_warning(account, connection.site_url):
+            warn(warning)
+    return Outcome(document, [f"{label and f'{label}:':11}{text}" for label, text in rows])
+
+
+def _team_rows(own: Document | None, course: Document) -> list[tuple[str, str]]:
+    if own is None:
+        return [("Team", f"none; create or join one at {course['url']}")]
+    active, latest = own["active_submission"], own["latest_submission"]
+    rows = [
+        ("Team", own["team"]["name"]),
+        ("Active", describe_submission(active, course) if active else "no accepted submission yet"),
+    ]
+    if active and active["is_failing"]:
+        rows.append(("", f"It often forfeits matches. See {active['url']}"))
+    if latest and not (active and active["id"] == latest["id"]):
+        rows += [("Latest", describe_submission(latest, course)), ("", latest["url"])]
+    rank = f"{own['rank']} of {own['ranked_teams']}" if own["rank"] else "not ranked yet"
+    if own["rating"] is not None:
+        rank += f", rating {format_rating(own['rating'], own['rating_margin'])}"
+    return [*rows, ("Rank", rank)]
+
+
+def _deadline_rows(deadlines: Sequence[Document], course: Document) -> list[tuple[str, str]]:
+    texts = [_describe_deadline(one, course) for one in deadlines[:_MAX_DEADLINES]] or ["none"]
+    if len(deadlines) > _MAX_DEADLINES:
+        texts.append(f"and {len(deadlines) - _MAX_DEADLINES} more")
+    return [("" if index else "Deadlines", text) for index, text in enumerate(texts)]
+
+
+def _describe_deadline(one: Document, course: Document) -> str:
+    when = f"{format_time(one['deadline'], course)} ({time_left(one['deadline'])}"
+    when += ", with your extension)" if one["extension"] else ")"
+    return f"{one['name']}, {when}" + (f": {one['status']}" if one["status"] else "")

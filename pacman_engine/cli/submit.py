@@ -1,0 +1,142 @@
+"""The `submit` command, which uploads a team and follows its check on the site."""
+
+from __future__ import annotations
+
+import argparse
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from pacman_engine.cli.site_check import CheckPrinter, result_lines
+from pacman_engine.cli.site_command import (
+    BAD_INPUT,
+    EXPECTED_ERRORS,
+    Outcome,
+    Session,
+    failure,
+    open_session,
+    say,
+    site_command,
+    warn,
+)
+from pacman_engine.cli.site_text import expiry_warning, format_time
+from pacman_engine.client.errors import ClientError
+from pacman_engine.client.packing import Package, pack
+from pacman_engine.client.submitting import Submitter
+from pacman_engine.trial_text import format_count
+
+UNKNOWN = 3
+MAX_NOTE = 100
+_EXIT_CODES = {"accepted": 0, "rejected": 1}
+_SAFE_TO_REPEAT = "Running this command again is safe: unchanged code is not submitted twice."
+
+
+@site_command
+def run(options: argparse.Namespace) -> Outcome:
+    """Exit with 0 (accepted), 1 (rejected), 2 (not sent) or 3 (the result is unknown)."""
+    submitter = None
+    try:
+        with open_session(options) as session:
+            max_bytes = _max_upload_bytes(session)
+            package = pack(options.team, options.main)
+            submitter = Submitter(session.connection, session.course["slug"], options.timeout, say)
+            _submit(session, submitter, package, max_bytes, options.note)
+            outcome = _result(session, submitter, package)
+            _after_result(session)
+            return outcome
+    except EXPECTED_ERRORS as error:
+        return _no_result(error, submitter)
+
+
+def _max_upload_bytes(session: Session) -> int:
+    if not session.course["team"]:
+        raise ClientError(
+            f"You have no team in {session.course['name']}. Create or join one at "
+            f"{session.course['url']} and submit again.",
+            "no-team",
+        )
+    return int(session.connection.get(session.path("my-team"))["max_upload_bytes"])
+
+
+def _submit(
+    session: Session, submitter: Submitter, package: Package, max_bytes: int, note: str
+) -> None:
+    archive, course = package.archive, session.course
+    filename, content = package.upload(max_bytes)
+    say(
+        f"Submitting {format_count(len(archive.files), 'file')} (main file: {archive.main}) for "
+        f"{course['team']['name']} in {course['name']}."
+    )
+    submission = submitter.send(filename, content, {"main": archive.main, "note": _short(note)})
+    version = f"v{submission['version']}"
+    if submitter.is_repeat:
+        when = format_time(submission["submitted_at"], course)
+        say(f"This code was already submitted as {version} on {when}, so nothing was added.")
+    else:
+        say(f"Submitted as {version}.")
+    if submission["status"] == "check_failed":
+        say("Its check failed because of a server error. Starting the check again.")
+        submitter.check_again(submission["id"])
+    printer = CheckPrinter()
+    try:
+        for check in submitter.follow_check(submission["id"]):
+            printer.show(check)
+    finally:
+        printer.clear()
+
+
+def _short(note: str) -> str:
+    """Return the note as one line that fits the site's limit. CI passes whole commit messages."""
+    line = " ".join(note.replace("\0", " ").split())
+    if len(line) <= MAX_NOTE:
+        return line
+    warn(f"The note was shortened to {MAX_NOTE} characters.")
+    return line[: MAX_NOTE - 1] + "…"
+
+
+def _result(session: Session, submitter: Submitter, package: Package) -> Outcome:
+    submission, check = submitter.submission or {}, submitter.check or {}
+    status = submission["status"]
+    if status not in _EXIT_CODES:
+        raise ClientError(
+            "The check failed because of a server error, not because of your code. If that "
+            "happens again, tell your instructor.",
+            "check-failed",
+        )
+    lines = result_lines(submission, check, package.archive.remarks, session.course)
+    return Outcome(_document(status, submitter), lines, _EXIT_CODES[status])
+
+
+def _after_result(session: Session) -> None:
+    """Do the optional work, which must neither delay the upload nor change the exit code."""
+    with suppress(ClientError, KeyboardInterrupt):
+        session.refresh_settings()
+        if warning := expiry_warning(session.connection.get("/me"), session.connection.site_url):
+            warn(warning)
+
+
+def _no_result(error: BaseException, submitter: Submitter | None) -> Outcome:
+    if submitter and submitter.submission:
+        submission = submitter.submission
+        known = f"v{submission.get('version')} was submitted, but its result is unknown. "
+        advice = f"\n{_SAFE_TO_REPEAT}\nReport: {submission.get('url')}"
+    elif submitter and submitter.may_have_arrived:
+        known, advice = "The site may or may not have received your code. ", f"\n{_SAFE_TO_REPEAT}"
+    else:
+        outcome = failure(error, "Nothing was submitted. ")
+        return replace(outcome, document={**_document("not_sent", None), **outcome.document})
+    outcome = failure(error, known, advice)
+    return replace(
+        outcome,
+        document={**_document("unknown", submitter), **outcome.document},
+        exit_code=UNKNOWN if outcome.exit_code == BAD_INPUT else outcome.exit_code,
+    )
+
+
+def _document(result: str, submitter: Submitter | None) -> dict[str, Any]:
+    return {
+        "result": result,
+        "is_repeat": bool(submitter and submitter.is_repeat),
+        "submission": submitter and submitter.submission,
+        "check": submitter and submitter.check,
+    }
