@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import subprocess
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -22,12 +23,16 @@ def load(name: str) -> tuple[dict[str, Any], dict[str, Any]]:
     return workflow, job
 
 
-@pytest.mark.conda
-def test_actionlint_accepts_the_workflows() -> None:
+def assert_actionlint_accepts(*workflows: Path) -> None:
     shellcheck = f"-shellcheck={conda_programs.find('shellcheck')}"
-    command = [conda_programs.find("actionlint"), shellcheck, *map(str, WORKFLOWS)]
+    command = [conda_programs.find("actionlint"), shellcheck, *map(str, workflows)]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.conda
+def test_actionlint_accepts_the_workflows() -> None:
+    assert_actionlint_accepts(*WORKFLOWS)
 
 
 def test_every_push_and_pull_request_runs_the_ci_script() -> None:
