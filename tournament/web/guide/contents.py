@@ -25,6 +25,7 @@ PAGES = {
         "getting-started",
         "submitting",
         "terminal",
+        "tokens",
         "rules",
         "api",
         "recipes",
@@ -45,6 +46,7 @@ PAGES = {
         "reports",
         "grading",
         "gradebook",
+        "rest-api",
     ),
     Reader.OPERATOR: (
         "installation",

@@ -36,9 +36,14 @@ _INSTALLER_FILES = {"INSTALLER", "REQUESTED", "direct_url.json", "uv_cache.json"
 @require_safe
 @requires(Resource.IMAGE)
 def get_started(request: HttpRequest) -> HttpResponse:
-    """Render the instructions for installing the package and playing a first match locally."""
+    """Render the instructions for installing the package, playing a match and submitting."""
     wheel_url = f"{settings.SITE_URL}{reverse('kit', args=[WHEEL])}"
-    context = {"wheel": wheel_url, "file": WHEEL, "missing_numpy": missing_numpy()}
+    context = {
+        "wheel": wheel_url,
+        "file": WHEEL,
+        "site_url": settings.SITE_URL,
+        "missing_numpy": missing_numpy(),
+    }
     return render(request, "get_started.html", context)
 
 

@@ -34,6 +34,11 @@ def test_the_wheel_contains_the_engine_the_sandbox_and_the_command(wheel):
     assert student_package.WHEEL in wheel["Content-Disposition"]
 
 
+def test_get_started_shows_the_login_command_with_the_sites_url(anonymous, settings):
+    settings.SITE_URL = "https://contest.example"
+    assert "pacman-engine login https://contest.example<" in anonymous.get("/get-started/").text
+
+
 def test_the_url_of_an_earlier_release_redirects_to_the_current_wheel(anonymous):
     response = anonymous.get("/kit/pacman_tournament-0.1.0-py3-none-any.whl")
     assert (response.status_code, response["Location"]) == (302, f"/kit/{student_package.WHEEL}")

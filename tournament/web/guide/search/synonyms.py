@@ -75,6 +75,8 @@ save, store, persist, remember, unsaved
 multiple, several, more than one, lots of
 locally, local, offline, own computer, my computer, laptop, own machine, my machine, at home
 terminal, command line, cli, shell, powershell, cmd
+token, api key, access token, personal access token
+ci, continuous integration, github actions, gitlab ci
 install, set up, setup
 run, play, execute
 starter, template, skeleton, boilerplate, scaffold
