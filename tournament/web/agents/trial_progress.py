@@ -9,6 +9,7 @@ from typing import Any
 from django.urls import reverse
 
 from pacman_engine.trial_text import describe_outcome, match_title, ordinal, rerun_arguments
+from tournament.classroom.practice.selectors import trial_arguments
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent, Trial
 from tournament.pipeline.submissions.trials import (
@@ -57,7 +58,7 @@ class TrialProgress:
 def trial_progress(agent: Agent) -> TrialProgress | None:
     """Return the progress of the submission's trial matches, or None if it has no trial.
 
-    This takes at most eight queries, plus one if `agent.trial` was not preloaded.
+    This takes at most nine queries, plus one if `agent.trial` was not preloaded.
     """
     trial: Trial | None = getattr(agent, "trial", None)
     if trial is None:
@@ -114,10 +115,13 @@ def _faults(trial: Trial, matches: list[dict[str, Any]]) -> list[dict[str, Any]]
     """Return one agent error per cause, the most frequent first."""
     forfeited = [(number, match) for number, match in enumerate(matches, 1) if match["fault"]]
     groups = group_by_cause(forfeited, lambda found: cause_of_log(found[1]["fault"]))
-    return [_fault(trial, group) for group in groups]
+    options = trial_arguments(trial.agent.team.course_id) if forfeited else []
+    return [_fault(trial, group, options) for group in groups]
 
 
-def _fault(trial: Trial, group: list[tuple[int, dict[str, Any]]]) -> dict[str, Any]:
+def _fault(
+    trial: Trial, group: list[tuple[int, dict[str, Any]]], options: list[str]
+) -> dict[str, Any]:
     """Describe the first error in a group of numbered matches, and how to reproduce it."""
     number, match = group[0]
     fault = match["fault"]
@@ -126,6 +130,8 @@ def _fault(trial: Trial, group: list[tuple[int, dict[str, Any]]]) -> dict[str, A
         "own_move": ordinal(fault["own_move"]) if fault["own_move"] else "",
         "match_title": match_title(match),
         "other_matches": len(group) - 1,
-        "again": shlex.join(["pacman-engine", *rerun_arguments(match, LOCAL_TEAM_FOLDER)]),
+        "again": shlex.join(
+            ["pacman-engine", *rerun_arguments(match, LOCAL_TEAM_FOLDER), *options]
+        ),
         "debug_url": trial_debug_url(trial.agent_id, number, match),
     }
