@@ -39,7 +39,7 @@ class _Body:
 @contextmanager
 def multipart_body(
     request: HttpRequest, names: Collection[str]
-) -> Iterator[tuple[QueryDict, MultiValueDict[str, UploadedFile]]]:
+) -> Iterator[tuple[QueryDict, MultiValueDict[str, UploadedFile[Any]]]]:
     """Yield the request's fields and files, and close the files afterwards.
 
     Raise a Problem if the body is incomplete, or has a part whose name is not in `names`.

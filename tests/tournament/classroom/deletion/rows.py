@@ -19,6 +19,7 @@ from tournament.domain.agents.models import (
     Invitation,
     MergedAccount,
     TeamInvitationMail,
+    UploadKey,
 )
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment, InvitationMail
@@ -62,6 +63,7 @@ def fill_remaining_tables(course, job, user):
     InvitationMail.objects.create(enrolment=invited)
     TeamInvitationMail.objects.get_or_create(invitation=Invitation.objects.first())
     Choice.objects.create(team=team, agent=job.first.agent)
+    UploadKey.objects.create(agent=job.first.agent, digest=f"{team.pk:064}")
     Recalculation.objects.create(grading=scheme)
     with transaction.atomic():
         lock_rows(lock(course).tournaments.all())

@@ -29,6 +29,7 @@ from tournament.pipeline.submissions.uploads import add_version
 from tournament.processes.pruning.sweep import prune
 
 NOT_REFERENCES = {
+    "accounts.AccessToken": "sha256",
     "accounts.Attempts": "key",
     "agents.Check": "report",
     "agents.ImportedSubmitter": "key name people sha256",  # only compared with the next import
