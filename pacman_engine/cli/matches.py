@@ -65,7 +65,7 @@ def _table(matches: list[Match], team: Mapping[str, Any] | None) -> list[str]:
 def _team_cells(match: Match, slug: str) -> tuple[str, str, str, str]:
     side = "red" if match["red"]["team"]["slug"] == slug else "blue"
     opponent = _OPPONENTS[side]
-    result = {side: "won", opponent: "lost"}.get(match["winner"], match["winner"])
+    result = {side: "won", opponent: "lost"}.get(match["winner"], "draw")
     score = match["score"] if side == "red" else -match["score"]
     return f"{side} (v{match[side]['version']})", _name(match, opponent), result, f"{score:+}"
 

@@ -60,8 +60,8 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
     parser = add("submit", "Submit your team to the site, and show its check.", "submit")
     parser.epilog = (
         "Exit codes: 0 accepted; 1 rejected; 2 not sent; 3 the result is unknown, for example "
-        "because the connection was lost. Running the command again is safe: unchanged code is "
-        "not submitted twice."
+        "because the connection was lost. It is safe to run the command again: unchanged code is "
+        "submitted again only if that could change its result or make it active."
     )
     parser.add_argument(
         "team",

@@ -28,7 +28,8 @@ from pacman_engine.trial_text import format_count
 UNKNOWN = 3
 MAX_NOTE = 100
 _EXIT_CODES = {"accepted": 0, "rejected": 1}
-_SAFE_TO_REPEAT = "Running this command again is safe: unchanged code is not submitted twice."
+_FAILED = "check_failed"
+_SAFE_TO_REPEAT = "It is safe to run this command again."
 
 
 @site_command
@@ -37,10 +38,10 @@ def run(options: argparse.Namespace) -> Outcome:
     submitter = None
     try:
         with open_session(options) as session:
-            max_bytes = _max_upload_bytes(session)
+            own = _own_team(session)
             package = pack(options.team, options.main)
             submitter = Submitter(session.connection, session.course["slug"], options.timeout, say)
-            _submit(session, submitter, package, max_bytes, options.note)
+            _submit(session, submitter, package, own, options.note)
             outcome = _result(session, submitter, package)
             _after_result(session)
             return outcome
@@ -48,35 +49,38 @@ def run(options: argparse.Namespace) -> Outcome:
         return _no_result(error, submitter)
 
 
-def _max_upload_bytes(session: Session) -> int:
+def _own_team(session: Session) -> Any:
     if not session.course["team"]:
         raise ClientError(
             f"You have no team in {session.course['name']}. Create or join one at "
             f"{session.course['url']} and submit again.",
             "no-team",
         )
-    return int(session.connection.get(session.path("my-team"))["max_upload_bytes"])
+    return session.connection.get(session.path("my-team"))
 
 
 def _submit(
-    session: Session, submitter: Submitter, package: Package, max_bytes: int, note: str
+    session: Session, submitter: Submitter, package: Package, own: dict[str, Any], note: str
 ) -> None:
     archive, course = package.archive, session.course
-    filename, content = package.upload(max_bytes)
+    filename, content = package.upload(own["max_upload_bytes"])
     say(
         f"Submitting {format_count(len(archive.files), 'file')} (main file: {archive.main}) for "
         f"{course['team']['name']} in {course['name']}."
     )
-    submission = submitter.send(filename, content, {"main": archive.main, "note": _short(note)})
+    submission = own["latest_submission"]
+    if submission and (submission["sha256"], submission["status"]) == (archive.sha256, _FAILED):
+        # A new upload would lose the original's time, which may have been before a deadline.
+        say("The last check of this code failed because of a server error. Checking it again.")
+        submitter.check_again(submission)
+    else:
+        submission = submitter.send(filename, content, {"main": archive.main, "note": _short(note)})
     version = f"v{submission['version']}"
     if submitter.is_repeat:
         when = format_time(submission["submitted_at"], course)
         say(f"This code was already submitted as {version} on {when}, so nothing was added.")
     else:
         say(f"Submitted as {version}.")
-    if submission["status"] == "check_failed":
-        say("Its check failed because of a server error. Starting the check again.")
-        submitter.check_again(submission["id"])
     printer = CheckPrinter()
     try:
         for check in submitter.follow_check(submission["id"]):

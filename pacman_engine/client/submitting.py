@@ -86,11 +86,12 @@ class Submitter:
             sleep(next(intervals))
         self.submission = self._get(path)
 
-    def check_again(self, submission_id: int) -> None:
-        """Requeue a check that failed because of a server error."""
+    def check_again(self, submission: dict[str, Any]) -> None:
+        """Instead of uploading, requeue an earlier submission's check after a server error."""
+        self.submission, self.is_repeat = submission, True
         try:
             self._retrying(
-                lambda: self._connection.request("POST", f"/submissions/{submission_id}/check")
+                lambda: self._connection.request("POST", f"/submissions/{submission['id']}/check")
             )
         except ClientError as error:
             if error.code not in ("refused", "check-running"):  # it may have been requeued already

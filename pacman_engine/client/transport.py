@@ -50,8 +50,7 @@ def send(
     request = urllib.request.Request(url, headers=dict(headers), method=method)  # noqa: S310
     if body is not None:
         # The timeout applies to each write, so a large body must be written in pieces.
-        view = memoryview(body)
-        request.data = (view[at : at + _CHUNK_BYTES] for at in range(0, len(body), _CHUNK_BYTES))
+        request.data = (body[at : at + _CHUNK_BYTES] for at in range(0, len(body), _CHUNK_BYTES))
         request.add_header("Content-Length", str(len(body)))
     try:
         with _opener(site).open(request, timeout=timeout) as response:
