@@ -9,6 +9,7 @@ from itertools import pairwise, product
 import pytest
 from playwright.sync_api import Page, expect
 
+from pacman_engine.client import token_format
 from pacman_engine.layout import load_layout
 from pacman_engine.teams.limits import TimeLimits
 from tests.live_site import Site
@@ -32,6 +33,7 @@ PAGES = {
     "sign-up": ("", "/accounts/sign-up/"),
     "sign-in": ("", "/accounts/sign-in/"),
     "account": ("bob", "/accounts/"),
+    "tokens": ("bob", "/accounts/tokens/"),
     "my-team": ("bob", "/my-team/"),
     "my-submissions": ("bob", "/my-team/submissions/"),
     "my-results": ("bob", "/my-team/results/"),
@@ -167,16 +169,43 @@ def check_page(page: Page, name: str, url: str) -> None:
     assert page.title()
     max_bytes = MAX_EDITOR_PAGE_BYTES if name == "play" else MAX_PAGE_BYTES
     assert 0 < sum(size for _, size in found["sizes"]) < max_bytes, found["sizes"]
+    check_appearance(page, name)
+
+
+def check_appearance(page: Page, name: str) -> None:
     for width, scheme in product((360, 768, 1280), ("light", "dark")):
         page.set_viewport_size({"width": width, "height": 800})
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
         content_width, viewport_width = page.evaluate(OVERFLOW)
         screenshot(page, f"{name}-{width}-{scheme}")
         assert content_width <= viewport_width, (
-            f"{url} is {content_width} wide on a screen of {viewport_width}, {scheme}"
+            f"{page.url} is {content_width} wide on a screen of {viewport_width}, {scheme}"
         )
         if (width, scheme) in ((360, "dark"), (1280, "light")):
             assert axe_violations(page) == []
+
+
+@pytest.mark.parametrize("scripts", [True, False])
+def test_a_token_can_be_created_and_revoked(open_page: OpenPage, scripts: bool):
+    page, name = open_page("ada", width=360, scripts=scripts), "W" * 60
+    visit(page, f"/accounts/tokens/?name={name}&scopes=staff")
+    consent = page.get_by_label("I agree")
+    expect(consent).to_be_hidden()
+    page.get_by_label("Submit").check()
+    consent.check()
+    page.get_by_role("button", name="Create token").click()
+    expect(page.locator("#token")).to_have_value(token_format.PATTERN)
+    if scripts:
+        expect(page.get_by_role("button", name="Copy")).to_have_count(2)
+        check_appearance(page, "new-token")
+    page.get_by_role("link", name="Back to your tokens").click()
+    expect(page.locator(".token-list > li")).to_have_count(1)
+    if scripts:
+        check_appearance(page, "token-list")
+    page.get_by_text("Revoke", exact=True).click()
+    page.get_by_role("button", name="Revoke token").click()
+    expect(page.get_by_role("status").first).to_contain_text(name)
+    expect(page.locator(".token-list")).to_have_count(0)
 
 
 def test_pages_work_without_scripts(open_page: OpenPage):

@@ -54,7 +54,7 @@ def issue_token(
         names = [one.name.casefold() for one in unexpired_tokens(user)]
         if name.casefold() in names:
             raise NameTaken(
-                f"You already have a token named “{name}”, and it cannot be shown again."
+                "You already have a token with this name, and it cannot be shown again."
                 " Choose another name, or revoke that token first."
             )
         if len(names) >= MAX_TOKENS:

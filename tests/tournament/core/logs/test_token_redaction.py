@@ -11,7 +11,7 @@ import pytest
 from django.test import Client
 
 from pacman_engine.client.token_format import new_token
-from tests.live_site import free_port
+from tests.live_site import free_port, is_listening
 from tests.subprocesses import Program
 from tests.tournament.core.logs.test_error_reports import operator  # noqa: F401
 from tests.tournament.processes.test_manage import MANAGE
@@ -78,8 +78,3 @@ def test_gunicorn_logs_no_token(tmp_path):
                 client.sendall(f"{request}\r\n\r\n".encode())
                 web.await_line(f"{logged}.*redacted")
     assert not reveals("".join(web.lines), token)
-
-
-def is_listening(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
