@@ -1,9 +1,9 @@
-"""Helpers that request the site's URLs in each user role and check who is granted access."""
+"""Helpers that request the pages and the API in each user role and check who is granted access."""
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -12,6 +12,7 @@ from django.http import HttpResponse
 from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver
 
+from tests.tournament.web.api.clients import API, problem_of
 from tournament.domain.permissions import Audience
 
 # Anonymous, student of another team, member, teaching assistant, instructor, owner.
@@ -28,6 +29,64 @@ class Endpoint:
     path: str
     open_to: frozenset[Audience]
     method: str = "get"
+
+    def send(self, client: Client, names: Mapping[str, Any]) -> Any:
+        return getattr(client, self.method)(self.path.format(**names))
+
+    def is_expected(self, response: HttpResponse, audience: Audience) -> bool:
+        """Return True if the response grants or denies access as it should for this role."""
+        location = response.get("Location", "")
+        sent_to_sign_in = response.status_code == 302 and "/accounts/sign-in/" in location
+        if audience in self.open_to:
+            return response.status_code in (200, 302, 404, 422) and not sent_to_sign_in
+        if audience is Audience.ANONYMOUS:
+            return sent_to_sign_in
+        if self.path.startswith("/accounts/sign-"):
+            return response.status_code == 302
+        return response.status_code in (403, 404)
+
+
+@dataclass(frozen=True)
+class ApiEndpoint(Endpoint):
+    """A valid request to the REST API. `path` is relative to the API's root.
+
+    `page` is the path of the page or form that does the same, and `scope` is the scope that a token
+    needs. `body` returns the JSON body, or the form of an upload. `prepare` changes the database so
+    that the request can succeed. Both receive the values of the URL parameters.
+    """
+
+    page: str = ""
+    scope: str = "read"
+    is_concealed: bool = False  # other roles must not learn that the object exists
+    body: Callable[[Mapping[str, Any]], dict[str, Any]] | None = None
+    prepare: Callable[[Mapping[str, Any]], object] = lambda names: None
+
+    def url(self, names: Mapping[str, Any]) -> str:
+        return API + self.path.format_map(names)
+
+    def send(self, client: Client, names: Mapping[str, Any], **changes: Any) -> Any:
+        """Send the request, with `changes` applied to its body."""
+        self.prepare(names)
+        send = getattr(client, self.method)
+        if self.method == "get":
+            return send(self.url(names), changes or None)
+        body = (self.body(names) if self.body else {}) | changes
+        if "file" in body:
+            return send(self.url(names), body)
+        return send(self.url(names), body or "", content_type="application/json")
+
+    def is_expected(self, response: HttpResponse, audience: Audience) -> bool:
+        if response.status_code < 300:
+            return audience in self.open_to
+        status, code = problem_of(response)
+        if code == "no-team":  # the request is about the user's own team
+            return audience in self.open_to - {M}
+        denials = (401,) if audience is A else (403, 404)
+        return audience not in self.open_to and status in ((404,) if self.is_concealed else denials)
+
+    @property
+    def matching_page(self) -> Endpoint:
+        return Endpoint(self.page, self.open_to, "get" if self.method == "get" else "post")
 
 
 def allow(*audiences: Audience) -> frozenset[Audience]:
@@ -58,6 +117,16 @@ def uncovered_patterns(
     return [one for one, below in found if not any(map(one.resolve, below))]
 
 
+def try_request(endpoint: Endpoint, client: Client, names: Mapping[str, Any], **more: Any) -> Any:
+    """Send the endpoint's request, roll it back and return the response."""
+    with transaction.atomic():
+        response = endpoint.send(client, names, **more)
+        if response.streaming:
+            deque(response, maxlen=0)  # a file is closed only after it has been sent in full
+        transaction.set_rollback(True)
+    return response
+
+
 def access_violations(
     endpoints: Iterable[Endpoint], names: Mapping[str, Any], audience: Audience, client: Client
 ) -> list[str]:
@@ -67,12 +136,8 @@ def access_violations(
     """
     wrong = []
     for endpoint in endpoints:
-        with transaction.atomic():
-            response = getattr(client, endpoint.method)(endpoint.path.format(**names))
-            if response.streaming:
-                deque(response, maxlen=0)  # a file is closed only after it has been sent in full
-            transaction.set_rollback(True)
-        if not _is_expected_response(response, endpoint, audience):
+        response = try_request(endpoint, client, names)
+        if not endpoint.is_expected(response, audience):
             wrong.append(f"{audience} {endpoint.method} {endpoint.path}: {response.status_code}")
     return wrong
 
@@ -94,14 +159,3 @@ def cross_course_violations(
     ]
     assert object_urls
     return access_violations(attempts, names, S, client)
-
-
-def _is_expected_response(response: HttpResponse, endpoint: Endpoint, audience: Audience) -> bool:
-    sent_to_sign_in = response.status_code == 302 and "/accounts/sign-in/" in response["Location"]
-    if audience in endpoint.open_to:
-        return response.status_code in (200, 302, 404, 422) and not sent_to_sign_in
-    if audience is Audience.ANONYMOUS:
-        return sent_to_sign_in
-    if endpoint.path.startswith("/accounts/sign-"):
-        return response.status_code == 302
-    return response.status_code in (403, 404)

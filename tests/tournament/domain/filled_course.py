@@ -141,7 +141,7 @@ def _add_files(job, agent, member):
         played=1,
         opponents=["baseline"],
         boards=[["own", LAYOUT]],
-        conditions={"length": 40, "limits": {}},
+        conditions={"rules": "modern", "length": 40, "limits": {}},
     )
     outcome = {"score": 0, "forfeited": False, "opponent_forfeited": False, "seconds": 1}
     PracticeMatch.objects.create(

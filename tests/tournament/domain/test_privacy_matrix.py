@@ -1,4 +1,4 @@
-"""Tests that request every URL of the site, and look for names that the visitor may not see.
+"""Tests that request every page and API URL, and look for names that the visitor may not see.
 
 A URL with a new kind of parameter fails these tests until `fill_course` has a value for it.
 """
@@ -11,9 +11,20 @@ from django.test import Client
 from django.urls import path as route
 from django.urls import resolve
 
-from tests.tournament.domain.filled_course import PUBLISHED, RESTRICTED, fill_course
+from tests.tournament.domain.filled_course import (
+    CODE,
+    EXTENSION,
+    GRADE,
+    LOG,
+    PUBLISHED,
+    REPLAY,
+    RESTRICTED,
+    fill_course,
+)
 from tests.tournament.factories import make_tournament
 from tests.tournament.url_samples import fetch, sample_paths
+from tests.tournament.web.api.clients import token_for
+from tests.tournament.web.api.endpoints import readable_urls
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import FIRST, Course, Enrolment
@@ -45,6 +56,18 @@ def eve(make_user):
 
 
 @pytest.fixture
+def client_of(client_of):
+    """Give each client a token for the API too. The pages ignore it."""
+
+    def with_token(user):
+        client = client_of(user)
+        client.defaults["HTTP_AUTHORIZATION"] = f"Bearer {token_for(user)}"
+        return client
+
+    return with_token
+
+
+@pytest.fixture
 def visitor(make_user):
     """Return a user who is in no course, and whose computer plays the default course's matches."""
     user = make_user("vic")
@@ -73,7 +96,10 @@ def insiders(course, bob, invitee, make_user, client_of):
 
 def every_path(samples, prefix=""):
     course_paths = [prefix + path for path in sample_paths(COURSE_URLS, samples)]
-    return sample_paths(SITE_URLS, samples) + course_paths
+    api_paths = readable_urls(samples)
+    if prefix:
+        api_paths += readable_urls(samples | {"courses/slug": prefix.rpartition("/")[2]})
+    return sample_paths(SITE_URLS, samples) + course_paths + api_paths
 
 
 def leaks(client, paths, names):
@@ -116,6 +142,12 @@ def test_the_walk_finds_every_name_for_the_owner_of_a_private_course(samples, in
     Course.objects.update(is_private=True)
     found = leaks(insiders[0], sample_paths(COURSE_URLS, samples), COURSE)
     assert {one.partition(": ")[2] for one in found} == set(COURSE)
+
+
+def test_the_search_finds_names_in_the_api_too(samples, insiders):
+    Course.objects.update(is_private=True, hides_names=True)
+    found = {one.partition(": ")[2] for one in leaks(insiders[0], readable_urls(samples), COURSE)}
+    assert found >= {*MEMBER, *NAMES, CODE, REPLAY, LOG, GRADE, EXTENSION}
 
 
 def test_every_url_that_is_refused_to_an_outsider_works_for_an_insider(
@@ -178,7 +210,8 @@ def test_the_student_view_shows_nothing_that_is_for_staff(samples, course, bob, 
     notify_users(course.pk, {bob.pk: Notification("key", "Staff message", "", "/", "Open")})
     client = client_of(bob)
     client.post("/view-as-student/")
-    paths = [path for path in every_path(samples) if not path.startswith("/accounts/")]
+    # The student view belongs to the session, which the API ignores.
+    paths = [path for path in every_path(samples) if not path.startswith(("/accounts/", "/api/"))]
     paths = [path for path in paths if not path.startswith(("/view-as-student/", "/guide/"))]
     hidden = (REAL_NAME, draft.name, "Staff message", "secret of", 'href="/instructor/')
     assert leaks(client, paths, hidden) == []

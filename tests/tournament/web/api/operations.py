@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from functools import cache
 from typing import Any
@@ -11,6 +12,7 @@ from typing import Any
 class Operation:
     """One HTTP method on one path, such as `/api/v1/teams/{slug}`."""
 
+    name: str
     method: str
     path: str
     details: dict[str, Any]
@@ -40,7 +42,16 @@ def document() -> dict[str, Any]:
 def operations() -> dict[str, Operation]:
     """Return all operations by their ID, which is the name of the endpoint's function."""
     return {
-        details["operationId"]: Operation(method, path, details)
+        details["operationId"]: Operation(details["operationId"], method, path, details)
         for path, methods in document()["paths"].items()
         for method, details in methods.items()
     }
+
+
+def find_operation(method: str, url: str) -> tuple[Operation, dict[str, str]]:
+    """Return the operation that handles a request, and the values of its path parameters."""
+    for one in operations().values():
+        pattern = re.sub(r"{(\w+)}", r"(?P<\1>[^/]+)", one.path)
+        if one.method == method and (found := re.fullmatch(pattern, url.partition("?")[0])):
+            return one, found.groupdict()
+    raise AssertionError(f"The API has no operation for {method} {url}.")

@@ -1,8 +1,9 @@
-"""Tests that the pages which students see reveal nothing about hidden or frozen results."""
+"""Tests that the pages and the API reveal nothing to students about hidden or frozen results."""
 
 import io
 import re
 import zipfile
+from collections import defaultdict
 
 import pytest
 from django.core.cache import cache
@@ -20,6 +21,8 @@ from tests.tournament.simulated_term import (
     tick,
     update_ratings,
 )
+from tests.tournament.web.api.clients import API, api_client, problem_of
+from tests.tournament.web.api.endpoints import readable_urls
 from tournament.core.files import store
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
@@ -43,6 +46,15 @@ def fetch_text(client, address):
     if address.endswith(".zip"):
         content = zipfile.ZipFile(io.BytesIO(content)).read("data.json")
     return re.sub(r'csrfmiddlewaretoken" value="\w+', "", content.decode())
+
+
+def api_texts(client, cup, team):
+    """Return the responses to all of the API's GET requests about the tournament and the team."""
+    names = defaultdict(lambda: 0, {"courses/slug": "first", "teams/slug": team.slug})
+    names |= {"tournaments/slug": cup.slug, "agents/pk": team.agents.get().pk}
+    texts = {url: client.get(url).getvalue() for url in readable_urls(names)}
+    assert team.name.encode() in texts[f"{API}/courses/first/matches"]
+    return texts
 
 
 def finish_gifs():
@@ -70,6 +82,7 @@ def test_no_student_page_depends_on_withheld_results(
     play_to_completion()
     cup = started_tournament([*rivals, *make_teams(3)], system=system, rounds=rounds, group_size=3)
     staff, student, scenarios = client_of(ada), client_of(bob), []
+    api = api_client(bob)
     play_jobs(1)
     staff.post(f"{CUP}results/", {"results": results})
     clock.shift(HOUR)
@@ -78,12 +91,12 @@ def test_no_student_page_depends_on_withheld_results(
         cache.clear()
         play_jobs(**how)
         live = [fetch_text(who, f"{CUP}live/standings/") for who in (staff, student)]
+        texts = {f"live {url}": text for url, text in api_texts(api, cup, rivals[0]).items()}
         play_to_completion(**how)
         finish_gifs()
         update_ratings()
-        scenarios.append(
-            (live[0], {"live": live[1]} | {one: fetch_text(student, one) for one in PAGES})
-        )
+        texts |= api_texts(api, cup, rivals[0]) | {one: fetch_text(student, one) for one in PAGES}
+        scenarios.append((live[0], {"live": live[1]} | texts))
         transaction.savepoint_rollback(point)
     (staffs, students), (other_staffs, other_students) = scenarios
     assert staffs != other_staffs
@@ -109,6 +122,13 @@ def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
         for address in shown + more:
             response = client.get(address)
             assert (response.status_code, "Not public yet" in response.text) == (403, True), address
+    in_api = [f"{API}/matches/{gif.match_id}{end}" for end in ("", "/replay", "/logs/red")]
+    in_api += [f"{API}{CUP}standings", f"{API}/courses/first/matches?tournament=tiny-cup"]
+    for address in in_api:
+        assert problem_of(api_client(bob).get(address)) == (403, "results-hidden"), address
+        assert anonymous.get(address).status_code in (401, 403), address
+        for_staff = 404 if "logs" in address else 200  # the made-up results have no logs
+        assert api_client(ada).get(address).status_code == for_staff, address
     for address in shown:
         response = client_of(ada).get(address)
         assert (response.status_code, bool(response.getvalue())) == (200, True)
