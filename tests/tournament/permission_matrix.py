@@ -117,6 +117,14 @@ def uncovered_patterns(
     return [one for one, below in found if not any(map(one.resolve, below))]
 
 
+def skip_recording_token_use(monkeypatch: Any) -> None:
+    """Leave out the update of a token's last-used time, for requests that are rolled back.
+
+    The site commits that update at once. In a test's transaction, it would break the lock order.
+    """
+    monkeypatch.setattr("tournament.web.api.access.record_use", lambda token: None)
+
+
 def try_request(endpoint: Endpoint, client: Client, names: Mapping[str, Any], **more: Any) -> Any:
     """Send the endpoint's request, roll it back and return the response."""
     with transaction.atomic():

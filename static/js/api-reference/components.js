@@ -60,8 +60,17 @@ export function siteComponents({ React, getSystem }) {
 
   const Code = ({ children }) => React.createElement("pre", { className: "sample", tabIndex: 0 }, children);
 
+  // Swagger UI would fill a form's optional fields with samples such as "string", and send those. It asks for
+  // a field's sample without a media type.
+  const withEmptyFields = (RequestBody) => (props) => {
+    const getSampleSchema = (schema, type, ...more) => (type ? props.fn.getSampleSchema(schema, type, ...more) : "");
+    return React.createElement(RequestBody, { ...props, fn: { ...props.fn, getSampleSchema } });
+  };
+
   return {
+    wrapComponents: { RequestBody: withEmptyFields },
     components: {
+      ParameterIncludeEmpty: nothing,
       InfoContainer: ({ specSelectors }) => markdown(specSelectors.info().get("description")) ?? null,
       ModelWrapper,
       OperationSummary,
@@ -75,10 +84,13 @@ export function siteComponents({ React, getSystem }) {
   };
 }
 
-// Give Swagger UI's form controls the names that screen readers need.
+// Give Swagger UI's form controls and tables the names that screen readers need.
 export function labelControls(root) {
   for (const control of root.querySelectorAll(":is(input, select, textarea):not([aria-label], label *)")) {
     const { paramName, propertyName } = control.closest("tr")?.dataset ?? {};
     control.setAttribute("aria-label", paramName ?? propertyName ?? "Request body");
+  }
+  for (const table of root.querySelectorAll("table[role=region]:not([aria-label])")) {
+    table.setAttribute("aria-label", `Responses of ${table.closest(".opblock").querySelector(".api-title").textContent}`);
   }
 }

@@ -8,6 +8,8 @@ const form = document.querySelector("#api-token-form");
 const field = form.querySelector("input");
 const status = form.querySelector("[role=status]");
 let token = "";
+let onComplete;
+const schemaLoaded = new Promise((resolve) => { onComplete = resolve; });
 
 function addToken(request) {
   const { Authorization: placeholder, ...headers } = request.headers ?? {};
@@ -26,6 +28,7 @@ const ui = window.SwaggerUIBundle({
   validatorUrl: null, // the default is another site
   requestInterceptor: addToken,
   showMutatedRequest: false,
+  onComplete,
 });
 new MutationObserver(() => labelControls(root)).observe(root, { childList: true, subtree: true });
 
@@ -48,6 +51,7 @@ async function useToken(text) {
     const response = await fetch(url, { headers: { Authorization: `Bearer ${text}` } });
     const answer = await response.json();
     if (!response.ok) return report(answer.detail, "bad");
+    await schemaLoaded; // until then, Swagger UI ignores an authorisation
     token = text;
     ui.preauthorizeApiKey(SCHEME, PLACEHOLDER);
     return report(`Requests are sent as ${answer.username}. Scopes: ${answer.token.scopes.join(", ")}.`, "good");

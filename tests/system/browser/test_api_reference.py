@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -41,6 +43,9 @@ def test_a_user_enters_a_token_and_sends_a_request(open_page: OpenPage, site: Si
     for name in ("create_submission", "create_tournament", "get_match_logs"):  # other controls
         page.locator(f"[id$=-{name}]").get_by_role("button").click()
         expect(page.locator(f"[id$=-{name}] .execute")).to_be_visible()
+    upload = page.locator("[id$=-create_submission]")
+    expect(upload.get_by_label("main", exact=True)).to_be_empty()
+    expect(page.locator("[id$=-create_tournament] textarea")).to_have_value(re.compile("name"))
     for width, scheme in ((1280, "light"), (360, "dark")):
         page.set_viewport_size({"width": width, "height": 800})
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]

@@ -22,6 +22,7 @@ from tests.tournament.domain.filled_course import (
     fill_course,
 )
 from tests.tournament.factories import make_tournament
+from tests.tournament.permission_matrix import skip_recording_token_use
 from tests.tournament.url_samples import fetch, sample_paths
 from tests.tournament.web.api.clients import token_for
 from tests.tournament.web.api.endpoints import readable_urls
@@ -56,8 +57,9 @@ def eve(make_user):
 
 
 @pytest.fixture
-def client_of(client_of):
+def client_of(client_of, monkeypatch):
     """Give each client a token for the API too. The pages ignore it."""
+    skip_recording_token_use(monkeypatch)
 
     def with_token(user):
         client = client_of(user)

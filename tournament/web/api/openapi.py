@@ -75,6 +75,9 @@ class _Schema(OpenAPISchema):
         details["security"] = [{BearerToken.__name__: [check.scope.value]}]
         if is_public:
             details["security"].append({})
+        for parameter in details["parameters"]:
+            if parameter["in"] == "path" and parameter["name"] == "course":
+                parameter.setdefault("description", "The course's slug, as listed by `/courses`.")
         if operation.summary.istitle():  # generated from the function's name
             details["summary"] = operation.summary.capitalize()
         details["description"] = f"{operation.description}\n\n{_token_note(check, is_public)}"

@@ -74,7 +74,7 @@ def cases_for(schema, endpoint, samples):
         own = {"body": body, "media_type": "application/json"} if body else {}
     cases = generate(operation.as_strategy(path_parameters=ids), EXAMPLES)
     for case in cases[::2] if own else ():  # valid required fields let the others have an effect
-        case.body = case.body | own["body"]
+        case.body = (case.body if isinstance(case.body, dict) else {}) | own["body"]
     if "requestBody" in found.details or len(found.details["parameters"]) > len(ids):
         invalid = operation.as_strategy(GenerationMode.NEGATIVE, path_parameters=ids)
         cases += generate(invalid, EXAMPLES)
