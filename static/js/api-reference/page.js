@@ -21,7 +21,6 @@ const ui = window.SwaggerUIBundle({
   url: root.dataset.schema,
   domNode: root,
   plugins: [siteComponents],
-  deepLinking: true,
   tryItOutEnabled: true,
   displayRequestDuration: true,
   syntaxHighlight: false, // its colours do not follow the colour scheme
