@@ -24,7 +24,7 @@ Teams run in the same sandbox as on the server. To use a debugger, add
 --sandbox none, which runs them directly, without the sandbox.
 
 To submit, drop the folder on the "My team" page of your course's site, or run:
-  {command} login URL
+  {command} login URL  (only the first time)
   {command} submit {team}
 """
 

@@ -11,12 +11,12 @@ from typing import TYPE_CHECKING, Any
 
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import config_folder
+from pacman_engine.client.private_file import write_private
 from pacman_engine.layout import Layout
 from pacman_engine.playback.escape import escape_controls
 from pacman_engine.replay import MAX_LENGTH, MAX_NAME_LENGTH
 from pacman_engine.schema import Count, Hex, Text, schema_errors
 from pacman_engine.teams.limits import TimeLimits
-from pymw_bridge.atomic_file import write_atomically
 
 if TYPE_CHECKING:
     from pacman_engine.client.connection import Connection
@@ -67,7 +67,7 @@ def save_course_settings(connection: Connection, course: str) -> None:
     try:
         config_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
         path.parent.mkdir(mode=0o700, exist_ok=True)
-        write_atomically(path, json.dumps(document).encode())
+        write_private(path, json.dumps(document), is_secret=False)
     except OSError as error:
         raise ClientError(
             f"Cannot save the course settings in {path.parent}: {error.strerror}. Set "

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import os
-import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pacman_engine.client import private_file
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.site_urls import is_same_site, parse_url, strip_pasted
 
@@ -101,7 +101,7 @@ def saved_login(*, must_be_private: bool = True) -> Login | None:
     path = login_file()
     try:
         with path.open("rb") as file:
-            is_private = _is_private(file.fileno())
+            is_private = private_file.is_private(file.fileno())
             content = file.read(_MAX_FILE_BYTES)
     except (FileNotFoundError, NotADirectoryError):
         return None
@@ -137,14 +137,6 @@ def _parse(content: bytes) -> Login | None:
     return None
 
 
-def _is_private(descriptor: int) -> bool:
-    """Return True if only its owner can access the file.
-
-    Windows has no permission bits. There, files inherit the access list of the user's profile.
-    """
-    return os.name == "nt" or not os.fstat(descriptor).st_mode & 0o077
-
-
 def save_login(login: Login) -> Path:
     """Replace the saved login atomically, with a file that only its owner can ever read."""
     path = login_file()
@@ -158,7 +150,7 @@ def save_login(login: Login) -> Path:
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not os.environ.get(FOLDER_VARIABLE):  # the user's own folder may have other purposes
             path.parent.chmod(0o700)
-        _write_private(path, json.dumps(document, indent=2) + "\n")
+        private_file.write_private(path, json.dumps(document, indent=2) + "\n", is_secret=True)
     except OSError as error:
         raise ClientError(
             f"Cannot save your login in {path.parent}: {error.strerror}. Set {FOLDER_VARIABLE} to "
@@ -166,20 +158,6 @@ def save_login(login: Login) -> Path:
             "login-not-saved",
         ) from error
     return path
-
-
-def _write_private(path: Path, text: str) -> None:
-    descriptor, temporary = tempfile.mkstemp(prefix=".login-", dir=path.parent)  # mode 0600
-    try:
-        with open(descriptor, "w", encoding="utf-8") as file:
-            if not _is_private(descriptor):
-                raise PermissionError(0, "this file system cannot keep a file private")
-            file.write(text)
-            file.flush()
-            os.fsync(descriptor)
-        os.replace(temporary, path)
-    finally:
-        Path(temporary).unlink(missing_ok=True)
 
 
 def remove_login() -> bool:
