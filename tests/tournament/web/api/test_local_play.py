@@ -88,7 +88,9 @@ def conditions(*arguments):
     return replay["rules"], replay["length"], replay["evidence"]["limits"]["move"]
 
 
-def test_the_settings_reveal_no_retired_layout_and_no_draft_s_limits(arena, bob, ada, anonymous):
+def test_the_settings_reveal_no_retired_layout_and_no_draft_s_limits(
+    arena, bob, bobs_team, vic, ada, anonymous
+):
     old = add_layout(name="Old", layout=Layout.parse(ARENA.replace(".2", " 2")), actor=None)
     retire(old)
     make_tournament("Secret", layouts=["Old", "meadow", arena.name], length=77)
@@ -100,6 +102,7 @@ def test_the_settings_reveal_no_retired_layout_and_no_draft_s_limits(arena, bob,
     assert (found["rules"], found["length"], found["limits"]["move"]) == ("classic", 20, 2.5)
     assert (found["layouts"][0]["name"], found["layouts"][0]["text"]) == (arena.name, ARENA)
     assert (found["check_layouts"], visitor.json()["check_layouts"]) == ([arena.name, "meadow"], [])
+    assert api_client(vic).get(url).json()["check_layouts"] == []
     assert "Old" not in student.text + visitor.text
     assert [one["name"] for one in staff.json()["layouts"] if one["is_retired"]] == ["Old"]
 
@@ -296,6 +299,7 @@ def test_a_local_match_equals_the_server_s(login, rivals, runtime_image, arena, 
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("bobs_team")
 def test_check_uses_the_site_s_layouts_and_its_command_repeats_the_trial(login, arena, capsys):
     make_tournament("Next", layouts=[arena.name])
     save_course_settings(login.connect(), login.course)

@@ -17,7 +17,7 @@ from tournament.domain.permissions import Resource
 from tournament.web.api.access import BearerToken
 from tournament.web.api.schemas import absolute_url
 from tournament.web.common.access import may
-from tournament.web.common.current_course import course_of
+from tournament.web.common.current_course import course_of, current_access
 from tournament.web.pages.student_package import WHEEL
 
 router = Router(tags=["Courses"])
@@ -58,7 +58,7 @@ class PlaySettings(MatchConditions):
     layouts: list[CourseLayout]
     check_layouts: list[str] = Field(
         description="The names of the layouts that the check of a submission tries first, in order."
-        " If it is empty, the check uses built-in layouts. It is always empty without a token."
+        " If it is empty, the check uses built-in layouts. It is empty for students without a team."
     )
     image: RuntimeImage | None = Field(
         description="The runtime image for teams that do not use numpy, or null if there is none."
@@ -89,8 +89,9 @@ def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
         CourseLayout(name=one.name, text=one.text, is_built_in=True)
         for one in built_in_layouts(own)
     ]
-    # Only a check report names these layouts, and an anonymous visitor cannot get one.
-    upcoming = upcoming_layouts(found) if request.user.is_authenticated else []
+    # On the pages, only a check report names these layouts, which may be those of a draft.
+    sees_reports = current_access(request).team is not None or may(request, Resource.STAFF)
+    upcoming = upcoming_layouts(found) if sees_reports else []
     names = {one.name for one in layouts}
     tried = layouts_to_try(upcoming)
     return PlaySettings(
