@@ -31,11 +31,18 @@ def _leaderboard(session: Session) -> Outcome:
         session,
         rows,
         ("rating", *_TOTALS),
-        lambda row: (format_rating(row["rating"], row["margin"]), *(row[key] for key in _TOTALS)),
+        lambda row: (_rating(row), *(row[key] for key in _TOTALS)),
     )
     empty = "It is empty until the results of a rated tournament are public."
     lines = [f"{course['name']}, leaderboard", *(table if rows else [empty])]
     return Outcome({"course": course, "tournament": None, "items": rows}, lines)
+
+
+def _rating(row: Row) -> str:
+    """Return the rating, and its source if the team's active submission is not rated yet."""
+    rating = format_rating(row["rating"], row["margin"])
+    is_inherited = row["rated_version"] not in (None, row["version"])
+    return f"{rating} from v{row['rated_version']}" if is_inherited else rating
 
 
 def _standings(session: Session, wanted: str) -> Outcome:
