@@ -21,7 +21,7 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import HOUR, play_jobs, play_to_completion
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tournament.core.files import store
-from tournament.domain.tournaments.models import HIDDEN, Job, Match
+from tournament.domain.tournaments.models import HIDDEN, Job, Match, ReplacedSubmission
 from tournament.pipeline import controls
 from tournament.web.api.match_documents import MatchReplay
 
@@ -192,3 +192,16 @@ def test_a_pruned_match_keeps_only_its_result(match, ada):
     assert (body["has_replay"], body["readable_logs"]) == (False, [])
     for path in ("replay", "logs/red"):
         assert problem_of(client.get(f"{url}/{path}")) == (410, "removed")
+
+
+def test_a_match_names_the_image_of_the_submission_that_played(client, job):
+    played, current = "a" * 64, "b" * 64
+    entry, match = job.first, job.matches.first()
+    job.first_replaced = ReplacedSubmission.objects.create(
+        entry=entry, agent=entry.agent, image=played
+    )
+    job.save()
+    job.tournament.entries.filter(pk=entry.pk).update(image=current)
+    for path in (job.get_absolute_url(), f"{API}/matches/{match.pk}"):
+        text = client.get(path).text
+        assert (played in text, current in text) == (True, False), path
