@@ -58,7 +58,6 @@ def _new_token_page(request: SignedInRequest, token: AccessToken, text: str) -> 
     context = {
         "token": token,
         "text": text,
-        "site_url": settings.SITE_URL,
         "login_command": shlex.join(["pacman-engine", "login", settings.SITE_URL]),
     }
     return render(request, "tokens/created.html", context)
