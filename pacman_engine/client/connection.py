@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import quote, unquote, urlencode, urlsplit
@@ -39,11 +38,6 @@ class Connection:
     def get(self, path: str, **query: object) -> Any:
         """Return the JSON object at `path`. Query parameters that are None are left out."""
         return document_of(self.request("GET", _with_query(path, query)), self.site_url)
-
-    def post(self, path: str, document: object) -> Any:
-        """Send a JSON document, and return the JSON object in the response."""
-        body, headers = json.dumps(document).encode(), {"Content-Type": "application/json"}
-        return document_of(self.request("POST", path, body, headers), self.site_url)
 
     def items(self, path: str, *, at_most: int | None = None, **query: object) -> list[Any]:
         """Return the items on all pages of a list, or only the first `at_most` items."""

@@ -1,4 +1,4 @@
-"""Identifying a site: its software, its own URL and its version."""
+"""Functions that ask a site for its software, URL and version."""
 
 from __future__ import annotations
 

@@ -122,7 +122,7 @@ class PasswordResetMail(Mail):
 
 
 class TokenScope(models.TextChoices):
-    """What a personal access token may do. Every token has the scope `READ`."""
+    """The permissions of a personal access token. Every token has the scope `READ`."""
 
     READ = "read", "Read"
     SUBMIT = "submit", "Submit"

@@ -87,7 +87,9 @@ class LogWarning(Schema):
 class LogCall(Schema):
     """The output of one call to the team's code."""
 
-    call: str = Field(description="The kind of call, or `match` for a whole match's output.")
+    call: str = Field(
+        description="The kind of call, or `match` if the output is not split by call."
+    )
     agent: int
     move: int
     stdout: str
@@ -130,7 +132,7 @@ def match_logs(request: HttpRequest, match: WatchableMatch, side: Side) -> dict[
 
 
 def _by_call(log: LogDoc, side: Side) -> LogDoc:
-    """Return a log with its output in `calls`. An older log has only the whole match's output."""
+    """Return a log with its output in `calls`. Older logs do not split the output by call."""
     if not log["calls"] and (log["stdout"] or log["stderr"]):
         output = {name: log[name] for name in ("stdout", "stderr", "truncated")}
         call = {"call": "match", "agent": int(side is Side.BLUE), "move": 0, "drawn": ""}

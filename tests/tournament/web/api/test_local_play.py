@@ -281,7 +281,9 @@ def test_a_local_match_equals_the_server_s(login, rivals, runtime_image, arena, 
 
     rivals[0].agents.update(sha256=store.put(find_team("tactician").to_zip()))
     connection, body = login.connect(), {"opponent": "baseline", "layouts": [arena.name]}
-    key = connection.post(f"/courses/{login.course}/practice", body)["id"]
+    sent = json.dumps(body).encode(), {"Content-Type": "application/json"}
+    created = connection.request("POST", f"/courses/{login.course}/practice", *sent)
+    key = json.loads(created.body)["id"]
     run_master(workers=1)
     match = next(
         one for one in connection.get(f"/practice/{key}")["matches"] if one["side"] == "red"

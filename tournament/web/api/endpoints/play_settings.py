@@ -89,7 +89,7 @@ def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
         CourseLayout(name=one.name, text=one.text, is_built_in=True)
         for one in built_in_layouts(own)
     ]
-    # On the pages, only a check report names these layouts, which may be those of a draft.
+    # These layouts may belong to a draft, so name them only to users who can get a check report.
     sees_reports = current_access(request).team is not None or may(request, Resource.STAFF)
     upcoming = upcoming_layouts(found) if sees_reports else []
     names = {one.name for one in layouts}
