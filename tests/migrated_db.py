@@ -14,6 +14,13 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 CACHE_DIR = ROOT / "var" / "test-tables"
 _INHERITED_VARIABLES = ("PATH", "HOME", "LANG", "LD_LIBRARY_PATH")
+_SOURCES = (
+    "requirements.txt",
+    "tournament/**/migrations/*.py",
+    "tournament/core/database/*.py",
+    "tournament/processes/startup.py",  # its signal handlers run with `migrate`
+    "tournament/settings.py",
+)
 
 
 def copy_migrated_db(var: Path) -> None:
@@ -30,10 +37,10 @@ def _content() -> bytes:
 def migrated_db_bytes(checkout: Path, cache_dir: Path) -> bytes:
     """Return the contents of a freshly migrated SQLite file, cached in `cache_dir`.
 
-    The cache is rebuilt when the site's code or `requirements.txt` changes.
+    The cache is rebuilt when a file that determines the empty database changes.
     """
     digest = hashlib.sha256()
-    for path in (*sorted(checkout.glob("tournament/**/*.py")), checkout / "requirements.txt"):
+    for path in sorted(path for pattern in _SOURCES for path in checkout.glob(pattern)):
         digest.update(f"{path}\0".encode() + path.read_bytes())
     file = cache_dir / f"{digest.hexdigest()}.sqlite3"
     cache_dir.mkdir(parents=True, exist_ok=True)

@@ -7,17 +7,18 @@ import os, pathlib
 here = pathlib.Path(__file__).parent
 with open(here / "runs", "a") as runs:
     runs.write("+")
-code = (here / "tournament" / "a.py").read_text()
+code = (here / "tournament" / "migrations" / "a.py").read_text()
 pathlib.Path(os.environ["VAR_DIR"], "site.sqlite3").write_text(code)
 """
 
 
-def test_the_database_is_migrated_again_only_when_the_code_changes(tmp_path):
-    (tmp_path / "tournament").mkdir()
+def test_the_database_is_migrated_again_only_when_a_migration_changes(tmp_path):
+    (tmp_path / "tournament" / "migrations").mkdir(parents=True)
     (tmp_path / "manage.py").write_text(MANAGE)
     (tmp_path / "requirements.txt").touch()
-    for code in (b"first", b"first", b"second", b"second"):
-        (tmp_path / "tournament" / "a.py").write_bytes(code)
+    for number, code in enumerate((b"first", b"first", b"second", b"second")):
+        (tmp_path / "tournament" / "views.py").write_text(str(number))
+        (tmp_path / "tournament" / "migrations" / "a.py").write_bytes(code)
         assert migrated_db_bytes(tmp_path, tmp_path / "kept") == code
     assert (tmp_path / "runs").read_text() == "++"
     assert len(list((tmp_path / "kept").glob("*.sqlite3"))) == 1
