@@ -72,6 +72,11 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
     )
     add_main(parser, "--main")
     parser.add_argument(
+        "--dry-run",
+        action="store_true",
+        help="list the files that would be sent, without contacting the site",
+    )
+    parser.add_argument(
         "--note",
         default="",
         metavar="TEXT",

@@ -37,6 +37,8 @@ def run(options: argparse.Namespace) -> Outcome:
     """Exit with 0 (accepted), 1 (rejected), 2 (not sent) or 3 (the result is unknown)."""
     submitter = None
     try:
+        if options.dry_run:
+            return _dry_run(pack(options.team, options.main))
         with open_session(options) as session:
             own = _own_team(session)
             package = pack(options.team, options.main)
@@ -47,6 +49,21 @@ def run(options: argparse.Namespace) -> Outcome:
             return outcome
     except EXPECTED_ERRORS as error:
         return _no_result(error, submitter)
+
+
+def _dry_run(package: Package) -> Outcome:
+    archive = package.archive
+    lines = [
+        f"Would submit {format_count(len(archive.files), 'file')} (main file: {archive.main}).",
+        *_file_lines(package),
+        *(f"Note: {note}" for note in archive.notes),
+    ]
+    files = {"main": archive.main, "files": sorted(archive.files), "notes": list(archive.notes)}
+    return Outcome({**_document("not_sent", None), **files, "sha256": archive.sha256}, lines)
+
+
+def _file_lines(package: Package) -> list[str]:
+    return [f"  {path}" for path in sorted(package.archive.files)]
 
 
 def _own_team(session: Session) -> Any:
@@ -68,6 +85,8 @@ def _submit(
         f"Submitting {format_count(len(archive.files), 'file')} (main file: {archive.main}) for "
         f"{course['team']['name']} in {course['name']}."
     )
+    for line in _file_lines(package):
+        say(line)
     submission = own["latest_submission"]
     if submission and (submission["sha256"], submission["status"]) == (archive.sha256, _FAILED):
         # A new upload would lose the original's time, which may have been before a deadline.

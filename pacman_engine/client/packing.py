@@ -20,10 +20,15 @@ class Package:
     archive: TeamArchive
 
     def upload(self, max_bytes: int) -> tuple[str, bytes]:
-        """Return the name and content of a file from which the site builds the same archive."""
-        if self.path.is_file() and self.path.stat().st_size <= max_bytes:
-            return self.path.name, self.path.read_bytes()
+        """Return the name and content of a file from which the site builds the same archive.
+
+        A zip file is packed again, so that its skipped files stay on this computer. It is sent as
+        it is only if it needs its compression to fit the limit.
+        """
         content = self.archive.to_zip()
+        fits = self.path.is_file() and self.path.stat().st_size <= max_bytes
+        if fits and (self.path.suffix == ".py" or len(content) > max_bytes):
+            return self.path.name, self.path.read_bytes()
         if len(content) <= max_bytes:
             name = self.path.resolve().name if self.path.is_dir() else self.path.stem
             return f"{name or 'team'}.zip", content

@@ -13,6 +13,7 @@ from pacman_engine.teams.upload import trim
 from pacman_engine.teams.upload.canonical_zip import TeamArchive, parse_archive, read_archive
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import cleaned, contents
+from pacman_engine.teams.upload.ignored_files import Repository, repository_around, without_ignored
 from pacman_engine.teams.upload.junk import is_junk_folder
 from pacman_engine.teams.upload.main_file import choose_main_file, defines_team, named_file
 from pacman_engine.teams.upload.source_encoding import normalise_source
@@ -132,8 +133,10 @@ def _read_canonical(data: bytes, limits: Limits, main: str) -> TeamArchive | Non
     return TeamArchive(team.files, named_file(team.files, main)) if main else team
 
 
-def _build_team(found: list[Member], limits: Limits, main: str = "") -> TeamArchive:
-    found = cleaned(found)
+def _build_team(
+    found: list[Member], limits: Limits, main: str = "", repository: Repository | None = None
+) -> TeamArchive:
+    found, ignored_notes = without_ignored(found, limits, main, repository or Repository())
     try:
         files, notes = contents(found, limits)
     except ArchiveError as refusal:
@@ -150,7 +153,7 @@ def _build_team(found: list[Member], limits: Limits, main: str = "") -> TeamArch
     if main_path in faults:
         raise faults[main_path]
     notes += [fault.sentence for fault in faults.values()]
-    return TeamArchive(files, main_path, tuple(notes))
+    return TeamArchive(files, main_path, (*ignored_notes, *notes))
 
 
 def _trim_to_needed(
@@ -217,7 +220,7 @@ def _normalise_sources(
 def read_files(folder: Path, limits: Limits | None = None, main: str = "") -> TeamArchive:
     """Return the team in a local folder, applying the same rules as for uploads."""
     limits = limits or Limits()
-    return _build_team(_members_of(folder, limits), limits, main)
+    return _build_team(_members_of(folder, limits), limits, main, repository_around(folder))
 
 
 def _members_of(folder: Path, limits: Limits) -> list[Member]:

@@ -36,7 +36,7 @@ _MAX_LISTED = 5
 
 def cleaned(members: Sequence[Member]) -> list[Member]:
     """Return the archive members with normalised paths, without junk left by systems and tools."""
-    members = _normalise_paths(members)
+    members = normalise_paths(members)
     left = without_junk(member.path for member in members)
     return [member for member in members if member.path in left]
 
@@ -133,7 +133,7 @@ def _split(
     return sides
 
 
-def _normalise_paths(members: Sequence[Member]) -> list[Member]:
+def normalise_paths(members: Sequence[Member]) -> list[Member]:
     """Return the members with relative, forward-slash paths and `.py` as the source
     file extension.
     """
@@ -222,18 +222,16 @@ def _read(member: Member) -> bytes:
 def _notes(aside: list[Member], odd: list[Member]) -> list[str]:
     notes = []
     if aside:
-        notes.append(
-            f"Skipped because your code does not use files of this type: {_listed(aside)}."
-        )
+        notes.append(f"Skipped because your code does not use files of this type: {listed(aside)}.")
     if odd:
         notes.append(
             "Skipped because the name or path is not valid on every operating system: "
-            f"{_listed(odd)}."
+            f"{listed(odd)}."
         )
     return notes
 
 
-def _listed(members: list[Member]) -> str:
+def listed(members: list[Member]) -> str:
     names = [name[1:-1] for name in quote_names([member.path for member in members[:_MAX_LISTED]])]
     more = len(members) - _MAX_LISTED
     return ", ".join(names) + (f" and {more} more" if more > 0 else "")

@@ -6,6 +6,7 @@ This runs in the web server on untrusted files, so it takes linear time and neve
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 
 _LITERAL = re.compile(
     r"#[^\n]*"
@@ -29,6 +30,13 @@ def without_literals(text: str) -> str:
     Line numbers do not change.
     """
     return _LITERAL.sub(_placeholder, text)
+
+
+def string_literals(text: str) -> Iterator[str]:
+    """Yield the contents of each string in the text, with its escapes as written."""
+    for literal in _LITERAL.finditer(text):
+        if (quote := literal[0][0]) != "#":
+            yield literal[0].strip(quote)
 
 
 def _placeholder(literal: re.Match[str]) -> str:

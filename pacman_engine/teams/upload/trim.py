@@ -45,7 +45,7 @@ def find_main_and_sources(
     )
     if refusal.code not in RECOVERABLE_ERRORS or any(bombs):
         raise refusal
-    sources = _sources(members, limits)
+    sources = read_sources(members, limits)
     try:
         plays = named_file(sources, main) if main else choose_main_file(sources)
     except ArchiveError as error:
@@ -113,7 +113,7 @@ def _without_case_clashes(members: Sequence[Member], taken: set[str]) -> Iterato
             yield member
 
 
-def _sources(members: Sequence[Member], limits: Limits) -> dict[str, bytes]:
+def read_sources(members: Sequence[Member], limits: Limits) -> dict[str, bytes]:
     """Read the upload's Python files, shallowest first, until the size limit is reached."""
     found: dict[str, bytes] = {}
     left = limits.unpacked_bytes

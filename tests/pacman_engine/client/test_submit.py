@@ -2,6 +2,7 @@
 
 import io
 import json
+import shutil
 import zipfile
 from datetime import timedelta
 
@@ -11,6 +12,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from pacman_engine.cli.new import starter
+from pacman_engine.client.packing import pack
 from pacman_engine.client.token_format import new_token
 from tests.tournament.factories import make_tournament
 from tests.tournament.web.api.clients import token_for
@@ -103,6 +105,23 @@ def test_a_folder_is_packed_as_the_page_packs_it(cli, gateway, folder, eve, eves
     (folder.parent / "team.zip").write_bytes(dropped.getvalue())
     done = cli("submit", "../team.zip", "--main", "other.py", "--json", "-")
     assert (done.code, done.json["is_repeat"], Agent.objects.count()) == (0, True, 2)
+
+
+@pytest.mark.parametrize("team", [".", "../team.zip"])
+def test_ignored_files_are_not_sent_and_the_others_are_listed(cli, gateway, folder, team):
+    (folder / ".gitignore").write_text("secrets.json\n")
+    (folder / "secrets.json").write_text("private")
+    (folder / "weights.json").write_text("{}")
+    shutil.make_archive("../team", "zip", folder)
+
+    planned = cli("submit", team, "--dry-run", "--json", "-")
+    assert (planned.code, planned.json["files"]) == (0, ["myTeam.py", "weights.json"])
+    assert not Agent.objects.exists()
+
+    done = cli("submit", team)
+    assert (done.code, Agent.objects.get().sha256) == (0, planned.json["sha256"])
+    assert "weights.json" in done.out
+    assert b"secrets.json" not in pack(team, "").upload(max_bytes=10**6)[1]
 
 
 def test_nothing_is_sent_for_a_team_that_cannot_be_submitted(cli, gateway, folder, settings):
