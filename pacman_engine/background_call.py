@@ -6,8 +6,9 @@ import os
 import threading
 from collections.abc import Callable
 from contextlib import suppress
-from time import monotonic
 from typing import Generic, TypeVar
+
+from pymw_bridge.interpreter.timers import Timer, cpu_timer
 
 T = TypeVar("T")
 THREAD_NAME = "background-call"
@@ -29,16 +30,20 @@ class BackgroundCall(Generic[T]):
         )
         self._thread.start()
 
-    def result(self, timeout: float, watch: Callable[[], None] = lambda: None) -> T | None:
+    def result(
+        self, timeout: float, watch: Callable[[], None] = lambda: None, timer: Timer | None = None
+    ) -> T | None:
         """Return the function's result, or None if it is still running after `timeout` seconds.
+
+        The seconds are this process's CPU time, unless another `timer` is given.
 
         `watch` is called in this thread about twice a second. Exceptions from `watch` and from the
         function propagate.
         """
-        until = monotonic() + timeout
+        timer = timer or cpu_timer()
         while not self._over.wait(POLL_INTERVAL):
             watch()
-            if monotonic() > until:
+            if timer() > timeout:
                 return None
         if self._error is not None:
             raise self._error

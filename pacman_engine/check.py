@@ -1,15 +1,16 @@
 """The automatic check of an uploaded team.
 
 The check loads the team and plays a few moves. The team then plays one match against itself and one
-against the built-in baseline team. Each match is cut off after 100 moves or 20 seconds.
+against the built-in baseline team. Each match is cut off after 100 moves or 20 seconds of moves.
 
 A first verdict is reported within five seconds of wall-clock time, whatever the agent does. If the
 team needs longer to start, that verdict is "undecided" and the check continues.
 
 The check must never reject a team that could play a real match. It therefore applies the same time
-limits as a real match, and measures time in the same way. None of the following rejects a team:
+limits as a real match, and measures time in the same way. The cut-offs use those measurements too,
+so the verdict does not depend on how busy the machine is. None of the following rejects a team:
 
-- The check runs out of wall-clock time. This only shortens the check.
+- The check reaches a safety limit. This only shortens the check.
 - The team fails only in the end-of-game call after a match that was cut off.
 - The team fails on some layouts but not on all.
 """
@@ -22,7 +23,6 @@ from copy import deepcopy
 from dataclasses import replace
 from functools import partial
 from queue import SimpleQueue
-from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
@@ -50,7 +50,7 @@ from pacman_engine.teams.helper_teams import IdleTeam, RecordingOpener, TimeUsag
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
-from pacman_engine.timeout_search import TeamTimeouts, is_timeout
+from pacman_engine.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
 from pacman_engine.trial_text import (
     all_layouts_failed_warning,
     describe_fault,
@@ -68,10 +68,9 @@ FIRST_MOVES = 8
 FIRST_MOVES_SECONDS = 3.5
 MATCH_MOVES = 100
 MATCH_SECONDS = 20.0
+FULL_MATCH_SECONDS = 80.0
 MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
-SEARCH_DEADLINE_SECONDS = 120.0
-"""Wall-clock seconds from the start of a check, after which a timeout is left without its line."""
 LENGTH = 1200
 _MAX_DETAIL_LENGTH = 200
 Document = dict[str, Any]
@@ -113,10 +112,10 @@ def check_agent(
         teams, backend, image, native, limits or TimeLimits(), layouts_to_try(layouts), reporter
     )
     notify = on_step or (lambda report: None)
-    until = monotonic() + SEARCH_DEADLINE_SECONDS
     report = Supervisor(check, reporter, changes).wait_for_verdict(notify)
-    if check.locate_timeout and (left := until - monotonic()) > 0:
-        report = check.with_location(report, BackgroundCall(check.locate_timeout).result(left))
+    if check.locate_timeout:
+        location = BackgroundCall(check.locate_timeout).result(MAX_CPU_SECONDS)
+        report = check.with_location(report, location)
     notify(report)
     return report
 
@@ -261,14 +260,13 @@ class _Check:
     # opponents.
 
     def _first_moves(self, candidate: Contestant, layout: Layout) -> TimeUsage:
-        began = monotonic()
         steps = FirstSteps(self.report)
         watched = RecordingOpener(candidate.open, steps.reached)
         steps.begin()
 
         def enough(moves: int) -> bool:
             both_moved = moves >= AGENTS
-            late = both_moved and monotonic() - began > FIRST_MOVES_SECONDS
+            late = both_moved and sum(watched.account.calls.values()) > FIRST_MOVES_SECONDS
             return moves >= 2 * FIRST_MOVES or late or self.stopped.is_set()
 
         contestants = (replace(candidate, open=watched), Contestant("nobody", IdleTeam, {}))
@@ -291,7 +289,9 @@ class _Check:
         self.report.step(name, "running")
         watched, other = RecordingOpener(candidate.open), RecordingOpener(opponent.open)
         contestants = (replace(candidate, open=watched), replace(opponent, open=other))
-        record = self._play(contestants, layout, _MatchCutoff(self.stopped))
+        record = self._play(
+            contestants, layout, self._cutoff(MATCH_MOVES, MATCH_SECONDS, watched, other)
+        )
         account = watched.account
         self._record_times(account)
         if name == "baseline":
@@ -313,9 +313,24 @@ class _Check:
         This confirms a failure in `final` that was seen after a shortened match. Other faults that
         appear late in a match are reported by the full-length trial matches that follow the check.
         """
-        record = self._play(contestants, layout, lambda moves: self.stopped.is_set())
+        candidate, opponent = contestants
+        watched = RecordingOpener(candidate.open)
+        cut = self._cutoff(LENGTH, FULL_MATCH_SECONDS, watched)
+        record = self._play((replace(candidate, open=watched), opponent), layout, cut)
         fault = record.logs[Side.RED]["fault"]
         return record if fault is not None and fault["kind"] == FaultKind.FINAL else None
+
+    def _cutoff(
+        self, max_moves: int, max_seconds: float, *teams: RecordingOpener
+    ) -> Callable[[int], bool]:
+        """Return a callback that ends a match. The time limit applies after the first round."""
+
+        def is_over(moves: int) -> bool:
+            used = sum(team.account.calls.get("act", 0.0) for team in teams)
+            is_late = moves >= AGENTS and used > max_seconds
+            return moves >= max_moves or is_late or self.stopped.is_set()
+
+        return is_over
 
     def _play(
         self, contestants: Contestants, layout: Layout, cut: Callable[[int], bool]
@@ -357,23 +372,6 @@ class _Check:
     def warn_about_times(self) -> None:
         for warning in time_limit_warnings(self.report["time"], self.limits):
             self.report.warn(warning)
-
-
-class _MatchCutoff:
-    """Callback that cuts a match off after `MATCH_MOVES` moves or `MATCH_SECONDS` seconds.
-
-    The time limit applies only after every agent has moved once.
-    """
-
-    def __init__(self, stopped: threading.Event) -> None:
-        self._stopped = stopped
-        self._since: float | None = None
-
-    def __call__(self, moves: int) -> bool:
-        if self._since is None:
-            self._since = monotonic()
-        late = moves >= AGENTS and monotonic() - self._since > MATCH_SECONDS
-        return moves >= MATCH_MOVES or late or self._stopped.is_set()
 
 
 def _describe_match(replay: Replay) -> str:

@@ -1,23 +1,24 @@
-"""The wall-clock deadlines of an upload check."""
+"""The interim verdict of an upload check, and its safety limits."""
 
 from __future__ import annotations
 
 import threading
 from collections.abc import Callable
 from queue import Empty, SimpleQueue
-from time import monotonic
 from typing import Protocol
 
 from pacman_engine.check_report import Report, Reporter
+from pacman_engine.teams.backends import safety_timer
 from pacman_engine.teams.interface import HostFault
+from pymw_bridge.interpreter.timers import Timer, wall_timer
 
 FIRST_VERDICT_SECONDS = 4.4
-CHECK_SECONDS = 120.0
-"""Maximum wall-clock seconds for both short matches together, counted from the "ready" verdict."""
+CHECK_SECONDS = 900.0
+"""Safety limit for the steps after the "ready" verdict, as counted by `safety_timer`."""
 UNDECIDED_SECONDS = 1800.0
-"""Maximum wall-clock seconds for the check to load a team and play its first moves.
+"""Safety limit for loading a team and playing its first moves, as counted by `safety_timer`.
 
-Only a busy machine reaches this limit, because a slow team exceeds its own time limits first.
+A slow team exceeds its own time limits first.
 """
 HEARTBEAT_SECONDS = 30.0
 """Maximum seconds between two calls of the `on_step` callback, even if the check report has not
@@ -29,6 +30,7 @@ TIMED_OUT_DETAIL = "the check ran out of time"
 class Check(Protocol):
     """The steps of a check. They end early once `stopped` is set."""
 
+    backend: str
     stopped: threading.Event
 
     def run(self) -> None: ...
@@ -39,7 +41,7 @@ class Check(Protocol):
 
 
 class Supervisor:
-    """Runs a check in a background thread and enforces its wall-clock deadlines.
+    """Runs a check in a background thread and enforces its safety limits.
 
     The thread is needed because a call into the sandbox cannot be interrupted. The call blocks
     until it finishes or uses up its instruction budget (fuel).
@@ -55,9 +57,8 @@ class Supervisor:
 
     def wait_for_verdict(self, on_step: Callable[[Report], None]) -> Report:
         threading.Thread(target=self._run, name="check", daemon=True).start()
-        began = monotonic()
         try:
-            self._follow(on_step, began)
+            self._follow(on_step)
             return self._reporter.close()
         finally:
             self._reporter.close()
@@ -71,20 +72,21 @@ class Supervisor:
         finally:
             self._changes.put(None)
 
-    def _follow(self, on_step: Callable[[Report], None], began: float) -> None:
-        ready_at: float | None = None
+    def _follow(self, on_step: Callable[[Report], None]) -> None:
+        waited, since_start = wall_timer(), safety_timer(self._check.backend)
+        since_ready: Timer | None = None
         while True:
-            verdict, now = self._reporter["verdict"], monotonic()
-            if verdict == "ready" and ready_at is None:
-                ready_at = now
-            end = began + UNDECIDED_SECONDS if ready_at is None else ready_at + CHECK_SECONDS
-            if now >= end:
-                return self._cut_short()
-            until = min(
-                end, began + FIRST_VERDICT_SECONDS if verdict is None else now + HEARTBEAT_SECONDS
+            verdict = self._reporter["verdict"]
+            if verdict == "ready" and since_ready is None:
+                since_ready = safety_timer(self._check.backend)
+            left = (
+                CHECK_SECONDS - since_ready() if since_ready else UNDECIDED_SECONDS - since_start()
             )
+            if left <= 0:
+                return self._cut_short()
+            pause = FIRST_VERDICT_SECONDS - waited() if verdict is None else HEARTBEAT_SECONDS
             try:
-                report = self._changes.get(timeout=max(0.0, until - now))
+                report = self._changes.get(timeout=max(0.0, min(left, pause)))
             except Empty:
                 self._reporter.undecided()
                 continue

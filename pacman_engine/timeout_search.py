@@ -37,6 +37,8 @@ SEARCHED_KINDS = frozenset(
 """The kinds of fault that can be a timeout with a source line."""
 MAX_SECONDS = 60.0
 """Maximum reference seconds for one search, including the calls before the failing call."""
+MAX_CPU_SECONDS = 900.0
+"""Safety limit for one search. Only code that is far slower than its fuel suggests reaches it."""
 MAX_MOVES_SECONDS = 15.0
 """Approximate reference seconds for repeating earlier moves. A slow team repeats only its last."""
 _MAX_EXTRA_SECONDS = 1.5

@@ -15,7 +15,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from itertools import product
-from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
@@ -28,13 +27,13 @@ from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import End, Replay
 from pacman_engine.rerun import with_evidence
-from pacman_engine.teams.backends import opener, resolve_image
+from pacman_engine.teams.backends import opener, resolve_image, safety_timer
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
-from pacman_engine.timeout_search import TeamTimeouts, is_timeout
+from pacman_engine.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
 from pacman_engine.trial_text import (
     GIVEN_UP,
     STOPPED,
@@ -53,8 +52,8 @@ OPPONENTS = ("baseline", "self")
 LENGTH = 1200
 MAX_TEAM_SECONDS = 60.0
 """Maximum total seconds for a team's moves in one trial match, as measured by the backend."""
-MAX_WALL_SECONDS = 120.0
-"""Wall-clock seconds after which a trial match is abandoned because the machine is too busy."""
+MAX_MATCH_SECONDS = 900.0
+"""Safety limit for one trial match, as counted by `safety_timer`."""
 Document = dict[str, Any]
 ProgressCallback = Callable[[float], None]
 StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
@@ -158,7 +157,7 @@ class _Game:
     ) -> None:
         self._limits = limits
         self._image = image
-        self._in_this_process = backend == "none"
+        self._backend = backend
         self._spec = spec_of({**match, "layout": _layout(match).text, "length": LENGTH}, image)
         side = Side(match["side"])
         team = opener(backend, archive, image)
@@ -181,22 +180,21 @@ class _Game:
         self._abandoned = threading.Event()
 
     def play(self, nice: int, watch: ProgressCallback) -> MatchRecord | None:
-        """Play the match and return its record, or None if it exceeds `MAX_WALL_SECONDS`.
+        """Play the match and return its record, or None if it exceeds `MAX_MATCH_SECONDS`.
 
-        The line of a timeout is added to the record if it is found within the same time.
+        The line of a timeout is added to the record.
         """
 
         def show_progress() -> None:
             watch(self._moves / LENGTH)
 
-        until = monotonic() + MAX_WALL_SECONDS
         match = BackgroundCall(self._run, nice)
         try:
-            record = match.result(MAX_WALL_SECONDS, show_progress)
+            record = match.result(MAX_MATCH_SECONDS, show_progress, safety_timer(self._backend))
         finally:
             self._abandoned.set()
         if record is None:
-            if self._in_this_process:  # the team's folder and modules would disturb the next match
+            if self._backend == "none":  # the team's modules would disturb the next match
                 match.join()
             return None
         for side, log in self.own_logs(record).items():
@@ -204,7 +202,7 @@ class _Game:
                 search = BackgroundCall(
                     partial(self._search.locate, record.replay, side, log), nice
                 )
-                location = search.result(until - monotonic(), show_progress)
+                location = search.result(MAX_CPU_SECONDS, show_progress)
                 log["fault"] = with_location(log["fault"], location)
         return record
 

@@ -44,7 +44,7 @@ def describe_outcome(match: Mapping[str, Any]) -> str:
     """Describe how a trial match ended for the team, such as "won by 3 after 1200 moves"."""
     moves = f"after {format_count(match['moves'], 'move')}"
     if match["end"] == GIVEN_UP:
-        return "not finished because the computer was too busy"
+        return "not finished because it took too long on this computer"
     if match["fault"]:
         return f"forfeited {moves}"
     if match["end"] == STOPPED:

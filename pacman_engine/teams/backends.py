@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pacman_engine.teams.interface import BackendUnavailable, Team, TeamSetup
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pymw_bridge.interpreter.timers import Timer, cpu_timer, wall_timer
 
 if TYPE_CHECKING:
     from pymw_bridge.interpreter.images import Image
@@ -109,3 +110,12 @@ def resolve_image(backend: str, image: Image | None) -> Image | None:
         return image or current_image()
     except ImageError as error:
         raise BackendUnavailable(f"The wasm backend is not available: {error}") from error
+
+
+def safety_timer(backend: str) -> Timer:
+    """Start a timer for a safety limit around a team's work.
+
+    Sandboxed teams run in this process and never block, so only CPU time counts, and a busy machine
+    cannot change their results. Other teams can wait without using this process's CPU time.
+    """
+    return cpu_timer() if backend == "wasm" else wall_timer()

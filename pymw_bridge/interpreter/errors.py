@@ -40,7 +40,7 @@ class Trapped(Interrupted):
 
 
 class WallClock(InterpreterError):
-    """A call into the sandbox took far more real time than its instruction budget allows for.
+    """A call into the sandbox took far more CPU time than its instruction budget allows for.
 
     The sandboxed code is not blamed, because the machine may be at fault.
     """

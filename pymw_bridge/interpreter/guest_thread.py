@@ -1,13 +1,12 @@
-"""Threads with stacks large enough to run sandboxed guests, and a wall-clock watchdog for them.
+"""Threads with stacks large enough to run sandboxed guests, and a watchdog for them.
 
 A guest runs on the thread that calls it, because passing each call to another thread would cost
 more than the call. A whole match therefore runs on one large-stack "guest thread" while the calling
 thread waits. Code that must run on the calling thread, for example to use that thread's database
 connection, goes through `in_calling_thread`.
 
-Time during which the process is suspended, for example by a volunteer's BOINC client, does not
-count towards a deadline. The calling thread wakes up regularly, and subtracts any long delay in
-waking up from the guest's time.
+Deadlines count CPU time, so a busy machine or a suspended process, such as a volunteer's, does not
+end a call.
 """
 
 from __future__ import annotations
@@ -15,18 +14,17 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 from queue import Empty, SimpleQueue
-from time import monotonic
 from typing import Any, TypeVar
 
 from pymw_bridge.interpreter.constants import THREAD_STACK
 from pymw_bridge.interpreter.errors import WallClock
+from pymw_bridge.interpreter.timers import Timer, cpu_timer
 
 T = TypeVar("T")
 _local = threading.local()
 _start_lock = threading.Lock()
 _NAME = "guest"
-_POLL_INTERVAL = 2.0  # In seconds. A new deadline is always further away than this.
-_MIN_SUSPENSION = 1.0  # In seconds. A machine that is merely busy delays a thread by less.
+_POLL_INTERVAL = 2.0  # seconds
 
 
 class _GuestThread:
@@ -38,21 +36,15 @@ class _GuestThread:
     def __init__(self) -> None:
         self.messages: SimpleQueue[tuple[str, Any]] = SimpleQueue()
         self.answers: SimpleQueue[tuple[Any, BaseException | None]] = SimpleQueue()
-        self.deadline: float | None = None
+        self.deadline: tuple[Timer, float] | None = None
         self.abandoned = False
-        self.stopped = 0.0  # Total seconds for which the process was suspended.
 
-    def now(self) -> float:
-        """Return the monotonic time in seconds, excluding time when the process was suspended."""
-        return monotonic() - self.stopped
-
-    def record_delay(self, seconds: float) -> None:
-        """Record that the waiting thread woke up `seconds` late.
-
-        A long delay means that the process was suspended, and does not count towards the deadline.
-        """
-        if seconds > _MIN_SUSPENSION:
-            self.stopped += seconds
+    def is_overdue(self) -> bool:
+        deadline = self.deadline  # Read it once, because the guest thread may clear it.
+        if deadline is None:
+            return False
+        timer, seconds = deadline
+        return timer() >= seconds
 
     def call_in_caller(self, function: Callable[[], T]) -> T:
         if self.abandoned:
@@ -106,16 +98,16 @@ def has_abandoned_guest() -> bool:
 
 
 def start_deadline(seconds: float) -> None:
-    """Start the wall-clock deadline for a guest call that must finish within `seconds`."""
+    """Start the deadline for a guest call that must finish within `seconds` of CPU time."""
     thread = current()
     if thread is not None:
         if thread.abandoned:
             raise WallClock("the caller has stopped waiting for this call")
-        thread.deadline = thread.now() + seconds
+        thread.deadline = cpu_timer(), seconds
 
 
 def clear_deadline() -> None:
-    """Clear the wall-clock deadline after a guest call has finished."""
+    """Clear the deadline after a guest call has finished."""
     thread = current()
     if thread is not None:
         thread.deadline = None
@@ -143,18 +135,13 @@ def _perform(thread: _GuestThread, function: Callable[[], Any]) -> None:
 
 def _serve_until_done(thread: _GuestThread) -> Any:
     while True:
-        began, timeout = monotonic(), _wait_timeout(thread)
         try:
-            kind, content = thread.messages.get(timeout=timeout)
+            kind, content = thread.messages.get(timeout=_POLL_INTERVAL)
         except Empty:
-            thread.record_delay(monotonic() - began - timeout)
-            # Read it once, because the guest thread may clear it at any moment.
-            deadline = thread.deadline
-            if deadline is not None and thread.now() >= deadline:
+            if thread.is_overdue():
                 raise WallClock(
                     "Code in the sandbox took far longer than expected, given its computing "
-                    "limit. This machine may be overloaded or faulty, or it may have been "
-                    "suspended."
+                    "limit. This machine may be faulty or too slow."
                 ) from None
             continue
         if kind == "result":
@@ -162,15 +149,6 @@ def _serve_until_done(thread: _GuestThread) -> Any:
         if kind == "error":
             raise content
         thread.answers.put(_call_catching(content))
-
-
-def _wait_timeout(thread: _GuestThread) -> float:
-    deadline = thread.deadline
-    return (
-        _POLL_INTERVAL
-        if deadline is None
-        else min(max(deadline - thread.now(), 0.0), _POLL_INTERVAL)
-    )
 
 
 def _call_catching(function: Callable[[], Any]) -> tuple[Any, BaseException | None]:

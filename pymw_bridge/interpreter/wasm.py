@@ -27,9 +27,9 @@ if TYPE_CHECKING:
     from wasmtime.component import Component, Linker
 
 BIRTH_FUEL = FUEL_PER_SECOND
-# The wall-clock limit is only a safety net: `WALL_FACTOR` times the reference time, plus a minute.
+# The limit on CPU time is only a safety net: `WALL_FACTOR` times the reference time, plus a minute.
 # Memory-bound programs take up to 14 times as long as their fuel suggests, and a team must not be
-# able to escape a loss by running such a program on a busy machine.
+# able to escape a loss by running such a program on a slow machine.
 WALL_FACTOR, WALL_SPARE = 30, 60.0
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from itertools import count
 
 import pytest
 
@@ -69,9 +70,38 @@ def test_a_check_names_the_line_and_keeps_its_verdict():
 
 
 def test_a_check_that_has_no_time_left_still_has_its_verdict(monkeypatch):
-    monkeypatch.setattr(check, "SEARCH_DEADLINE_SECONDS", 0.0)
+    monkeypatch.setattr(check, "MAX_CPU_SECONDS", 0.0)
+    monkeypatch.setattr("pacman_engine.background_call.POLL_INTERVAL", 0.0)
     report = check.check_agent(team(load=SLEEP), backend="wasm")
     assert (report["verdict"], report["fault"]["traceback"]) == ("rejected", [])
+
+
+@pytest.fixture
+def busy_machine(monkeypatch):
+    """Let an hour pass on the wall clock whenever a limit is looked at."""
+    hours = count(step=3600.0)
+    monkeypatch.setattr("pymw_bridge.interpreter.timers.monotonic", lambda: next(hours))
+    monkeypatch.setattr("pacman_engine.background_call.POLL_INTERVAL", 0.01)
+
+
+def test_a_check_on_a_busy_machine_names_the_line(busy_machine):
+    report = check.check_agent(team(load=SLEEP), backend="wasm")
+    assert report["verdict"] == "rejected"
+    assert_names_line(report["fault"], team(load=SLEEP))
+
+
+def test_a_trial_match_on_a_busy_machine_names_the_line(busy_machine):
+    match = trial_matches.new_trial([BOARD])["matches"][0]
+    played = trial_matches.play(match, team(load=SLEEP), backend="wasm")
+    assert_names_line(played["fault"], team(load=SLEEP))
+
+
+def test_the_matches_of_a_check_are_cut_off_by_fuel(busy_machine, monkeypatch):
+    monkeypatch.setattr(check, "MATCH_SECONDS", 2.0)
+    report = check.check_agent(team(move=1, act="time.sleep(0.6)"), backend="wasm", layouts=[BOARD])
+    assert [step["state"] for step in report["steps"]] == ["passed"] * len(check.STEPS)
+    assert report["steps"][2]["detail"] == "6 legal moves"
+    assert len(report["replay"]["moves"]) in (7, 8)
 
 
 def test_the_warning_about_one_layout_names_the_line():

@@ -96,13 +96,13 @@ def test_a_slow_team_is_stopped_when_the_time_budget_is_used_up(monkeypatch):
     assert describe_outcome(found).startswith("stopped after 1 move because")
 
 
-def test_a_wall_clock_timeout_is_not_blamed_on_the_team(monkeypatch):
-    monkeypatch.setattr(trial_matches, "MAX_WALL_SECONDS", 0.0)
+def test_a_match_that_reaches_the_safety_limit_is_not_blamed_on_the_team(monkeypatch):
+    monkeypatch.setattr(trial_matches, "MAX_MATCH_SECONDS", 0.0)
     monkeypatch.setattr(background_call, "POLL_INTERVAL", 0.0)
     found = play_trial(RANDOM_MOVES)
     assert background_call.THREAD_NAME not in [thread.name for thread in threading.enumerate()]
     assert (found["end"], found["fault"], found["warnings"]) == ("given up", None, [])
-    assert "too busy" in describe_outcome(found)
+    assert "not finished" in describe_outcome(found)
 
 
 def test_the_progress_callback_can_cancel_a_match(monkeypatch):

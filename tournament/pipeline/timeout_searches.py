@@ -27,22 +27,28 @@ from pacman_engine.pinned_runtime import RuntimeMissing, image_for
 from pacman_engine.replay import parse_replay
 from pacman_engine.teams.diagnosis.timeout_location import Location
 from pacman_engine.teams.upload.archive import read_archive
-from pacman_engine.timeout_search import SEARCHED_KINDS, TeamTimeouts, is_timeout
+from pacman_engine.timeout_search import MAX_CPU_SECONDS, SEARCHED_KINDS, TeamTimeouts, is_timeout
+from pymw_bridge.interpreter.timers import wall_timer
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Trial
 from tournament.domain.tournaments.models import Entry, Fault, TimeoutSearch, Tournament
 from tournament.domain.tournaments.visibility import public_jobs
-from tournament.pipeline.submissions.trials import NICE, SEARCH_KIND, higher_priority_work
+from tournament.pipeline.submissions.trials import (
+    NICE,
+    SEARCH_KIND,
+    Preempted,
+    higher_priority_work,
+)
 from tournament.results.fault_groups import cause_of_row, group_by_cause, source_location
 from tournament.results.notices.result_notifications import notify_ranks
 from tournament.results.standings.aggregates import OWN_FAULTS
 
 KIND = SEARCH_KIND
 MAX_SEARCHES = 3
-MAX_WALL_SECONDS = 120.0
-"""Wall-clock seconds after which the search of one fault is abandoned."""
+MAX_BLOCKING_SECONDS = 120.0
+"""Wall-clock seconds after which a search gives way to other work, and starts again later."""
 _UNFINISHED = (work.WorkState.QUEUED, work.WorkState.RUNNING)
 
 
@@ -79,14 +85,23 @@ def run_search(search: TimeoutSearch) -> None:
     if _has_other_work() or any(work.started_before(other, search) for other in _running()):
         work.postpone(search)
         return
-    _search_next(search, work.postpone)
+    waited = wall_timer()
+
+    def give_way() -> None:
+        if waited() > MAX_BLOCKING_SECONDS and _has_other_work():
+            raise Preempted
+
+    try:
+        _search_next(search, work.postpone, give_way)
+    except Preempted:
+        work.postpone(search)
     work.wake_next(KIND)
 
 
 def run_whole_search(search: TimeoutSearch) -> None:
     """Search all of the team's faults now, for the `run` command, which has no other work."""
     while not search.is_over:
-        _search_next(search, work.renew_lease)
+        _search_next(search, work.renew_lease, lambda: None)
 
 
 def _has_other_work() -> bool:
@@ -98,14 +113,16 @@ def _running() -> list[TimeoutSearch]:
     return [search for search in running if not work.is_abandoned(search)]
 
 
-def _search_next(search: TimeoutSearch, release: Callable[[TimeoutSearch], None]) -> None:
+def _search_next(
+    search: TimeoutSearch, release: Callable[[TimeoutSearch], None], watch: Callable[[], None]
+) -> None:
     """Search one fault and call `release`, or finish the search if no fault is left."""
     groups = _possible_timeouts(search.entry)
     fault = next(filter(None, map(_next_fault, groups)), None)
     if fault is None:
         _finish(search, groups)
         return
-    location = _locate(fault)
+    location = _locate(fault, watch)
     with transaction.atomic():
         _lock_tournament(search)
         Fault.objects.filter(pk=fault.pk).update(is_searched=True)
@@ -188,7 +205,7 @@ def _log(fault: Fault) -> LogDoc:
     return log
 
 
-def _locate(fault: Fault) -> Location | None:
+def _locate(fault: Fault, watch: Callable[[], None]) -> Location | None:
     """Run the team's code in the sandbox, and return where it timed out, if that can be found."""
     side = Side(fault.side)
     try:
@@ -199,4 +216,5 @@ def _locate(fault: Fault) -> Location | None:
     except (store.Missing, RuntimeMissing):
         return None
     team = TeamTimeouts(archive, image, replay["evidence"]["options"][list(Side).index(side)])
-    return BackgroundCall(partial(team.locate, replay, side, log), NICE).result(MAX_WALL_SECONDS)
+    call = BackgroundCall(partial(team.locate, replay, side, log), NICE)
+    return call.result(MAX_CPU_SECONDS, watch)

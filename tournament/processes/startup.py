@@ -54,9 +54,16 @@ def register_work() -> None:
         course_invitations.compose,
         label="course invitation emails",
     )
-    work.register(checks.KIND, Check, checks.run_check, label="submission checks")
     work.register(
-        trials.KIND, Trial, trials.run_trial, label="trial matches", due=trials.startable_trials
+        checks.KIND, Check, checks.run_check, label="submission checks", is_long_running=True
+    )
+    work.register(
+        trials.KIND,
+        Trial,
+        trials.run_trial,
+        label="trial matches",
+        due=trials.startable_trials,
+        is_long_running=True,
     )
     mail.register(
         team_invitations.KIND,
@@ -73,6 +80,7 @@ def register_work() -> None:
         timeout_searches.run_search,
         label="searches for the lines of timeouts",
         due=timeout_searches.startable_searches,
+        is_long_running=True,
     )
     mail.register(
         notifications.KIND,

@@ -56,7 +56,7 @@ def test_an_abandoned_guest_thread_exits_without_running_callbacks(impatient):
     calls = []
 
     def slow_guest():
-        guest_thread.start_deadline(0.05)
+        guest_thread.start_deadline(0.0)
         try:
             guest_thread.current().answers.get(timeout=120)  # blocks until the thread is abandoned
         finally:

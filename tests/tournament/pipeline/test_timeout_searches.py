@@ -82,6 +82,19 @@ def test_every_timeout_gets_its_line_from_a_few_searches(tournament, searched, f
         assert ("probably" in shown["message"]) != fault.is_searched
 
 
+def test_a_long_search_gives_way_to_other_work_and_is_repeated(
+    tournament, monkeypatch, finish_work
+):
+    with monkeypatch.context() as patch:
+        patch.setattr(timeout_searches, "MAX_BLOCKING_SECONDS", 0.0)
+        patch.setattr(timeout_searches, "_has_other_work", iter([False, True, True]).__next__)
+        patch.setattr("pacman_engine.background_call.POLL_INTERVAL", 0.0)
+        timeout_searches.run_search(work.claim(TimeoutSearch, TimeoutSearch.objects.get().pk))
+    assert not Fault.objects.filter(is_searched=True).exists()
+    finish_searches(finish_work)
+    assert set(Fault.objects.values_list("place", flat=True)) == {PLACE}
+
+
 def test_the_notification_of_the_rank_gets_the_line(tournament, finish_work):
     notices = Notice.objects.filter(key__startswith=RANK_PREFIX)
     assert PLACE not in notices.get().sentence

@@ -19,6 +19,14 @@ log = logging.getLogger(__name__)
 TASK = "tournament.tasks.run_work"
 _LOCAL_SCHEMES = ("filesystem:", "memory:")
 _enabled = True
+LONG_TIME_LIMIT = 12 * 3600
+"""Seconds after which Celery ends a task of a long-running kind, which must then be stuck."""
+_long_running: set[str] = set()
+
+
+def extend_time_limit(kind: str) -> None:
+    """Give this kind's tasks `LONG_TIME_LIMIT` instead of the limits in the settings."""
+    _long_running.add(kind)
 
 
 def disable() -> None:
@@ -48,8 +56,16 @@ def _publish(messages: Iterable[tuple[str, int]]) -> None:
             broker.ensure_connection(max_retries=len(broker.alt), interval_start=0)  # each URL
             producer = app.amqp.Producer(broker)
             for kind, pk in messages:
+                limit = LONG_TIME_LIMIT if kind in _long_running else None
                 app.send_task(
-                    TASK, (kind, pk), queue=kind, producer=producer, retry=False, ignore_result=True
+                    TASK,
+                    (kind, pk),
+                    queue=kind,
+                    producer=producer,
+                    retry=False,
+                    ignore_result=True,
+                    soft_time_limit=limit,
+                    time_limit=limit and limit + 60,
                 )
     except Exception as error:  # each type of broker raises its own exceptions
         reason = str(error) or "no response"

@@ -20,12 +20,13 @@ import copy
 import logging
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, ClassVar, TypeVar
 
-from django.db import connections, models
+from django.db import DatabaseError, connections, models
 from django.utils import timezone
 
 from tournament.core.background import lease_owner, wakeups
@@ -34,7 +35,10 @@ from tournament.core.background.transient_errors import transient_cause
 log = logging.getLogger(__name__)
 
 LEASE = timedelta(seconds=180)
-"""Duration of a worker's claim on a row. It must exceed Celery's time limit for one task."""
+"""Duration of a worker's claim on a row.
+
+It must exceed Celery's time limit for one task, unless the task's kind is long-running.
+"""
 MAX_FAILURES = 3
 """Number of attempts after which a task that raises an exception is marked as failed."""
 MAX_ATTEMPTS = 10
@@ -293,6 +297,8 @@ class Kind:
     - `model` stores the tasks, and `runner` runs one claimed row.
     - `label` is a plural noun for display, such as "submission checks".
     - `due` filters the queued rows down to those that should start automatically.
+    - `is_long_running` is for work that limits its own fuel and CPU time, and may take any time
+      on a busy server. Its lease is renewed automatically, and Celery's usual limit does not apply.
     """
 
     name: str
@@ -300,6 +306,7 @@ class Kind:
     runner: Callable[..., None]
     label: str = ""
     due: Callable[[models.QuerySet[Any]], models.QuerySet[Any]] = lambda waiting: waiting
+    is_long_running: bool = False
 
 
 _kinds: dict[str, Kind] = {}
@@ -312,6 +319,8 @@ def register(
     `AppConfig.ready()`.
     """
     _kinds[name] = Kind(name, model, runner, label or name, **more)
+    if _kinds[name].is_long_running:
+        wakeups.extend_time_limit(name)
 
 
 def kinds() -> list[Kind]:
@@ -350,7 +359,33 @@ def run(kind: str, pk: int, **options: Any) -> None:
     entry = _kinds[kind]
     row = None if is_backing_off(entry.model) else claim(entry.model, pk)
     if row is not None:
-        _run_claimed(kind, row, entry.runner, **options)
+        with _renewing_lease(row) if entry.is_long_running else nullcontext():
+            _run_claimed(kind, row, entry.runner, **options)
+
+
+@contextmanager
+def _renewing_lease(row: Work) -> Iterator[None]:
+    """Renew the lease on `row` from another thread, until the block ends or the lease is lost."""
+    own, is_over = copy.copy(row), threading.Event()
+
+    def renew() -> None:
+        while not is_over.wait(LEASE.total_seconds() / 6):
+            try:
+                renew_lease(own)
+            except LeaseLost:
+                return
+            except DatabaseError as error:
+                log.warning(
+                    "Could not renew the lease of %s %s: %s", own._meta.label, own.pk, error
+                )
+            finally:
+                connections.close_all()
+
+    threading.Thread(target=renew, name="lease", daemon=True).start()
+    try:
+        yield
+    finally:
+        is_over.set()
 
 
 def continue_in_thread(row: W, runner: Callable[[W], None]) -> None:

@@ -36,7 +36,7 @@ NICE = 10
 
 
 class Preempted(Exception):
-    """A trial match was interrupted by higher-priority work and will be restarted later."""
+    """Low-priority work was interrupted by other work and will be restarted later."""
 
 
 def queue(*, agent: Agent) -> None:

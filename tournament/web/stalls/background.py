@@ -137,12 +137,13 @@ def _last_activity(kind: work.Kind) -> datetime | None:
     """Return the time at which a worker last started or finished a background task of this kind.
 
     Return the current time if a task is running. A task that started more than `work.LEASE` ago
-    does not count as running. That duration exceeds Celery's time limit, so the task cannot still
-    occupy a worker process.
+    does not count as running, unless its kind is long-running. That duration exceeds Celery's time
+    limit, so the task cannot still occupy a worker process.
     """
     rows = kind.model._default_manager
-    recent = rows.filter(state=WorkState.RUNNING, started_at__gt=timezone.now() - work.LEASE)
-    running = recent.only("state", "owner", "lease_until")
+    running = rows.filter(state=WorkState.RUNNING).only("state", "owner", "lease_until")
+    if not kind.is_long_running:
+        running = running.filter(started_at__gt=timezone.now() - work.LEASE)
     if not all(map(work.is_abandoned, running)):
         return timezone.now()
     times = rows.aggregate(started=Max("started_at"), finished=Max("finished_at"))

@@ -5,14 +5,16 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import threading
 from datetime import timedelta
 
 import pytest
 from django.utils import timezone
 
+from tests.timeouts import LONG_TIMEOUT
 from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
-from tournament.core.background import lease_owner, work
+from tournament.core.background import lease_owner, wakeups, work
 from tournament.core.background.work import WorkState
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
@@ -187,3 +189,30 @@ def test_a_reused_pid_does_not_keep_an_owner_alive():
 def test_owners_from_before_a_reboot_are_dead():
     host, _, pid, started, nonce = lease_owner.new_owner().split("/")
     assert lease_owner.is_dead(f"{host}/otherone/{pid}/{started}/{nonce}")
+
+
+def test_the_lease_of_long_running_work_is_renewed_while_it_runs(fake_queue, monkeypatch):
+    renewed = threading.Event()
+    monkeypatch.setattr(wakeups, "_long_running", set())
+    monkeypatch.setattr(work, "LEASE", timedelta(seconds=0.06))
+    monkeypatch.setattr(work, "renew_lease", lambda row: renewed.set())
+
+    def runner(row):
+        assert renewed.wait(LONG_TIMEOUT)
+        work.finish(row)
+
+    work.register("chores", Chore, runner, is_long_running=True)
+    work.run("chores", Chore.objects.create().pk)
+    assert Chore.objects.get().state == WorkState.DONE
+
+
+def test_only_sandboxed_work_may_outlast_a_lease(monkeypatch, settings):
+    limits = {}
+
+    def send_task(name, arguments, *, queue, soft_time_limit, **options):
+        limits[queue] = soft_time_limit or settings.CELERY_TASK_SOFT_TIME_LIMIT
+
+    monkeypatch.setattr(wakeups.app, "send_task", send_task)
+    wakeups._publish((kind.name, 1) for kind in work.kinds())
+    long = {kind for kind, seconds in limits.items() if seconds > work.LEASE.total_seconds()}
+    assert long == {"checks", "trials", "timeouts"}
