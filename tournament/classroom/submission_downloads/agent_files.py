@@ -11,7 +11,7 @@ from pacman_engine.teams.upload.file_selection import FileReferences
 from pacman_engine.teams.upload.import_graph import imported_files
 from pacman_engine.teams.upload.main_file import FRAMEWORK, choose_main_file
 from pacman_engine.teams.upload.unzip import Limits, Member
-from tournament.classroom.submission_downloads.tree import peek
+from tournament.classroom.submission_downloads.tree import DownloadFile, peek
 
 _MAIN_NAME = re.compile(r"my_?team\.pyw?(\.txt)?", re.IGNORECASE)
 
@@ -58,11 +58,11 @@ def own_agents(files: Sequence[Member]) -> list[str]:
 class SharedFiles:
     """The files in a folder of single-file teams, which may share modules and data."""
 
-    def __init__(self, files: Sequence[Member]) -> None:
+    def __init__(self, files: Sequence[DownloadFile]) -> None:
         self._files = files
         self._sources = sources(files)
 
-    def used_by(self, main: str) -> list[Member]:
+    def used_by(self, main: str) -> list[DownloadFile]:
         """Return the other files that the file `main` imports or mentions."""
         if main not in self._sources:
             return []

@@ -53,10 +53,22 @@ class FoundTeam:
 
 @dataclass(frozen=True)
 class Skipped:
-    """A submission that cannot play. `reason` is a message for the instructor."""
+    """A submission that cannot play. `reason` is a message for the instructor.
+
+    `other_paths` are its files that are not at or under `path`, as in a download without folders.
+    """
 
     path: str
     reason: str
+    other_paths: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Superseded:
+    """A file or folder that does not play, because the attempt at `by` replaces it."""
+
+    path: str
+    by: str
 
 
 @dataclass(frozen=True)
@@ -65,9 +77,14 @@ class Download:
 
     `formats` has the names of the recognised formats, such as "Canvas". `warnings` are messages for
     the instructor, for example about two people with the same name.
+
+    Every file is part of a team or a skipped submission, or is listed in `superseded` or `ignored`.
+    `ignored` has the paths of receipts, notes and other files that contain no code.
     """
 
     teams: tuple[FoundTeam, ...]
     skipped: tuple[Skipped, ...] = ()
     formats: tuple[str, ...] = ()
     warnings: tuple[str, ...] = ()
+    superseded: tuple[Superseded, ...] = ()
+    ignored: tuple[str, ...] = ()

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 from pacman_engine.teams.upload.junk import is_attachment
+from tournament.classroom.submission_downloads.accounting import Leftovers
 from tournament.classroom.submission_downloads.agent_files import SharedFiles, is_main_name
 from tournament.classroom.submission_downloads.archives import open_archive
 from tournament.classroom.submission_downloads.formats import PLATFORMS, teams
@@ -33,7 +34,7 @@ _SEVERAL_TEAMS = "If it contains several teams, move them into a download of the
 
 @dataclass
 class Discovery:
-    """A search for submissions, with the formats and warnings that it has found so far.
+    """A search for submissions, with the formats, warnings and leftover files found so far.
 
     A submission's files can be read only until the next submission is requested, because a nested
     archive is closed after its last submission.
@@ -43,18 +44,22 @@ class Discovery:
     max_file: int
     formats: dict[str, None] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
+    leftovers: Leftovers = field(default_factory=Leftovers)
 
     def search(self, entry: Entry, depth: int = 0) -> Iterator[Submission]:
         """Yield the submissions in a folder, archive or Python file inside `depth` archives."""
         if entry.is_folder:
-            yield from self._folder(entry, self._shapes(depth), depth)
+            found = self._folder(entry, self._shapes(depth), depth)
+            yield from self.leftovers.reconcile(entry, found)
         elif entry.is_source:
             yield self._team(_naming_entry(entry), entry)
         else:
             usage = Usage(self.usage.limits)
             with open_archive(entry, usage, self.max_file) as root:
                 self.usage.add(root.path, usage.entries, usage.size)
-                yield from self._folder(root, self._shapes(depth + 1), depth + 1, entry)
+                found = self._folder(root, self._shapes(depth + 1), depth + 1, entry)
+                yield from self.leftovers.reconcile(root, found)
+            entry.is_searched = True
 
     def _shapes(self, depth: int) -> Shapes:
         return Shapes(self.usage.limits, self.max_file, depth)

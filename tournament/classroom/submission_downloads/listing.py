@@ -8,7 +8,7 @@ from tournament.classroom.submission_downloads.contents import Download
 
 
 def as_json(download: Download) -> dict[str, Any]:
-    """Return the teams and the skipped submissions in the format that docs/run.md defines."""
+    """Return the teams and all other files in the format that docs/run.md defines."""
     return {
         "teams": [
             {
@@ -20,5 +20,11 @@ def as_json(download: Download) -> dict[str, Any]:
             }
             for team in download.teams
         ],
-        "skipped": [{"path": one.path, "reason": one.reason} for one in download.skipped],
+        "skipped": [
+            {"path": one.path, "reason": one.reason, "other_paths": list(one.other_paths)}
+            for one in download.skipped
+        ],
+        "superseded": [{"path": one.path, "by": one.by} for one in download.superseded],
+        "ignored": list(download.ignored),
+        "notes": list(download.warnings),
     }

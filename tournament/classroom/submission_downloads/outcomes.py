@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 
+from tournament.classroom.submission_downloads.accounting import Leftovers
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
 from tournament.classroom.submission_downloads.names import distinct_names, valid_name
 from tournament.classroom.submission_downloads.submission import Submission
@@ -25,7 +26,10 @@ class Outcome:
 
 
 def summarise(
-    outcomes: Sequence[Outcome], formats: tuple[str, ...], warnings: Sequence[str]
+    outcomes: Sequence[Outcome],
+    formats: tuple[str, ...],
+    warnings: Sequence[str],
+    leftovers: Leftovers,
 ) -> Download:
     current, skipped = _without_duplicates(outcomes)
     # Broken submissions take part in the naming, so that fixing one does not rename its namesake.
@@ -53,9 +57,11 @@ def summarise(
             )
     return Download(
         teams=tuple(sorted(teams, key=lambda team: same_name_key(team.name))),
-        skipped=tuple(sorted(skipped, key=lambda one: one.path)),
+        skipped=tuple(sorted([*skipped, *leftovers.skipped], key=lambda one: one.path)),
         formats=formats,
         warnings=tuple(printable(message) for message in messages if message),
+        superseded=tuple(old for one in outcomes for old in one.submission.superseded),
+        ignored=tuple(leftovers.ignored),
     )
 
 
@@ -83,7 +89,8 @@ def _without_duplicates(outcomes: Sequence[Outcome]) -> tuple[list[Outcome], lis
 
 
 def _skipped(outcome: Outcome, reason: str) -> Skipped:
-    return Skipped(outcome.submission.path, printable(reason.strip()))
+    found = outcome.submission
+    return Skipped(found.path, printable(reason.strip()), found.other_paths)
 
 
 def _team(outcome: Outcome, name: str, shares_key: bool) -> FoundTeam:

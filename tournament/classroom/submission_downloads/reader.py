@@ -14,6 +14,7 @@ from pathlib import Path
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads import disk
+from tournament.classroom.submission_downloads.accounting import unused_versions
 from tournament.classroom.submission_downloads.contents import Download, DownloadError
 from tournament.classroom.submission_downloads.discovery import Discovery
 from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
@@ -66,7 +67,7 @@ def read_downloads(
                 f"{_shown(path)} contains no submissions. Use a download from a learning "
                 "platform, or a folder with one folder, zip file or Python file per team."
             )
-    return summarise(outcomes, tuple(discovery.formats), discovery.warnings)
+    return summarise(outcomes, tuple(discovery.formats), discovery.warnings, discovery.leftovers)
 
 
 def _shown(path: Path) -> str:
@@ -109,7 +110,9 @@ def _check_count(count: int, path: Path, limits: DownloadLimits) -> None:
 def _read(
     submission: Submission, limits: Limits, save: Callable[[bytes], object] | None
 ) -> Outcome:
-    without_files = replace(submission, attempts=())
+    locations = (file.location for attempt in submission.attempts for file in attempt)
+    others = (one for one in locations if not f"{one}/".startswith(f"{submission.path}/"))
+    without_files = replace(submission, attempts=(), other_paths=tuple(others))
     if submission.problem:
         return Outcome(without_files, reason=submission.problem)
     try:
@@ -123,7 +126,9 @@ def _read(
     if save:
         save(data)
     remarks = (*submission.remarks, *team.remarks)
-    return Outcome(replace(without_files, remarks=remarks), sha256(data).hexdigest(), files)
+    superseded = (*submission.superseded, *unused_versions(submission, team.main, files, limits))
+    read = replace(without_files, remarks=remarks, superseded=superseded)
+    return Outcome(read, sha256(data).hexdigest(), files)
 
 
 def _reason(error: ArchiveError) -> str:

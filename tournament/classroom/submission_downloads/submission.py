@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from pacman_engine.teams.upload.unzip import Member
-from tournament.classroom.submission_downloads.contents import Person
+from tournament.classroom.submission_downloads.contents import Person, Superseded
+from tournament.classroom.submission_downloads.tree import DownloadFile
 
 
 @dataclass(frozen=True)
@@ -16,6 +16,8 @@ class Submission:
 
     - `name` is the name in the download, which may not be a valid team name.
     - `attempts` has the files of each attempt to merge, newest first.
+    - `superseded` lists the submitter's other files, which are not read.
+    - `other_paths` is set when the files are released after reading.
     - `main` is the path of the main file, if the download determines it.
     - `label` distinguishes the submitter from others with the same name.
     - `problem` is a reason to skip the submission without reading it.
@@ -26,7 +28,9 @@ class Submission:
     key: str
     name: str
     path: str
-    attempts: Sequence[Sequence[Member]] = ()
+    attempts: Sequence[Sequence[DownloadFile]] = ()
+    superseded: tuple[Superseded, ...] = ()
+    other_paths: tuple[str, ...] = ()
     main: str = ""
     label: str = ""
     people: tuple[Person, ...] = ()

@@ -20,9 +20,19 @@ _PEEK_BYTES = 2_000_000
 _MAX_NAME = 300  # No file system allows longer names, but a zip file does.
 
 
+@dataclass(frozen=True)
+class DownloadFile(Member):
+    """A file of a submission. `location` is its path in the download, whatever it is renamed to."""
+
+    location: str = ""
+
+
 @dataclass(slots=True, eq=False)
 class Entry:
-    """A file or folder. Only a file has `open`, or a `fault` that says why it cannot be read."""
+    """A file or folder. Only a file has `open`, or a `fault` that says why it cannot be read.
+
+    `is_searched` marks an archive whose contents have been accounted for as a tree of their own.
+    """
 
     name: str
     parent: Entry | None = None
@@ -30,6 +40,7 @@ class Entry:
     open: Callable[[], IO[bytes]] | None = None
     fault: ArchiveError | None = None
     is_repository: bool = False
+    is_searched: bool = False
     _children: dict[str, Entry] | None = field(default=None, repr=False)
 
     @property
@@ -113,10 +124,10 @@ class Entry:
             raise unreadable_error(self.name)
         return data
 
-    def members(self, name: str = "") -> Iterator[Member]:
+    def members(self, name: str = "") -> Iterator[DownloadFile]:
         """Yield a folder's files with relative paths, or a file itself, optionally as `name`."""
         if not self.is_folder:
-            yield Member(name or self.name, self.size, self.read, self.fault)
+            yield DownloadFile(name or self.name, self.size, self.read, self.fault, self.path)
         for child in self.children:
             yield from child.members(f"{name}/{child.name}" if name else child.name)
 

@@ -24,7 +24,13 @@ from django.conf import settings
 
 from pacman_engine.teams.upload.archive import Limits, read_archive
 from pymw_bridge.atomic_file import write_atomically
-from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
+from tournament.classroom.submission_downloads.contents import (
+    Download,
+    FoundTeam,
+    Person,
+    Skipped,
+    Superseded,
+)
 from tournament.classroom.submission_downloads.reader import read_downloads
 from tournament.core.errors import Refusal
 from tournament.core.files import store
@@ -110,6 +116,8 @@ def load(course: Course, token: str) -> StagedDownload | None:
         skipped=tuple(Skipped(**one) for one in parts["skipped"]),
         formats=tuple(parts["formats"]),
         warnings=tuple(parts["warnings"]),
+        superseded=tuple(Superseded(**one) for one in parts.get("superseded", ())),
+        ignored=tuple(parts.get("ignored", ())),
     )
     return StagedDownload(folder, document["filename"], download, document["reports"])
 

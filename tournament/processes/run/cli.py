@@ -55,7 +55,7 @@ def _dry_run(options: Options) -> int:
         print(json.dumps(as_json(download), indent=1))
     else:
         output.write(*output.download_lines(download), *output.team_lines(download))
-        output.write(*output.skipped_lines(download.skipped))
+        output.write(*output.unused_lines(download), *output.skipped_lines(download.skipped))
     return 0
 
 

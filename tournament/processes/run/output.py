@@ -28,6 +28,11 @@ def download_lines(download: Download) -> list[str]:
     lines = [f"Found {found}{formats}."]
     if late := [team.name for team in download.teams if team.late]:
         lines.append(f"Late: {listed(late)}. To leave late submissions out, use --skip-late.")
+    if download.superseded:
+        older = counted(len(download.superseded), "file")
+        lines.append(
+            f"Newer attempts supersede {older}. --dry-run lists the files that are not used."
+        )
     return [*lines, *(f"Note: {warning}" for warning in download.warnings)]
 
 
@@ -40,9 +45,20 @@ def team_lines(download: Download) -> list[str]:
     ]
 
 
+def unused_lines(download: Download) -> list[str]:
+    """Return the files that belong neither to a team nor to a skipped submission."""
+    sections = {
+        "Superseded:": [f"  {one.path} by {one.by}" for one in download.superseded],
+        "Ignored, because they contain no code:": [f"  {path}" for path in download.ignored],
+    }
+    return [line for heading, lines in sections.items() if lines for line in (heading, *lines)]
+
+
 def skipped_lines(skipped: Sequence[Skipped]) -> list[str]:
     """Return a heading and one line per skipped submission, or nothing if none was skipped."""
-    lines = [" ".join(f"{one.path}: {one.reason}".split()) for one in skipped]
+    lines = [
+        " ".join(f"{listed([one.path, *one.other_paths])}: {one.reason}".split()) for one in skipped
+    ]
     heading = f"Skipped {counted(len(lines), 'submission')}:"
     return [heading, *(f"  {line}" for line in lines)] if lines else []
 

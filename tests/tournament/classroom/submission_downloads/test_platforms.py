@@ -60,6 +60,13 @@ def test_canvas_uses_the_newest_copy(read):
     assert result.skipped == ["cy_43_link.html", "di_44_9004_report.pdf"]
 
 
+def test_names_that_share_a_number_are_not_one_canvas_user(read):
+    names = ("owls", "foxes", "bats")
+    result = read({f"{n}_188_2026_contest.zip": zipped({"myTeam.py": agent(n)}) for n in names})
+    assert {name: result.main(name) for name in result.names} == {n: agent(n) for n in names}
+    assert len({team.key for team in result.teams.values()}) == 3
+
+
 def test_moodle_variations(read):
     result = read(
         {
@@ -82,6 +89,21 @@ def test_moodle_merges_the_copies_of_a_group(read):
     )
     assert result.names == {"Group 3", "Jo-Ann Wu", "Jo-Lee Wu"}
     assert [one.name for one in result.teams["Group 3"].people] == ["Ada Okafor", "Bo Li"]
+
+
+@pytest.mark.parametrize("others", [[], ["Cy Wu"], ["Anne-Marie Roy"]])
+def test_moodle_keeps_students_with_hyphenated_names_apart(read, others):
+    names = ["Jean-Pierre Dubois", "Jean-Luc Moreau", *others]
+    result = read({f"{k}_{n}_assignsubmission_file/myTeam.py": NEW for n, k in enumerate(names)})
+    assert (result.names, len(result.warnings)) == (set(names), 1)
+
+
+def test_moodle_merges_copies_if_the_whole_download_has_groups(read):
+    names = {"Owls-Ada Okafor": OLD, "Owls-Bo Li": OLD, "Bats-Cy Wu": NEW, "Bats-Di Roy": NEW}
+    result = read(
+        {f"{k}_{n}_assignsubmission_file_/myTeam.py": v for n, (k, v) in enumerate(names.items())}
+    )
+    assert result.names == {"Owls", "Bats"}
 
 
 def metadata(number, sid="", extra=""):

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
 
-from tournament.classroom.submission_downloads.contents import Person
+from tournament.classroom.submission_downloads.contents import Person, Superseded
 from tournament.classroom.submission_downloads.submission import Submission, newest_attempt_advice
 from tournament.classroom.submission_downloads.timestamps import parse_time
 from tournament.classroom.submission_downloads.tree import Entry, peek
@@ -53,10 +53,12 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
         newest = its[time]
         names = _original_names(newest)
         shown = next(iter(newest.files.values()), newest.receipt)
+        path = shown.path if shown else prefix
+        older = (file for at, one in its.items() if at != time for file in one.files.values())
         yield Submission(
             key=f"blackboard:{login.casefold()}",
             name=people[prefix].name or login,
-            path=shown.path if shown else prefix,
+            path=path,
             attempts=[
                 [
                     member
@@ -64,6 +66,7 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
                     for member in entry.members(names.get(entry.name) or name)
                 ]
             ],
+            superseded=tuple(Superseded(file.path, path) for file in older),
             label=login,
             people=(Person(name=people[prefix].name, login=login),),
             submitted_at=parse_time(time),

@@ -12,10 +12,9 @@ from collections.abc import Callable, Iterator
 from datetime import datetime
 from itertools import takewhile
 
-from pacman_engine.teams.upload.unzip import Member
 from tournament.classroom.submission_downloads.contents import Person
 from tournament.classroom.submission_downloads.submission import Submission
-from tournament.classroom.submission_downloads.tree import Entry
+from tournament.classroom.submission_downloads.tree import DownloadFile, Entry
 
 NAME = "Brightspace"
 _ENTRY = re.compile(
@@ -49,10 +48,13 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
         items.sort(
             key=lambda item: (times[item[0]["time"]] or datetime.min, item[0]["time"]), reverse=True
         )
-        attempts: dict[str, list[Member]] = defaultdict(list)
+        attempts: dict[str, list[DownloadFile]] = defaultdict(list)
         for found, entry in items:
             attempts[found["time"]] += entry.members(found["file"] or "")
         person = _person(user, [found["name"] for found, _ in items])
+        names = sorted({found["name"].partition(" - ")[0] for found, _ in items})
+        if len(names) > 1:
+            warn(f"The attempts of {', '.join(names)} have the ID {user} and were merged.")
         is_unordered = len(times) > 1 and None in times.values()
         yield Submission(
             key=f"brightspace:{user}",

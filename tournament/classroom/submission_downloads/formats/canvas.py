@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pacman_engine.teams.upload.errors import quote_name
 from pacman_engine.teams.upload.file_selection import FileReferences
-from tournament.classroom.submission_downloads.contents import Person
+from tournament.classroom.submission_downloads.contents import Person, Superseded
 from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.timestamps import TIMESTAMP, time_of
 from tournament.classroom.submission_downloads.tree import Entry, peek
@@ -56,10 +56,12 @@ def select(folder: Entry) -> list[Entry]:
 def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[Submission]:
     readings = [_readings(entry.name) for entry in entries]
     usual = Counter(len(parts[0].file_id) for parts in readings if len(parts) == 1)
-    by_user: dict[str, list[tuple[_File, Entry]]] = defaultdict(list)
+    # Canvas gives a user one name. Other names merely resemble its pattern, and share a number
+    # such as a course code.
+    by_user: dict[tuple[str, str], list[tuple[_File, Entry]]] = defaultdict(list)
     for entry, parts in zip(entries, readings, strict=True):
         best = max(parts, key=lambda part: _plausibility(part, usual))
-        by_user[best.user].append((best, entry))
+        by_user[best.submitter, best.user].append((best, entry))
     for files in by_user.values():
         yield _submission(sorted(files, key=lambda file: -int(file[0].file_id or 0)))
 
@@ -101,9 +103,11 @@ def _submission(files: list[tuple[_File, Entry]]) -> Submission:
         peek(entry, _SOURCE_BYTES // len(uploads)) for _, entry in uploads if entry.is_source
     )
     kept: dict[str, Entry] = {}
-    remarks = []
+    remarks, superseded = [], []
     for filename, entry in uploads:
-        if kept.setdefault(_original_name(filename, entry, code), entry) is not entry:
+        newer = kept.setdefault(_original_name(filename, entry, code), entry)
+        if newer is not entry:
+            superseded.append(Superseded(entry.path, newer.path))
             remarks.append(f"Skipped {quote_name(filename)} because there is a newer copy.")
     members = [member for name, entry in kept.items() for member in entry.members(name)]
     return Submission(
@@ -111,6 +115,7 @@ def _submission(files: list[tuple[_File, Entry]]) -> Submission:
         name=newest.submitter or f"user {newest.user}",
         path=next((entry for _, entry in uploads if _may_be_code(entry)), first).path,
         attempts=[members],
+        superseded=tuple(superseded),
         label=newest.user,
         people=(Person(name=newest.submitter, platform_id=newest.user),),
         remarks=tuple(remarks),

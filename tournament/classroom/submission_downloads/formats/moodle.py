@@ -5,14 +5,14 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from pacman_engine.teams.upload.unzip import Limits, Member
-from tournament.classroom.submission_downloads.contents import Person
+from pacman_engine.teams.upload.unzip import Limits
+from tournament.classroom.submission_downloads.contents import Person, Superseded
 from tournament.classroom.submission_downloads.submission import Submission
-from tournament.classroom.submission_downloads.tree import Entry, peek
+from tournament.classroom.submission_downloads.tree import DownloadFile, Entry, peek
 
 NAME = "Moodle"
 _ENTRY = re.compile(
@@ -29,7 +29,7 @@ def select(folder: Entry) -> list[Entry]:
 
 
 def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[Submission]:
-    files: dict[tuple[str, str], list[Member]] = defaultdict(list)
+    files: dict[tuple[str, str], list[DownloadFile]] = defaultdict(list)
     paths: dict[tuple[str, str], str] = {}
     for entry in entries:
         found = _ENTRY.fullmatch(entry.name)
@@ -38,45 +38,73 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
             paths.setdefault(submitter, entry.path)
             if found["plugin"] not in _WITHOUT_FILES:
                 files[submitter] += entry.members(found["file"] or "")
-    yield from _merge_groups(
-        [
-            Submission(
-                key=f"moodle:{number}",
-                name=f"Participant {number}" if name.lower() in _ANONYMOUS else name,
-                path=path,
-                attempts=[files[name, number]],
-                label=number,
-                people=(Person(name=name, platform_id=number),),
-                problem="" if files[name, number] else "Only text was submitted, and no file.",
-            )
-            for (name, number), path in paths.items()
-        ]
+    found_all = [
+        _submission(name, number, path, files[name, number])
+        for (name, number), path in paths.items()
+    ]
+    yield from _merge_copies(found_all, warn)
+
+
+def _submission(name: str, number: str, path: str, files: list[DownloadFile]) -> Submission:
+    return Submission(
+        key=f"moodle:{number}",
+        name=f"Participant {number}" if name.lower() in _ANONYMOUS else name,
+        path=path,
+        attempts=[files],
+        label=number,
+        people=(Person(name=name, platform_id=number),),
+        problem="" if files else "Only text was submitted, and no file.",
     )
 
 
-def _merge_groups(found: list[Submission]) -> Iterator[Submission]:
-    """Merge the copies of a group's submission that older versions name `GROUP-MEMBER`."""
-    prefixes = Counter(one.name.partition("-")[0] for one in found if "-" in one.name)
-    copies: dict[tuple[str, str], list[Submission]] = defaultdict(list)
+def _merge_copies(found: list[Submission], warn: Callable[[str], None]) -> Iterator[Submission]:
+    """Merge the copies of a group's submission that older versions name `GROUP-MEMBER`.
+
+    Jean-Luc Moreau and Jean-Pierre Dubois fit that pattern too, so identical files are not enough.
+    The prefix must be impossible as a given name, or the whole download must follow the pattern.
+    """
+    by_prefix: dict[str, list[Submission]] = defaultdict(list)
     for one in found:
         prefix, _, member = one.name.partition("-")
-        if prefixes[prefix] > 1 and " " in member.strip() and not one.problem:
-            copies[prefix, _digest(one)].append(one)
+        if " " in member.strip() and not one.problem:
+            by_prefix[prefix].append(one)
         else:
             yield one
-    for group in copies.values():
+    copies: dict[tuple[str, str], list[Submission]] = defaultdict(list)
+    for prefix, group in by_prefix.items():
+        for one in group:
+            copies[prefix, _digest(one) if len(group) > 1 else ""].append(one)
+    repeated = {prefix for (prefix, _), group in copies.items() if len(group) > 1}
+    is_rule = all("-" in one.name for one in found) and (
+        len(repeated) > 1 or not all(map(str.isalpha, by_prefix))
+    )
+    for (prefix, _), group in copies.items():
         names = [one.name for one in group]
-        name = os.path.commonprefix(names).rpartition("-")[0]  # noqa: RUF071 (not paths)
         if len(set(names)) == 1:
             yield from group
-            continue
-        people = tuple(
+        elif is_rule or not prefix.replace(" ", "").isalpha():
+            yield _merged(group)
+        else:
+            warn(f"{' and '.join(names)} submitted identical files, and play as separate teams.")
+            yield from group
+
+
+def _merged(group: list[Submission]) -> Submission:
+    first, *others = group
+    shared = os.path.commonprefix([one.name for one in group])  # noqa: RUF071 (not paths)
+    name = shared.rpartition("-")[0]
+    return replace(
+        first,
+        key=f"moodle:group:{name}",
+        name=name,
+        superseded=tuple(
+            Superseded(file.location, first.path) for one in others for file in one.attempts[0]
+        ),
+        people=tuple(
             replace(one.people[0], name=one.name[len(name) + 1 :].strip()) for one in group
-        )
-        remark = f"{len(group)} members of the group have identical files and play as one team."
-        yield replace(
-            group[0], key=f"moodle:group:{name}", name=name, people=people, remarks=(remark,)
-        )
+        ),
+        remarks=(f"{len(group)} members of the group have identical files and play as one team.",),
+    )
 
 
 def _digest(submission: Submission) -> str:

@@ -11,10 +11,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import datetime
 
-from pacman_engine.teams.upload.unzip import Member
+from tournament.classroom.submission_downloads.contents import Superseded
 from tournament.classroom.submission_downloads.submission import Submission, newest_attempt_advice
 from tournament.classroom.submission_downloads.timestamps import TIMESTAMP, time_of
-from tournament.classroom.submission_downloads.tree import Entry
+from tournament.classroom.submission_downloads.tree import DownloadFile, Entry
 from tournament.domain.accounts.names import same_name_key
 
 _STAMPED = re.compile(rf"(?P<name>.+?)_{TIMESTAMP}(?: ?[A-Z]{{3,4}})?")
@@ -40,7 +40,7 @@ def follows_convention(entry: Entry) -> bool:
     return time is not None or name != entry.stem or name.lower().startswith(_BASELINE_PREFIX)
 
 
-def submission(entry: Entry, files: Iterable[Member]) -> Submission:
+def submission(entry: Entry, files: Iterable[DownloadFile]) -> Submission:
     """Return the submission that consists of `files` and is named after `entry`."""
     name, time = _name_and_time(entry)
     return Submission(
@@ -64,7 +64,10 @@ def newest(found: Iterable[Submission]) -> Iterator[Submission]:
     for attempts in stamped.values():
         last = max(one.submitted_at or datetime.min for one in attempts)
         advice = newest_attempt_advice(len(attempts))
-        yield from (replace(one, advice=advice) for one in attempts if one.submitted_at == last)
+        first, *tied = [one for one in attempts if one.submitted_at == last]
+        older = (Superseded(one.path, first.path) for one in attempts if one.submitted_at != last)
+        yield replace(first, advice=advice, superseded=tuple(older))
+        yield from (replace(one, advice=advice) for one in tied)
 
 
 def _name_and_time(entry: Entry) -> tuple[str, datetime | None]:
