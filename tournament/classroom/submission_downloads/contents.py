@@ -36,7 +36,7 @@ class FoundTeam:
     - `sha256` is the digest of the canonical zip, as in `TeamArchive.sha256`.
     - `files` maps the path of each file that was kept to the SHA-256 of the file as submitted.
     - `remarks` are messages for the team about how its files were read, as in `TeamArchive`.
-    - `submitted_at` has no time zone, because downloads do not state one.
+    - `submitted_at` is the time that the download states. It is naive if no zone is stated.
     """
 
     key: str

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import datetime
 
 from tournament.classroom.submission_downloads.accounting import Leftovers
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
 from tournament.classroom.submission_downloads.names import distinct_names, valid_name
 from tournament.classroom.submission_downloads.submission import Submission
+from tournament.classroom.submission_downloads.timestamps import sort_key
 from tournament.classroom.submission_downloads.tree import printable
 from tournament.domain.accounts.names import same_name_key
 
@@ -76,7 +76,7 @@ def _without_duplicates(outcomes: Sequence[Outcome]) -> tuple[list[Outcome], lis
         by_submitter[_key(one.submission), one.submission.name].append(one)
     current, skipped = [], []
     for group in by_submitter.values():
-        newest = max(group, key=lambda one: one.submission.submitted_at or datetime.min).submission
+        newest = max(group, key=lambda one: sort_key(one.submission.submitted_at)).submission
         seen: dict[str, Outcome] = {}
         for one in group:
             if one.submission.submitted_at not in (None, newest.submitted_at):

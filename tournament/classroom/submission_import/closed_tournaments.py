@@ -30,4 +30,4 @@ def deadline_choices(course: Course, closed: dict[str, Tournament]) -> dict[str,
             deadlines.cutoff(tournament) or timezone.now(), course.zone
         )
         choices[key] = f"Count as on time for {tournament} ({deadline}) and all later deadlines"
-    return choices | {NO_TOURNAMENT: "Count as submitted now, after the deadline"}
+    return choices | {NO_TOURNAMENT: "Do not count as on time"}

@@ -19,6 +19,7 @@ from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.models import Tournament
 
 from .closed_tournaments import closed_tournaments, deadline_choices
@@ -27,7 +28,7 @@ from .destinations import NEW_BASELINE, NO_MEMBERS, SKIP, Destination, from_code
 from .people_matching import PeopleIndex, PersonMatch
 from .team_matching import Suggestion, suggest
 
-# Downloads state no time zone, so their times may be wrong by this much.
+# A platform may use another time zone than the course. Code is not replaced within this margin.
 _TIME_ZONE_MARGIN = timedelta(days=1)
 
 
@@ -43,7 +44,10 @@ class Outcome(StrEnum):
 
 @dataclass(eq=False)
 class Step:
-    """The planned change for one submission. `new_name` is the name of the team to create."""
+    """The planned change for one submission. `new_name` is the name of the team to create.
+
+    `submitted_at` is the time that the download states, if it states one.
+    """
 
     found: FoundTeam
     matches: Sequence[PersonMatch]
@@ -64,6 +68,20 @@ class Step:
     def adds_submission(self) -> bool:
         return self.outcome in (Outcome.NEW_TEAM, Outcome.NEW_SUBMISSION)
 
+    def misses(self, tournament: Tournament) -> bool:
+        """Return True if the submission is after the deadline, which must have passed."""
+        cutoff = deadlines.cutoff(tournament)
+        return not (self.submitted_at and cutoff and self.submitted_at <= cutoff)
+
+    @property
+    def submitted_text(self) -> str:
+        return f"{self.submitted_at:%-d %b %Y, %H:%M %Z}" if self.submitted_at else ""
+
+    @property
+    def may_be_on_time(self) -> bool:
+        """True if the download says nothing about when the submission was made."""
+        return not (self.submitted_at or self.found.late)
+
     def send_to(self, destination: Destination, note: str = "") -> None:
         self.destination, self.note = destination, note
         if destination.is_skipped:
@@ -76,8 +94,8 @@ class Step:
 class Plan:
     """All the changes that an import would make, and the questions that it raises.
 
-    The new submissions count as on time for the tournament `on_time_for`. Those that the download
-    marks as late do so only if `includes_late` is set.
+    The new submissions count as on time for the tournament `on_time_for`. Those that are late
+    according to the download do so only if `includes_late` is set.
     """
 
     state: CourseState
@@ -106,6 +124,12 @@ class Plan:
         )
         return [team for team in playing if team.pk in before and team not in used]
 
+    def backdated_for(self, step: Step) -> Tournament | None:
+        """Return the tournament at whose deadline the submission is dated, instead of later."""
+        counts = self.includes_late or step.may_be_on_time
+        tournament = self.on_time_for
+        return tournament if tournament and counts and step.misses(tournament) else None
+
     @property
     def unanswered(self) -> list[Question]:
         return [question for question in self.questions if not question.answer]
@@ -128,7 +152,9 @@ def plan_import(course: Course, download: Download, answers: Mapping[str, str]) 
     plan = Plan(state, [], questions.asked)
     for found in download.teams:
         matches = [] if found.baseline else index.match(found)
-        at = found.submitted_at and found.submitted_at.replace(tzinfo=course.zone)
+        at = found.submitted_at
+        if at:
+            at = at.astimezone(course.zone) if at.tzinfo else at.replace(tzinfo=course.zone)
         plan.steps.append(Step(found, matches, suggest(found, matches, state), at))
     _choose_destinations(plan, questions, answers)
     _resolve_duplicates(plan, questions)
@@ -203,7 +229,7 @@ def _resolve_duplicates(plan: Plan, questions: Questions) -> None:
                 field_name("duplicate", " ".join(step.id for step in rivals)),
                 f"the submissions for {owner}",
                 f"There are {len(rivals)} submissions for {owner}. Which one should be imported?",
-                {step.id: _describe(step.found) for step in rivals},
+                {step.id: _describe(step) for step in rivals},
             )
         for step in rivals:
             if not kept:
@@ -212,8 +238,8 @@ def _resolve_duplicates(plan: Plan, questions: Questions) -> None:
                 step.send_to(SKIP, f"another submission is used for {owner}")
 
 
-def _describe(found: FoundTeam) -> str:
-    at = f", {found.submitted_at:%-d %b %Y %H:%M}" if found.submitted_at else ""
+def _describe(step: Step) -> str:
+    found, at = step.found, f", {step.submitted_text}" if step.submitted_at else ""
     return f"{found.name} ({found.path}{at}{', late' if found.late else ''})"
 
 
@@ -287,23 +313,37 @@ def _name_new_teams(plan: Plan, *, is_numbered: bool) -> None:
 
 
 def _choose_deadline(plan: Plan, questions: Questions) -> None:
-    course = plan.state.course
-    closed = closed_tournaments(course)
-    if not (closed and plan.additions):
+    """Ask about the deadlines that submissions would miss, with their stated time or else now."""
+    course, steps = plan.state.course, plan.additions
+    closed = {
+        key: one
+        for key, one in closed_tournaments(course).items()
+        if any(step.misses(one) for step in steps)
+    }
+    if len(closed) == 1 and all(step.submitted_at for step in steps):
+        (plan.on_time_for,) = closed.values()
+    elif closed:
+        answer = questions.ask(
+            "deadline",
+            "the deadline",
+            f"The deadline has passed for {examples(closed.values())}."
+            " Should these submissions count?",
+            deadline_choices(course, closed),
+        )
+        plan.on_time_for = closed.get(answer)
+    if (tournament := plan.on_time_for) is None:
         return
-    answer = questions.ask(
-        "deadline",
-        "the deadline",
-        f"The deadline has passed for {examples(closed.values())}. Should these submissions count?",
-        deadline_choices(course, closed),
-    )
-    plan.on_time_for = closed.get(answer)
-    late = [step.found.name for step in plan.additions if step.found.late]
-    if plan.on_time_for and late:
+    late = [
+        f"{step.found.name} ({step.submitted_text})" if step.submitted_at else step.found.name
+        for step in steps
+        if step.misses(tournament) and not step.may_be_on_time
+    ]
+    if late:
         answer = questions.ask(
             "late",
             "the late submissions",
-            f"The download marks these submissions as late: {examples(late)}. Should they count?",
-            {"count": "Count them as on time too", "late": "Import them, but count them as late"},
+            f"According to the download, these submissions are late for {tournament}:"
+            f" {examples(late)}. Should they count?",
+            {"late": "Import them, but count them as late", "count": "Count them as on time"},
         )
         plan.includes_late = answer == "count"

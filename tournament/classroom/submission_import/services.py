@@ -16,6 +16,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, CourseEvent, ImportedSubmitter, Team
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.submissions.uploads import first_report
 
@@ -49,7 +50,8 @@ def import_submissions(
         plan = confirmed_plan()
         _apply(plan, staged, by)
         summary = _summary(plan, len(staged.download.skipped))
-        sentence = f"Imported {staged.filename}: {summary}{_deadline_note(plan.on_time_for)}"
+        backdated_for = next(filter(None, map(plan.backdated_for, plan.additions)), None)
+        sentence = f"Imported {staged.filename}: {summary}{_deadline_note(backdated_for)}"
         CourseEvent.objects.create(course=course, actor=by, sentence=sentence)
         return summary
 
@@ -76,7 +78,8 @@ def upload_for_team(
         on_time_for = closed_tournaments(course).get(deadline)
         newest = team.agents.first()
         is_repeat = newest and newest.added_by_id and newest.sha256 == sha256
-        if newest and is_repeat and (not on_time_for or newest.uploaded_at < newest.consent_at):
+        cutoff = on_time_for and deadlines.cutoff(on_time_for)
+        if newest and is_repeat and (not cutoff or newest.uploaded_at <= cutoff):
             raise Refusal(f"This code has already been uploaded as {newest}.")
         submission = StaffSubmission(team, sha256, report, on_time_for)
         (agent,) = add_submissions([submission], by=by, filename=filename, is_imported=False)
@@ -104,7 +107,8 @@ def _apply(plan: Plan, staged: StagedDownload, by: User) -> None:
             teams[step],
             step.found.sha256,
             staged.reports[step.found.key],
-            plan.on_time_for if plan.includes_late or not step.found.late else None,
+            plan.backdated_for(step),
+            step.submitted_at,
         )
         for step in plan.additions
     ]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import datetime
 
 from django.db.models import Max
 from django.template.defaultfilters import pluralize
@@ -26,13 +27,19 @@ _BATCH = 200
 class StaffSubmission:
     """Code in the file store that becomes a team's next submission.
 
-    With `on_time_for`, the submission is dated at that tournament's deadline.
+    With `on_time_for`, the submission is dated at that tournament's deadline. Otherwise it is dated
+    at `submitted_at`, but never in the future.
     """
 
     team: Team
     sha256: str
     report: dict[str, object]
     on_time_for: Tournament | None = None
+    submitted_at: datetime | None = None
+
+    def date(self, now: datetime) -> datetime:
+        deadline = self.on_time_for and deadlines.cutoff(self.on_time_for)
+        return deadline or min(self.submitted_at or now, now)
 
 
 def lock_teams(course: Course, teams: Sequence[Team]) -> None:
@@ -58,7 +65,7 @@ def add_submissions(
             sha256=one.sha256,
             filename=display_filename(filename),
             size=store.path(one.sha256).stat().st_size,
-            uploaded_at=(one.on_time_for and deadlines.cutoff(one.on_time_for)) or now,
+            uploaded_at=one.date(now),
             consent_at=now,
             added_by=by,
             is_imported=is_imported,

@@ -1,6 +1,6 @@
 """Variations of the learning platforms' downloads."""
 
-from datetime import datetime
+from datetime import UTC, datetime
 
 import pytest
 
@@ -143,7 +143,7 @@ def test_gradescope_student_ids_stay_text(read, sid, read_as):
 )
 def test_gradescope_ignores_other_metadata(read, extra):
     result = read(export(metadata(1, extra=extra), 1))
-    assert result.teams["Ada Okafor"].submitted_at == datetime(2026, 10, 5, 21, 3, 11, 480000)
+    assert result.teams["Ada Okafor"].submitted_at == datetime(2026, 10, 5, 21, 3, 11, 480000, UTC)
 
 
 @pytest.mark.parametrize("text", [None, "", "\0", "- 1", "submission_1: 3"])

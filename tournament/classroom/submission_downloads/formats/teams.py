@@ -13,7 +13,7 @@ from datetime import datetime
 
 from tournament.classroom.submission_downloads.contents import Superseded
 from tournament.classroom.submission_downloads.submission import Submission, newest_attempt_advice
-from tournament.classroom.submission_downloads.timestamps import TIMESTAMP, time_of
+from tournament.classroom.submission_downloads.timestamps import TIMESTAMP, sort_key, time_of
 from tournament.classroom.submission_downloads.tree import DownloadFile, Entry
 from tournament.domain.accounts.names import same_name_key
 
@@ -62,7 +62,7 @@ def newest(found: Iterable[Submission]) -> Iterator[Submission]:
         else:
             yield one
     for attempts in stamped.values():
-        last = max(one.submitted_at or datetime.min for one in attempts)
+        last = max((one.submitted_at for one in attempts), key=sort_key)
         advice = newest_attempt_advice(len(attempts))
         first, *tied = [one for one in attempts if one.submitted_at == last]
         older = (Superseded(one.path, first.path) for one in attempts if one.submitted_at != last)
