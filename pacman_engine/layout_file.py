@@ -7,12 +7,20 @@ replays and job specs are already canonical and do not need this step.
 from __future__ import annotations
 
 import codecs
+import re
 import unicodedata
 from pathlib import Path
 
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 
 MAX_BYTES = 10 * MAX_SIDE**2
+TOO_LARGE = (
+    f"This is too large to be a layout. A layout can have at most {MAX_SIDE} lines of "
+    f"{MAX_SIDE} characters."
+)
+_EXTRA_STARTS = re.compile("[5-9]")
+"""Start positions for more than four agents, which the original contest reads as empty cells."""
+_MEANINGLESS = re.compile(r"[^%.oO1-4PG \r\n]")
 _FALLBACK_ENCODING = "cp1252"
 """Encoding for files that are not valid Unicode.
 
@@ -32,7 +40,20 @@ def read_layout_file(path: Path, name: str = "") -> Layout:
 
 def read_layout(data: bytes | str, name: str = "") -> Layout:
     """Decode and parse a layout supplied by a user. Raises `LayoutError` if it is invalid."""
-    return Layout.parse(layout_text(data), name)
+    return Layout.parse(_EXTRA_STARTS.sub(" ", layout_text(data)), name)
+
+
+def read_like_original(data: bytes) -> tuple[Layout, list[str]]:
+    """Return an existing layout file's layout, and the characters that were read as empty cells.
+
+    The original contest ignores every character that it does not know. If the layout is invalid
+    even then, the `LayoutError` is that of `read_layout`, which names such a character.
+    """
+    text = "\n".join(line.strip() for line in layout_text(data).splitlines())
+    try:
+        return Layout.parse(_MEANINGLESS.sub(" ", text)), sorted(set(_MEANINGLESS.findall(text)))
+    except LayoutError:
+        return read_layout(data), []
 
 
 def layout_text(data: bytes | str) -> str:
@@ -41,10 +62,7 @@ def layout_text(data: bytes | str) -> str:
     Raises `LayoutError` if the data is too large or is not text.
     """
     if len(data) > MAX_BYTES:
-        raise LayoutError(
-            f"This is too large to be a layout. A layout can have at most {MAX_SIDE} lines of "
-            f"{MAX_SIDE} characters."
-        )
+        raise LayoutError(TOO_LARGE)
     text = data if isinstance(data, str) else _decode(data)
     # NFKC turns a no-break space into a space and an ellipsis into three dots.
     text = unicodedata.normalize("NFKC", text.removeprefix("\ufeff"))

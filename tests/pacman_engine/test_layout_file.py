@@ -38,3 +38,8 @@ def test_typographic_characters_are_converted_back_to_ascii(encoding):
 def test_binary_empty_and_oversized_files_are_rejected(data, expected):
     with pytest.raises(LayoutError, match=expected):
         read_layout(data)
+
+
+def test_start_positions_for_more_agents_are_empty_cells():
+    text = "%%%%%%%%\n%35..64%\n%1 .. 2%\n%%%%%%%%"
+    assert read_layout(text).text == text.replace("5", " ").replace("6", " ")

@@ -12,7 +12,7 @@ from tournament.domain.courses.models import FIRST, AnyCourse, key_of
 from tournament.domain.layouts.models import MAX_NAME, CourseLayout
 from tournament.domain.layouts.selectors import offered_layouts, tournaments_using
 
-_FORBIDDEN_CHARACTERS = '/\\:*?"<>|,'
+FORBIDDEN_CHARACTERS = '/\\:*?"<>|,'
 """Characters that are invalid in file names, and the comma, which separates names in lists."""
 
 
@@ -23,7 +23,7 @@ class InUse(Exception):
 def clean_name(text: str, course: AnyCourse = FIRST) -> str:
     """Normalise the name of a new layout. Raises ValidationError if it is invalid or taken."""
     name = clean_title(text, max_length=MAX_NAME)
-    forbidden = next((char for char in name if char in _FORBIDDEN_CHARACTERS), "")
+    forbidden = next((char for char in name if char in FORBIDDEN_CHARACTERS), "")
     if forbidden:
         raise ValidationError(
             f"The name cannot contain “{forbidden}”, because it is also used as a file name."

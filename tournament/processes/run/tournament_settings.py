@@ -7,22 +7,18 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import transaction
-from django.http import QueryDict
-from django.utils.datastructures import MultiValueDict
 
 from pacman_engine.layout import RANDOM_PREFIX, layout_names
-from pacman_engine.layout_file import MAX_BYTES
+from pacman_engine.teams.upload.unzip import Member
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
+from tournament.domain.layouts.batches import add_layouts, is_layout_file, is_zip
 from tournament.domain.layouts.models import CourseLayout
-from tournament.domain.layouts.services import add_layout
 from tournament.processes.run import output
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import FORM_FIELDS, Options, flag
-from tournament.web.layouts.forms import LayoutForm
 from tournament.web.tournaments.forms import TournamentForm
 
 _SETTINGS = ("name", "rules", "backend", "layouts", "length", "limits",
@@ -72,7 +68,6 @@ def _is_maze(name: str) -> bool:
 
 def _layout_names(values: Sequence[str]) -> Iterator[str]:
     """Yield the name of each layout in the values of `--layouts`, adding files to the course."""
-    added: set[Path] = set()
     for value in values:
         parts = [value] if os.path.exists(value) else [part.strip() for part in value.split(",")]
         for text in filter(None, parts):
@@ -81,29 +76,33 @@ def _layout_names(values: Sequence[str]) -> Iterator[str]:
             elif _is_maze(text) and not os.path.exists(text):
                 yield text
             else:
-                files = [one for one in _layout_files(text) if one.resolve() not in added]
-                added.update(one.resolve() for one in files)
-                yield from map(_add_layout, files)
+                yield from _add_layouts(text)
+
+
+def _add_layouts(text: str) -> list[str]:
+    """Add the layouts at a path, and return their names. Raises RunError if none is usable."""
+    files = [Member(str(one), one.stat().st_size, one.read_bytes) for one in _layout_files(text)]
+    batch = add_layouts(files, actor=None)
+    if not batch.names:
+        others = f" The other {len(batch.notes) - 1} files cannot be used either."
+        raise RunError(f"--layouts: {batch.notes[0]}{others if batch.notes[1:] else ''}")
+    output.write(*(f"Note: {note}" for note in batch.notes))
+    return batch.names
 
 
 def _layout_files(text: str) -> list[Path]:
+    """Return the file at a path, or a folder's `.lay` files, or else the folder's zip files."""
     path = Path(os.path.expanduser(text))
     if path.is_file():
         return [path]
-    files = [one for one in path.glob("[!.]*") if one.suffix.lower() == ".lay"]
-    if not files:
+    inside = sorted(one for one in path.glob("[!.]*") if one.is_file())
+    files = [one for one in inside if is_layout_file(one.name)]
+    zips = [one for one in inside if is_zip(one.name)]
+    if not (files or zips):
         raise RunError(
-            f"--layouts: {text} is not a layout file, a folder of .lay files or a built-in layout. "
-            f"The built-in layouts are {', '.join(layout_names())}."
+            f"--layouts: {text} is not a layout file, a folder or zip of .lay files, or a built-in "
+            f"layout. The built-in layouts are {', '.join(layout_names())}."
         )
-    return sorted(files)
-
-
-def _add_layout(path: Path) -> str:
-    with path.open("rb") as file:
-        upload = SimpleUploadedFile(path.name, file.read(MAX_BYTES + 1))
-    form = LayoutForm(QueryDict(), MultiValueDict({"file": [upload]}))
-    if not form.is_valid() or form.layout is None:
-        raise RunError(f"--layouts: {path}: {next(iter(form.errors.values()))[0]}")
-    output.write(*(f"Note: {path}: {remark}" for remark in form.remarks))
-    return add_layout(name=form.cleaned_data["name"], layout=form.layout, actor=None).name
+    if files:
+        output.write(*(f"Note: Skipped {one}. To use it, add it to --layouts." for one in zips))
+    return files or zips

@@ -14,7 +14,9 @@ from django.utils.datastructures import MultiValueDict
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 from pacman_engine.layout_file import MAX_BYTES, layout_text, read_layout
 from pacman_engine.layout_flaws import find_flaws
+from pacman_engine.teams.upload.unzip import Member
 from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.layouts.batches import is_zip
 from tournament.domain.layouts.models import MAX_NAME
 from tournament.domain.layouts.services import clean_name, reject_duplicate
 
@@ -29,17 +31,34 @@ _TEXTAREA_ATTRS = {
 }
 
 
+class _FilesInput(forms.FileInput):
+    """A file input that lets the user choose several files, and gives the form the last one."""
+
+    def __init__(self) -> None:
+        super().__init__(attrs={"accept": ".lay,.txt,.zip,text/plain"})
+        self.attrs["multiple"] = True
+
+
+def batch_files(files: MultiValueDict[str, Any]) -> list[Member]:
+    """Return the uploaded files if there are several or one is a zip, and otherwise none.
+
+    A single layout file goes through `LayoutForm`, where the user can correct it.
+    """
+    found = [Member(one.name, one.size, one.read) for one in files.getlist("file")]
+    return found if len(found) > 1 or any(is_zip(one.path) for one in found) else []
+
+
 class LayoutForm(forms.Form):
     """A new layout, uploaded as a file or entered as text. A file overrides the text."""
 
     use_required_attribute = False  # the name defaults to the file name
 
     file = forms.FileField(
-        label="Layout file (.lay)",
+        label="Layout files (.lay), or a zip of them",
         required=False,
         allow_empty_file=True,
         max_length=1000,
-        widget=forms.FileInput(attrs={"accept": ".lay,.txt,text/plain"}),
+        widget=_FilesInput(),
     )
     text = forms.CharField(
         label="Layout text",

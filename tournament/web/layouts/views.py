@@ -15,15 +15,20 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from pacman_engine.layout import Layout
+from pacman_engine.teams.upload.unzip import Member
+from tournament.core.plurals import counted
 from tournament.domain.layouts import services
+from tournament.domain.layouts.batches import add_layouts
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.layouts.selectors import built_in_layouts, listed_layouts, tournaments_using
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.layouts.forms import LayoutForm
+from tournament.web.layouts.forms import LayoutForm, batch_files
 from tournament.web.layouts.svg import Drawing
+
+_BATCH = "Each layout will be named after its file. Files that cannot be used will be skipped."
 
 
 @dataclass(frozen=True)
@@ -67,10 +72,21 @@ def index(request: HttpRequest) -> HttpResponse:
 def add(request: SignedInRequest) -> HttpResponse:
     if request.method != "POST":
         return render(request, "layouts/form.html", {"form": LayoutForm()})
+    if files := batch_files(request.FILES):
+        return _add_batch(request, files)
     form = LayoutForm(request.POST, request.FILES, course_of(request))
     if form.is_valid() and _try_to_add(request, form):
         return redirect("layouts:list")
     return render(request, "layouts/form.html", _preview_context(form), status=400)
+
+
+def _add_batch(request: SignedInRequest, files: list[Member]) -> HttpResponse:
+    batch = add_layouts(files, actor=request.user, course=course_of(request))
+    level = messages.SUCCESS if batch.added else messages.ERROR
+    messages.add_message(request, level, f"{counted(len(batch.added), 'layout')} added.")
+    for note in batch.notes:
+        messages.warning(request, note)
+    return redirect("layouts:list" if batch.added else "layouts:add")
 
 
 def _try_to_add(request: SignedInRequest, form: LayoutForm) -> bool:
@@ -91,6 +107,8 @@ def _try_to_add(request: SignedInRequest, form: LayoutForm) -> bool:
 @requires(Resource.MANAGE)
 def preview(request: HttpRequest) -> HttpResponse:
     """Render a live preview of the layout being edited, with its errors and warnings."""
+    if batch_files(request.FILES):
+        return render(request, "layouts/_preview.html", {"form": LayoutForm(), "say": _BATCH})
     return render(
         request,
         "layouts/_preview.html",

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from pacman_engine.layout import layout_names, load_layout
+from tests.tournament.classroom.submission_downloads.downloads import write
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import parse_options
@@ -169,3 +170,22 @@ class TestTournamentSettings:
         (tmp_path / "open.lay").write_text(CORRIDOR.replace("2%", "2 "))
         with pytest.raises(RunError, match=r"open\.lay"):
             settings_of("--layouts", f"glowworm,{tmp_path}/open.lay")
+
+    @pytest.mark.parametrize("name", ["layouts", "layouts.zip"])
+    def test_unusable_layouts_in_a_folder_or_zip_are_skipped(self, tmp_path, capsys, name):
+        files = {
+            "corridor.lay": CORRIDOR,
+            "twin.lay": CORRIDOR,
+            "six.lay": CORRIDOR.replace("1 .  . 2", "15....62"),
+            "random1Capture.lay": CORRIDOR.replace("1 .  . 2", "1..xx..2"),
+            "meadow.lay": CORRIDOR.replace("1 .  . 2", "1......2"),
+            "copy.lay": load_layout("glowworm").text,
+            "hungry.lay": CORRIDOR.replace(".", " "),
+            "binary.lay": "\0\1\2\3",
+        }
+        path = write(tmp_path / name, {key: text.encode() for key, text in files.items()})
+        names = settings_of("--layouts", path)["layouts"]
+        assert set(names) == {"corridor", "six", "Layout random1Capture", "meadow 2", "glowworm"}
+        assert "%1 .... 2%" in layouts_named(["six"])[0].text
+        printed = capsys.readouterr().out
+        assert [key for key in files if key not in printed] == ["corridor.lay"]

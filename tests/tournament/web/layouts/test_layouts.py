@@ -11,6 +11,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from pacman_engine.layout import Layout, layout_names, load_layout
+from tests.tournament.classroom.submission_downloads.downloads import zipped
 from tests.tournament.factories import add_agent, make_tournament
 from tests.tournament.web.layouts.sample_layout import YARD, make_layout
 from tournament.domain.layouts.models import CourseLayout
@@ -38,6 +39,22 @@ def test_an_uploaded_file_supplies_the_name_and_may_be_utf16(client_of, ada):
     client_of(ada).post(ADD, {"file": layout_file(YARD.encode("utf-16"))})
     row = CourseLayout.objects.get()
     assert (row.name, row.text) == ("Yard 2", YARD)
+
+
+@pytest.mark.parametrize("is_zipped", [False, True])
+def test_several_layouts_are_added_and_unusable_ones_are_named(client_of, ada, is_zipped):
+    texts = {"a.lay": YARD, "b.lay": YARD.replace("%  .  .  %", "%5      6%"), "twin.lay": YARD}
+    files = {name: text.encode() for name, text in (texts | {"broken.lay": "%"}).items()}
+    files = {"all.zip": zipped(files | {"__MACOSX/._a.lay": b"\0"})} if is_zipped else files
+
+    def post(url):
+        uploads = [layout_file(data, name) for name, data in files.items()]
+        return client_of(ada).post(url, {"file": uploads}, follow=True).text
+
+    assert "data-text" not in post("/layouts/look/")  # The script would drop the chosen files.
+    page = post(ADD)
+    assert [row.name for row in CourseLayout.objects.all()] == ["a", "b"]
+    assert ("twin.lay" in page, "broken.lay" in page, "MACOSX" in page) == (True, True, False)
 
 
 def test_an_error_shows_line_and_column_and_keeps_the_input(client_of, ada):
