@@ -12,6 +12,7 @@ from tournament.domain.courses.models import TEAM_SIZE
 from .heading_phrases import parse_heading
 from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning, heading_priority, meaning_of, normalise
 from .multi_person_rows import member_columns
+from .platform_files import export_advice, is_participants_table, is_worksheet
 from .roles import MAX_VALUES, meaning_of_values
 from .table_reader import Table
 from .team_cells import has_team_word, is_numbered, team_key
@@ -24,14 +25,7 @@ _CELL_PATTERNS = {
     Meaning.TEAM: r"(?i)(team|group|gruppe|équipe|groupe|equipo)[ \d_-].*",
     Meaning.LOGIN: r"[a-z]+\d+[a-z]*",
 }
-_PARTICIPANT = r"[^\d@]{5,}[ /]\D*\d+"  # Moodle's "Participant 7701"
 _NO_NAME = re.compile("^(course|section|account).*|^(major|program|programme|notes?|comments?)$")
-_BETTER_EXPORTS = {
-    ("sisloginid", "section"): "Canvas gradebooks have no email addresses. To get them, export"
-    " the Class Roster report from Canvas's course analytics.",
-    ("courseid", "userid"): "This looks like the enrollments file of a Canvas SIS export. For"
-    " names and email addresses, use the users file from the same export.",
-}
 
 
 def guess_meanings(table: Table) -> list[Meaning]:
@@ -45,7 +39,11 @@ def guess_meanings(table: Table) -> list[Meaning]:
         return [Meaning.EMAIL] * len(columns)
     if table.header == [""] and any("@" in cell for cell in columns[0]):
         return [Meaning.EMAIL]  # regardless of how many rows are subheadings
+    if is_worksheet(table):
+        return _worksheet_meanings(table, columns)
     found = _guess_from_headings(table.header, columns)
+    if is_participants_table(table):
+        found[-1] = Meaning.GROUPS
     _guess_from_cells(table, columns, found)
     if Meaning.TEAM in found and Meaning.SECTION not in found:
         teams = [row[found.index(Meaning.TEAM)] for _, row in table.rows]
@@ -94,14 +92,13 @@ def column_warnings(
         and not parse_heading(table.header[meanings.index(Meaning.LAST)]).meaning
     ):
         found.append("The family name column was guessed. Check that it is correct.")
-    if Meaning.EMAIL not in meanings and not any("@" in "".join(row) for _, row in table.rows):
-        if not NAMES.intersection(meanings):
-            found.append(
-                "This list has no names or email addresses, so the people on it will be shown by"
-                " ID only and cannot be invited. If you can, export a list that includes both."
-            )
-        keys = set(map(normalise, table.header))
-        found += [hint for needed, hint in _BETTER_EXPORTS.items() if keys.issuperset(needed)]
+    is_described = NAMES.intersection(meanings) or Meaning.EMAIL in meanings
+    if not is_described and not any("@" in "".join(row) for _, row in table.rows):
+        found.append(
+            "This list has no names or email addresses, so the people on it will be shown by"
+            " ID only and cannot be invited. If you can, export a list that includes both."
+        )
+    found += export_advice(table)
     for at, (heading, meaning) in enumerate(zip(table.header, meanings, strict=True)):
         is_named_team = parse_heading(heading).meaning in _TEAMS and not normalise(
             heading
@@ -158,10 +155,25 @@ def _may_be_teams(table: Table, at: int, max_size: int) -> bool:
     return fitting > 2 and 5 * fitting >= 4 * len(sizes)
 
 
+def _worksheet_meanings(table: Table, columns: list[list[str]]) -> list[Meaning]:
+    """Return the meanings for Moodle's grading worksheet.
+
+    Its identifier and status describe a submission, and its last columns may contain any text.
+    """
+    found = [Meaning.NOTHING, *_guess_from_headings(table.header[1:], columns[1:])]
+    found = [one if one in PERSONAL or one in _TEAMS else Meaning.NOTHING for one in found]
+    if Meaning.EMAIL not in found:
+        emails = (_mostly_match(_CELL_PATTERNS[Meaning.EMAIL], cells) for cells in columns)
+        if at := next((at for at, is_email in enumerate(emails) if is_email and not found[at]), 0):
+            found[at] = Meaning.EMAIL
+    if len(found) > 1 and not found[1] and not NAMES.intersection(found):
+        found[1] = Meaning.NAME
+    return found
+
+
 def _guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
     found = [Meaning.NOTHING] * len(columns)
     owners: dict[tuple[str, Meaning], str] = {}
-    is_worksheet = bool(columns) and _is_participant(header[0], columns[0])
 
     def priority(at: int) -> tuple[bool, bool, int]:
         is_group = (
@@ -178,8 +190,6 @@ def _guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Me
             )
             has_sections = any(parse_heading(other).meaning == Meaning.SECTION for other in header)
             meaning = Meaning.SECTION if is_class and not has_sections else Meaning.NOTHING
-        if meaning == Meaning.STATUS and is_worksheet:  # Moodle's submission status, not enrolment
-            continue
         owner = owners.setdefault(
             (parse_heading(header[at]).member, meaning), normalise(header[at])
         )
@@ -192,8 +202,6 @@ def _guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Me
 def _guess_column(heading: str, cells: list[str], header: list[str]) -> Meaning:
     parsed, word = parse_heading(heading), normalise(heading)
     meaning, is_exact = parsed.meaning, bool(meaning_of(heading))
-    if _is_participant(heading, cells):
-        return Meaning.NOTHING
     if meaning == Meaning.NAME and (parsed.member or word == "student"):
         candidates = (Meaning.EMAIL, Meaning.NUMBER, Meaning.LOGIN)
         return next(
@@ -214,11 +222,6 @@ def _guess_column(heading: str, cells: list[str], header: list[str]) -> Meaning:
     if is_id and not has_logins and _mostly_match("[a-z].*", cells):
         return Meaning.LOGIN  # Sakai puts logins under these headings
     return meaning
-
-
-def _is_participant(heading: str, cells: list[str]) -> bool:
-    is_id = normalise(heading) in ("id", "identifier", "identifiant", "identificador")
-    return is_id and _mostly_match(_PARTICIPANT, cells)
 
 
 def _is_row_number(cells: list[str], header: list[str]) -> bool:

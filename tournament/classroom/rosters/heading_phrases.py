@@ -9,7 +9,15 @@ import re
 from dataclasses import dataclass
 from functools import lru_cache
 
-from .headings import PERSONAL, Meaning, meaning_of, normalise, normalised_words, word_set
+from .headings import (
+    PERSONAL,
+    SUSPENDED,
+    Meaning,
+    meaning_of,
+    normalise,
+    normalised_words,
+    word_set,
+)
 
 TEAM_WORDS = word_set("team group Gruppe équipe groupe equipo grupo gruppo groep pair squad")
 SECTION_WORDS = word_set(
@@ -47,7 +55,9 @@ ENROLMENT_WORDS = word_set(
     Teilnahmestatus Zulassung angemeldet zugelassen aktiv inscription inscrit matriculado situación
     situação stato 状态"""
 )
-FLAGS = word_set("dropped drop withdrawn withdrawal waitlist waitlisted Warteliste abgemeldet")
+FLAGS = SUSPENDED | word_set(
+    "dropped drop withdrawn withdrawal waitlist waitlisted Warteliste abgemeldet"
+)
 """Heading words for columns in which any value except "no" means that a person is not enrolled."""
 _EXACT = {
     normalise(heading): meaning
@@ -55,8 +65,8 @@ _EXACT = {
         Meaning.NUMBER: "UID|UIN|PID|EMPLID|CWID|Banner ID|Campus ID|University ID|Roll no"
         "|Roll number|Registration number|Registration no|Enrollment number|Enrolment number",
         Meaning.TEAM: "Projektgruppe|Arbeitsgruppe|Abgabegruppe|Projektteam|Gruppennummer"
-        "|Teamnummer|binôme|squadra|grupp|ryhmä|csapat|tým|tak\u0131m|小组|组别|分组|团队|チーム"
-        "|グループ|팀",
+        "|Teamnummer|binôme|squadra|grupp|ryhmä|csapat|tým|tak\u0131m|组别|分组|团队|チーム"
+        "|팀",
         Meaning.ROLE: "user type|enrollment type|enrolment type|Funktion",
     }.items()
     for heading in headings.split("|")

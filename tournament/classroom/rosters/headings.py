@@ -60,9 +60,11 @@ _HEADINGS = {
         |etternavn|efternavn|sukunimi|vezetéknév|soyad\u0131|soyad|фамилия|прізвище|επώνυμο|姓""",
     Meaning.NAME: """sortable name|full name|student name|vollständiger Name|nom complet
         |nombre completo|nome completo|apellidos y nombre|imię i nazwisko|name|nom|naam|nombre|nome
-        |student|display name|participant|Teilnehmer|Teilnehmer/in|étudiant|ФИО|姓名|氏名""",
+        |student|display name|participant|Teilnehmer|Teilnehmer/in|étudiant|ФИО|姓名|氏名
+        |volledige naam|полное имя|フルネーム|全名""",
     Meaning.EMAIL: """e-mail|email address|E-Mail-Adresse|mail|adresse de courriel|courriel
-        |adresse e-mail|dirección de correo|correo|correo electrónico|почта|邮箱""",
+        |adresse e-mail|dirección de correo|correo|correo electrónico|почта|邮箱
+        |e-mailadres|адрес электронной почты|メールアドレス|电子邮件地址""",
     Meaning.LOGIN: """SIS Login ID|login id|login|login name|user name|Benutzername|Nutzername
         |Nutzernamen|Anmeldename|Kennung|Benutzerkennung|NetID|nom d'utilisateur|identifiant
         |nombre de usuario|usuario|gebruikersnaam|логин""",
@@ -71,11 +73,13 @@ _HEADINGS = {
         |OrgDefinedId|ID number|ID-Nummer
         |numéro d'identification|N° étudiant|no étudiant|numéro étudiant|numéro d'étudiant|matricule
         |número de ID|matrícula|matricola|studentnummer|nr albumu|nr indeksu|学号
+        |Nummer (ID)|индивидуальный номер|IDナンバ
         |user id|ID|number""",
     Meaning.IDENTIFIER: "identifier",
     Meaning.TEAM: """team|team name|team no.|team number|group|group name|group1|group number|Gruppe
-        |Gruppenname|équipe|groupe|equipo|grupo|gruppo|groep|zespół|grupa|команда|группа""",
-    Meaning.GROUPS: "groups|teams|Gruppen|groupes|grupos|gruppi|groepen",
+        |Gruppenname|équipe|groupe|equipo|grupo|gruppo|groep|zespół|grupa|команда|группа|小组
+        |グループ""",
+    Meaning.GROUPS: "groups|teams|Gruppen|groupes|grupos|gruppi|groepen|группы",
     Meaning.SECTION: "section|sections|section id|Übungsgruppe",
     Meaning.ROLE: "role|roles|role1|Rolle|Rollen|Rolle/Status|role/status|rol|ruolo|rola",
     Meaning.STATUS: "status|statut|estado",
@@ -88,6 +92,11 @@ PRIVATE = re.compile(
     "|telefon|mobil|gender|geschlecht"
 )
 """Matches normalised headings of columns with private data, whose cells are discarded."""
+SUSPENDED = word_set(
+    """suspended gesperrt inaktiv suspendu suspendido sospeso geschorst заблокирован
+    заблокировано 一時停止 已暂停"""
+)
+"""Headings of the column in which Moodle marks people whose enrolment is suspended."""
 TOTALS = set(_keys("total|totals|sum|average|mean|count|Summe|gesamt|Anzahl|Durchschnitt|moyenne"))
 
 

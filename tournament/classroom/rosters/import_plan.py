@@ -204,6 +204,8 @@ def _step(line: Line, person: Enrolment | None, team: str) -> Step:
             and _is_same_number(getattr(current, name), value)
         )
     }
+    if line.has_login_as_email and current.email:
+        given.pop("email", None)
     if line.name and (line.first_name or line.name != f"{current.first_name} {current.last_name}"):
         given |= {"first_name": line.first_name, "last_name": line.last_name}
     changes = {name: value for name, value in given.items() if value != getattr(current, name)}

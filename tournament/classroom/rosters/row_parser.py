@@ -67,6 +67,7 @@ class Line:
     reason: str = ""
     notes: list[str] = field(default_factory=list)
     was_asked: bool = False
+    has_login_as_email: bool = False  # the roster gives no other address
     has_several_names: bool = False  # although the identifiers belong to one person
     lacks_identifier: bool = False  # a named person who cannot be imported
 
@@ -226,6 +227,8 @@ def _fill_line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
     parts = {"LOGIN": line.login, "NUMBER": line.number}
     if rule and not line.email and all(value for word, value in parts.items() if word in rule):
         line.email = extract_email(re.sub("LOGIN|NUMBER", lambda word: parts[word[0]], rule))
+    if not line.email and (address := extract_email(line.login)):
+        line.email, line.has_login_as_email = address, True
     line.team, line.section = team.team, team.section
     if _ERROR.fullmatch(line.team):
         line.notes.append(f"“{line.team}” is a spreadsheet error and is ignored")

@@ -30,10 +30,14 @@ _NO_TEAM = re.compile(
     r"|pordefinir|adefinir|non(affecte|attribue|assigne|assegnato)e?|nessun[oa]?(gruppo)?|nenhum"
     r"|sem(grupo|equipe)|senzagruppo|nietingedeeld|未分组|未分配|未定|无|なし|нет|безгруппы"
     r"|dropped|withdrawn|waitlist(ed)?"
+    # Moodle's grading worksheet has these for people who are in no group or in several.
+    r"|defaultgroup|standardgrupp?e?|standaardgroep|groupepardefaut|grupo(pordefecto|predefinido)"
+    r"|группапоумолчанию|テフォルトクルーフ|默认小?组|預設群組"
+    r"|(notamemberofany|memberofmorethanone)group.*"
 )
 _PERHAPS_NO_TEAM = re.compile(
     r"0+|x+|no|nein|nil|null|false|(working)?(solo|alone)|individual(ly)?|single|self|allein|einzeln"
-    r"|seule?|pending|open|offen|unknown|random|any|later|missing|default(group)?"
+    r"|seule?|pending|open|offen|unknown|random|any|later|missing|default"
 )
 _DITTO = {'"', "''", "\N{DITTO MARK}", "\N{RIGHT DOUBLE QUOTATION MARK}", "ditto", "dito"}
 _DITTO |= {
@@ -146,7 +150,7 @@ def _fill_down(cells: list[TeamCell], meanings: Sequence[Meaning], questions: Qu
     for block in blocks:
         for above, cell in pairwise(block):
             cell.team = above.team if cell.team else ""  # a ditto mark
-    blocks = [block for block in _blocks(cells) if not _is_placeholder(block[0].team)]
+    blocks = [block for block in _blocks(cells) if not is_placeholder(block[0].team)]
     rows = Counter((block[0].section, team_key(block[0].team)) for block in blocks)
     named_once = [
         block
@@ -241,7 +245,7 @@ def _fill(blocks: Sequence[Sequence[TeamCell]]) -> None:
                 cell.team, cell.section = first.team, cell.section or section
 
 
-def _is_placeholder(team: str) -> bool:
+def is_placeholder(team: str) -> bool:
     is_mark = re.fullmatch(r"[-\u2010-\u2015?./_*() ]+|(?i:\\n)", team)
     return bool(is_mark or _NO_TEAM.fullmatch(normalise(team)))
 
@@ -254,7 +258,7 @@ def _clear_placeholders(cells: list[TeamCell], questions: Questions) -> None:
         if name not in sizes:
             continue
         if name not in is_team:
-            is_team[name] = not _is_placeholder(name) and _confirm_team(cell.team, sizes, questions)
+            is_team[name] = not is_placeholder(name) and _confirm_team(cell.team, sizes, questions)
         if not is_team[name]:
             cell.note = f"“{cell.team}” is taken to mean no team" if normalise(name) else ""
             cell.team = ""

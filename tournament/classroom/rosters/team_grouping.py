@@ -5,6 +5,7 @@ from __future__ import annotations
 import zlib
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
+from itertools import groupby
 
 from django.core.exceptions import ValidationError
 
@@ -13,8 +14,8 @@ from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import MAX_TEAM_NAME
 from tournament.domain.courses.models import TEAM_SIZE
 
-from .headings import Meaning
-from .import_questions import Questions, examples
+from .headings import Meaning, normalise
+from .import_questions import Questions, examples, field_name
 from .row_parser import Line
 from .team_cells import is_numbered, team_key
 
@@ -32,9 +33,13 @@ def team_names(
     """
     several = Meaning.GROUPS in meanings
     students = [line for line in lines if line.team and not line.is_staff]
-    groups = {line: _groups(line, several) for line in students}
+    questions, previous = questions or Questions(), previous or {}
+    listed = {line: [line.team] for line in students}
+    if several:
+        listed = _split_lists(students, questions, previous, max_size)
+    groups = {line: _groups(line, names) for line, names in listed.items()}
     if not several:
-        _separate_sections(groups, questions or Questions(), previous or {})
+        _separate_sections(groups, questions, previous)
     sizes = Counter(key for names in groups.values() for key in names)
     spellings: dict[str, str] = {}
     found = {}
@@ -147,14 +152,57 @@ def _section_default(
     return "together" if is_exception or not any(map(is_numbered, shared)) else ""
 
 
-def _groups(line: Line, several: bool) -> dict[str, str]:
-    """Return the group names in a roster line's team cell, as `{team_key(name): name}`.
+def _split_lists(
+    lines: Sequence[Line], questions: Questions, previous: Mapping[Line, str], max_size: int
+) -> dict[Line, list[str]]:
+    """Split each line's comma-separated list of groups.
 
-    If `several` is True, the cell is a comma-separated list. A name that is not allowed as a team
-    name is skipped, and a warning is added to `line.notes`.
+    Neighbouring parts that have exactly the same members may be one name with a comma in it, so the
+    instructor is asked.
+    """
+    parts = {line: line.team.split(",") for line in lines}
+    members = defaultdict(set)
+    for line, texts in parts.items():
+        for text in texts:
+            members[text.strip()].add(line)
+    is_one: dict[str, bool] = {}
+    found: dict[Line, list[str]] = defaultdict(list)
+    for line, texts in parts.items():
+        for people, neighbours in groupby(texts, key=lambda text: members[text.strip()]):
+            run = list(neighbours)
+            whole = ",".join(run).strip()
+            if len(run) > 1 and len(people) <= max_size and whole not in is_one:
+                before = {team_key(previous[one]) for one in people if one in previous}
+                is_one[whole] = _is_one_group(whole, before, questions)
+            found[line] += [whole] if is_one.get(whole) else run
+    return found
+
+
+def _is_one_group(text: str, previous_teams: set[str], questions: Questions) -> bool:
+    parts = [part.strip() for part in text.split(",")]
+    # Moodle lists a person's groups in alphabetical order.
+    default = "several" if parts == sorted(parts, key=normalise) else "one"
+    if team_key(text) in previous_teams:
+        default = "one"
+    elif previous_teams.intersection(map(team_key, parts)):
+        default = "several"
+    answer = questions.ask(
+        field_name("comma", text),
+        f"“{text}”",
+        f"Is “{text}” one group, or a list of groups that have the same members?",
+        {"one": "One group, whose name has a comma", "several": "A list of groups"},
+        default,
+    )
+    return answer == "one"
+
+
+def _groups(line: Line, names: Sequence[str]) -> dict[str, str]:
+    """Return the names of a roster line's groups, as `{team_key(name): name}`.
+
+    A name that is not allowed as a team name is skipped, and a warning is added to `line.notes`.
     """
     found = {}
-    for text in map(str.strip, line.team.split(",") if several else [line.team]):
+    for text in map(str.strip, names):
         number = text.removesuffix(".0").removesuffix(",0")
         try:
             name = clean_title(

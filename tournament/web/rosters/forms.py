@@ -19,6 +19,7 @@ from tournament.classroom.rosters.column_detection import duplicate_meaning, gue
 from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.import_plan import Plan, plan_import
 from tournament.classroom.rosters.import_questions import Questions
+from tournament.classroom.rosters.platform_files import reject_wrong_export
 from tournament.classroom.rosters.row_parser import extract_email, read_lines
 from tournament.classroom.rosters.table_reader import (
     ENCODINGS,
@@ -71,9 +72,11 @@ class RosterUploadForm(forms.Form):
             )
         try:
             data = self.cleaned_data["file"].read(MAX_BYTES + 1) if file else b""
-            return {"table": read_file(data, encoding) if file else read_text(text)}
+            table = read_file(data, encoding) if file else read_text(text)
+            reject_wrong_export(table)
         except Unreadable as error:
             raise ValidationError(str(error)) from error
+        return {"table": table}
 
 
 class ReviewForm(forms.Form):

@@ -223,7 +223,11 @@ def test_a_doubtful_name_gets_a_warning(name):
 
 @pytest.mark.parametrize(
     ("text", "count"),
-    [("Name,SID\nAl,2601", 0), ("SID\n2601", 1), ("course_id,user_id\nAI,260001", 2)],
+    [
+        ("Name,SID\nAl,2601", 0),
+        ("SID\n2601", 1),
+        ("Student,ID,SIS Login ID,Section\nAl,1,al1,A", 1),
+    ],
 )
 def test_a_list_of_bare_ids_gets_a_warning_and_export_advice(text, count):
     table = read_file(text.encode())
