@@ -1,84 +1,81 @@
-"""Combining the explanation of a grade with the comments that a teacher has already written."""
+"""Combining the explanation of a grade with the comments that a teacher has already written.
+
+An exported explanation stands between two fixed lines, and the next export replaces whatever is
+between them. Gradebooks store these lines, so they must never change. They have no character that
+HTML escapes or that starts a formula.
+"""
 
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass
 
 from django.db import models
 
 from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
-from .calculation import ABSENT, ABSENT_FROM_SERIES
-from .gradebook import totals
 from .platform_export.cells import raw_cell
+from .platform_export.earlier_feedback import EarlierExplanations
 from .platform_export.sheet import Sheet
-from .preview import KEPT
+
+FIRST_LINE = "[Pacman grade explanation]"
+LAST_LINE = "[End of Pacman grade explanation]"
+# A platform may wrap these lines or change their spaces.
+_FIRST, _LAST = (r"\s*".join(map(re.escape, line.split())) for line in (FIRST_LINE, LAST_LINE))
+_EITHER = re.compile(f"{_FIRST}|{_LAST}", re.IGNORECASE)
+_MARKED = re.compile(f"{_FIRST}(?:(?!{_FIRST}).)*?{_LAST}", re.IGNORECASE | re.DOTALL)
 
 
 class Feedback(models.TextChoices):
+    AUTO = "auto", "Add the explanation of the grade, unless teachers have written comments"
     ADD = "add", "Add the explanation of the grade and keep existing comments"
     REPLACE = "replace", "Replace existing comments with the explanation"
     NONE = "none", "Export grades only"
 
 
-_SCORE = r"[\d.]{1,12} of [\d.]{1,12}"
-_RANK = r"\d{1,4}(st|nd|rd|th) of \d+"
-_STAGE = "( in the group stage(, counting removed opponents as wins)?)?"
-_NUMBER = r"[\d.]{1,12}"
-_DAY = r"\d\d? \w{3} \d{4}"
-_OTHER_RUN = rf"{_DAY} \(({_NUMBER}|missed)\)"
-_CONFIDENCE = r"with at least \d+% confidence on the layouts played( \(.{0,2000}?%\))?"
-_CURRENT_WORDING = (
-    rf"(Participation|Baselines beaten|Rank|Tournament points): {_SCORE} marks?\. The team"
-    rf" (played with submission v\d+|ranked {_RANK}|won {_SCORE} possible points{_STAGE}"
-    rf"|beat {_SCORE} baselines? {_CONFIDENCE})\. ?"
-    rf"|Threshold reached: {_SCORE} marks?\. The team beat (no baseline|“.{{1,100}}?”)"
-    rf" {_CONFIDENCE}\. ?"
-    rf"|Late penalty: {_NUMBER} marks? deducted\. The submission was \d+ days? late, at {_NUMBER}%"
-    r" of the maximum per day\.( A grade cannot go below 0\.)? ?"
-    rf"|Best runs: {_SCORE} marks?\. The grade is the average of the best {_SCORE} runs?\. ?"
-    rf"|Run of {_DAY} \(counts\): {_SCORE} marks?\. (Missed|Played for “.{{1,100}}?”)\. ?"
-    rf"|Runs that do not count: {_OTHER_RUN}(, {_OTHER_RUN})*\. ?"
-    rf"|{re.escape(ABSENT_FROM_SERIES)}"
-    rf"|Total: {_SCORE}, scaled to {_SCORE}\."
-    rf"|The team was (withdrawn|disqualified)\.|{re.escape(ABSENT)}"
-)
-# Gradebooks and published grades still contain the wording of earlier releases.
-_EARLIER_WORDING = (
-    rf"(Played with v\d+|\b{_RANK}|\b{_SCORE} points{_STAGE}"
-    rf"|\b{_SCORE} baselines beaten with \d+ % confidence( on the layouts played)?"
-    rf" \(.{{0,2000}}?%\)): {_SCORE}\. ?"
-    rf"|Together {_SCORE}, which is {_SCORE}\."
-    r"|Was in no team that played\."
-)
-_OVERRIDES = (
-    rf"(Team|Individual) override: (set to {_SCORE}|[\d.]{{1,12}} marks? (added|deducted),"
-    rf" (giving|limited to) {_SCORE})\. Comment: “[^”]{{1,2000}}”|{re.escape(KEPT)}"
-)
-_EXPLANATION = re.compile(
-    f"{_OVERRIDES}|{_CURRENT_WORDING}|{_EARLIER_WORDING}|{totals.EXPLANATION_PATTERN}"
-)
-"""Matches grade explanations from earlier exports, so that they are not kept as comments."""
+@dataclass(frozen=True)
+class ExistingFeedback:
+    """The contents of a gradebook's feedback cell."""
+
+    comment: str = ""  # the text that a teacher wrote
+    is_outdated: bool = False  # has an explanation other than the current one
+    is_unclear: bool = False  # `comment` may include part of an exported explanation
 
 
-def teachers_comment(cell: str, explanation: str) -> str:
-    """Return the text that a teacher wrote in a gradebook's feedback cell.
+def read_feedback(cell: str, explanation: str, earlier: EarlierExplanations) -> ExistingFeedback:
+    """Separate a teacher's text from exported explanations. `explanation` is the current one.
 
-    When this site exports a grade, it adds an explanation of the grade to that cell. Both the
-    current `explanation` and those from earlier exports are removed from the returned text.
+    Text that may be a teacher's is always kept, also if one of the two fixed lines is missing.
     """
     if cell.startswith("'") and cell[1:].startswith(FORMULA_STARTS):
         cell = cell[1:]
-    comment = _EXPLANATION.sub("", cell.replace(explanation, "")).strip()
-    return "" if comment == "-" else comment
+    if _EITHER.search(cell):
+        outside = _MARKED.split(cell)
+        parts = [part.strip() for text in outside for part in _EITHER.split(text)]
+        comment, is_unclear = "\n".join(filter(None, parts)), len(parts) > len(outside)
+    else:
+        rest = cell.replace(explanation, "")
+        comment, is_unclear = earlier.remove(rest).strip(), earlier.leaves_reason(rest)
+    is_current = "".join(_inert(explanation).split()) in "".join(cell.split())
+    return ExistingFeedback(
+        comment="" if comment == "-" else comment,
+        is_outdated=comment != cell.strip() and not is_current,
+        is_unclear=is_unclear,
+    )
 
 
 def combine(comment: str, explanation: str) -> str:
+    marked = f"{FIRST_LINE}\n{_inert(explanation)}\n{LAST_LINE}"
     # A comment such as "+1 for style" goes last, because at the start of a cell it would be escaped
     # as a formula.
-    parts = (explanation, comment) if comment.startswith(FORMULA_STARTS) else (comment, explanation)
+    parts = (marked, comment) if comment.startswith(FORMULA_STARTS) else (comment, marked)
     return "\n".join(filter(None, parts))
+
+
+def _inert(explanation: str) -> str:
+    """Alter the fixed lines if a team's name or an override's comment repeats them."""
+    return _EITHER.sub(lambda found: f"({found[0][1:-1]})", explanation)
 
 
 def cannot_keep_comments(sheet: Sheet, column: int) -> str:

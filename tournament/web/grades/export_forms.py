@@ -13,6 +13,7 @@ from django.http import QueryDict
 from tournament.classroom.grades.feedback import Feedback
 from tournament.classroom.grades.platform_export import moodle
 from tournament.classroom.grades.platform_export.cells import is_text_column
+from tournament.classroom.grades.platform_export.export import default_feedback
 from tournament.classroom.grades.platform_export.fill import PERCENT
 from tournament.classroom.grades.platform_export.matching import suggest_column
 from tournament.classroom.grades.platform_export.platforms import CANVAS, MOODLE, SAKAI
@@ -64,7 +65,6 @@ class FillForm(forms.Form):
         required=False,
         widget=forms.RadioSelect,
     )
-    feedback = forms.ChoiceField(choices=Feedback.choices, required=False, widget=forms.RadioSelect)
 
     def __init__(self, data: QueryDict, title: str) -> None:
         super().__init__(data)
@@ -76,7 +76,7 @@ class FillForm(forms.Form):
             label="Column to fill",
             choices=[
                 ("", "Choose a column"),
-                *((at, sheet.header[at]) for at in sheet.items),
+                *((at, _column_label(sheet, at)) for at in sheet.items),
                 *new,
             ],
             coerce=int,
@@ -95,8 +95,13 @@ class FillForm(forms.Form):
             self.fields["unit"].help_text = "See Gradebook → Settings → Grade Entry in Sakai."
         if not any(map(sheet.may_be_percent, [*sheet.items, NEW])):
             del self.fields["unit"]
-        if not sheet.takes_feedback():
-            del self.fields["feedback"]
+        if sheet.takes_feedback():
+            offered = {default_feedback(sheet), Feedback.ADD, Feedback.REPLACE, Feedback.NONE}
+            self.fields["feedback"] = forms.ChoiceField(
+                choices=[(one.value, one.label) for one in Feedback if one in offered],
+                required=False,
+                widget=forms.RadioSelect,
+            )
 
     @classmethod
     def of(cls, sheet: Sheet, title: str) -> FillForm:
@@ -109,7 +114,7 @@ class FillForm(forms.Form):
         data = QueryDict(mutable=True)
         data["sheet"] = signing.dumps(astuple(sheet), salt=_SALT, compress=True)
         data["column"] = "" if column is None else str(column)
-        data["feedback"] = Feedback.ADD
+        data["feedback"] = default_feedback(sheet)
         if sheet.platform is MOODLE:
             data["most"] = str(moodle.DEFAULT_MAXIMUM)
         form = cls(data, title)
@@ -183,3 +188,8 @@ class TotalFillForm(FillForm):
         data = data.copy()
         data.setdefault("missing", "")
         super().__init__(data, title)
+
+
+def _column_label(sheet: Sheet, at: int) -> str:
+    heading = sheet.header[at]
+    return heading if sheet.header.count(heading) == 1 else f"{heading}, column {at + 1}"

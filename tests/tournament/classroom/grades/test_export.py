@@ -2,7 +2,6 @@
 
 import csv
 import io
-from decimal import Decimal
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -10,11 +9,12 @@ from xlsxwriter import Workbook
 
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
-from tournament.classroom.grades.calculation import ABSENT, calculate_grades
-from tournament.classroom.grades.feedback import teachers_comment
+from tournament.classroom.grades.calculation import calculate_grades
+from tournament.classroom.grades.feedback import FIRST_LINE
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.platform_export.sheet import NEW
 from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
+from tournament.domain.tournaments.models import AuditEvent, Entry
 
 CANVAS = "Student,ID,SIS Login ID,Section,{} (7)\n  Points Possible,,,,{}\nBob,1,bob,A,{}\n"
 MOODLE = "Email address,Cup (Real),Cup (Feedback)\nbob@uni.example,{},{}\n"
@@ -118,12 +118,12 @@ def test_extra_credit_is_filled_with_a_warning(upload):
 )
 def test_a_teachers_comment_is_kept_unless_replacing_is_chosen(upload, export):
     comment = "- Report: 8 of 10.\n- Ask a@uni.example\n- or b@uni.example " + "now " * 100 + "!"
-    page = upload(export.format(f'"{comment}"')).answer()
+    page = upload(export.format(f'"{comment}"')).answer(feedback="add")
     header, row = page.download()
     assert comment in row[-1]
     assert calculate_grades(Grading.objects.get())[0].reason in row[-1]
     assert not row[-1].startswith("'")
-    assert upload(export.format(f'"{row[-1]}"')).answer().download()[1][-1] == row[-1]
+    assert upload(export.format(f'"{row[-1]}"')).answer(feedback="add").download()[1][-1] == row[-1]
     assert page.answer(feedback="none").download()[0] == header[:-1]
     assert "Report" not in page.answer(feedback="replace").download()[1][-1]
     assert "1 existing comment will be replaced" in page.above_the_button
@@ -142,39 +142,56 @@ def test_comments_that_cannot_be_read_are_not_overwritten(upload):
     assert upload(data.getvalue()).answer().download()[0] == ["Email address", "Cup (Real)"]
 
 
-def test_an_exported_explanation_is_not_mistaken_for_a_teachers_comment(grading):
-    grading.for_place = grading.for_points = grading.for_baselines = Decimal("12.5")
-    grading.baselines = [grading.tournament.entries.get(team__is_baseline=True).team_id]
-    for grade in calculate_grades(grading):
-        earlier = grade.reason.replace("\n", " ")
-        assert teachers_comment(f"Well done.\n{earlier}", "Another reason") == "Well done."
+def feedback_of(page, **answers):
+    return page.answer(**answers).download()[1][-1]
 
 
 @pytest.mark.parametrize(
-    "explanation",
-    [
-        "Participation: 10 of 10 marks. The team played with submission v12.",
-        "Baselines beaten: 20 of 40 marks. The team beat 1 of 2 baselines with at least 90%"
-        " confidence on the layouts played (Boss (2026): 98%, Greedy: 4%).",
-        "Baselines beaten: 0 of 40 marks. The team beat 0 of 0 baselines with at least 90%"
-        " confidence on the layouts played.",
-        "Rank: 15 of 30 marks. The team ranked 2nd of 3. Total: 15.00 of 30, scaled to 5.00 of 10.",
-        "Tournament points: 13.33 of 20 marks. The team won 6 of 9 possible points in the group"
-        " stage, counting removed opponents as wins.",
-        "The team was disqualified.",
-        ABSENT,
-        # Earlier releases wrote the following wordings, which are still in instructors' gradebooks.
-        "Played with v1: 10 of 10. 2nd of 3: 15 of 30. 6 of 9 points: 13.33 of 20.",
-        "1 of 1 baselines beaten with 90 % confidence (Boss 98 %): 40 of 40.",
-        "1 of 1 baselines beaten with 90 % confidence on the layouts played (Boss 98 %): 40 of 40.",
-        "6 of 9 points in the group stage: 2 of 3. Together 2.00 of 3, which is 6.67 of 10.",
-        "6 of 9 points in the group stage, counting removed opponents as wins: 2 of 3.",
-        "Was in no team that played.",
-    ],
+    "export", [MOODLE.format("3", "{}"), SAKAI.format(100, "{}"), WORKSHEET.format("{}")]
 )
-def test_current_and_earlier_wordings_of_an_explanation_are_recognised(explanation):
-    comment = "Participation: 8 of 10 marks. The team worked well."
-    assert teachers_comment(f"{comment}\n{explanation}", "Another reason") == comment
+def test_a_withdrawn_accusation_disappears_with_the_next_export(upload, export):
+    entries = Entry.objects.filter(participants__user__username="bob")
+    entries.update(state="disqualified", reason="Copied <all> the code")
+    first = feedback_of(upload(export.format("")))
+    assert "Copied" in first
+    entries.update(state="active", reason="")
+    assert feedback_of(upload(export.format(f'"{first}"'))) == feedback_of(
+        upload(export.format(""))
+    )
+    page = upload(export.format(f'"{first} See me"'))
+    assert feedback_of(page, feedback="add").startswith(f"See me\n{FIRST_LINE}")
+    assert any("outdated" in one for one in page.answer(feedback="none")["export"].warnings)
+
+
+def test_a_logged_accusation_disappears_from_an_unmarked_explanation(upload, grading):
+    sentence = "Owls was disqualified: Copied the code."
+    AuditEvent.objects.create(
+        tournament=grading.tournament, action="disqualified", sentence=sentence
+    )
+    page = upload(WORKSHEET.format("The team was disqualified. Copied the code. See me."))
+    assert feedback_of(page, feedback="add").startswith(f"See me.\n{FIRST_LINE}")
+
+
+@pytest.mark.parametrize(
+    ("export", "comment"),
+    [(MOODLE.format("3", "{}"), "a &lt;b &amp; c&gt; d"), (WORKSHEET.format("{}"), "a <b & c> d")],
+)
+def test_moodle_gets_feedback_as_html_and_by_default_only_without_comments(upload, export, comment):
+    page = upload(export.format(comment)).answer()
+    assert "feedback" not in page.download()[0][-1].lower()
+    assert page["export"].feedback_obstacle
+    assert feedback_of(page, feedback="add").startswith("a &lt;b &amp; c&gt; d\n")
+
+
+def test_other_platforms_get_feedback_as_plain_text(upload):
+    assert feedback_of(upload(SAKAI.format(100, "a <b &amp; c"))).startswith("a <b &amp; c\n")
+
+
+def test_the_instructions_give_each_column_its_own_target_in_moodle(upload):
+    page = upload(MOODLE.format("-", "")).answer()
+    for target in ("to “Email address”", "“Cup (Real)” to “Cup”", "to “Feedback for Cup”"):
+        assert target in page.response.text
+    assert "Feedback for" not in page.answer(feedback="none").response.text
 
 
 def test_a_scheme_takes_a_decimal_comma_and_shows_its_total(grading, client_of, ada):

@@ -14,7 +14,6 @@ from python_calamine import CalamineWorkbook
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
-from tournament.classroom.grades.feedback import teachers_comment
 from tournament.classroom.grades.gradebook import listing
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.table import Columns, load_cells
@@ -299,13 +298,6 @@ def test_exported_totals_count_a_missing_grade_as_zero_only_on_request(staff, en
     page, rows = export_total(staff, missing="zero")
     assert "vic" in page.context["source_warnings"][-1]
     assert (rows["vic"][0], "counted as 0" in rows["vic"][1]) == ("0.00", True)
-
-
-def test_a_later_export_recognises_the_explanation_of_a_total(staff, rank, entry):
-    Grading.objects.filter(pk=rank.pk).update(name="Rank (a, 5%): b.", weight=50)
-    make_scheme("Final", for_points=10, weight=10)
-    _, rows = export_total(staff, comment="Well done.", missing="zero", most=20)
-    assert {teachers_comment(row[1], "other") for row in rows.values()} == {"Well done."}
 
 
 def test_totals_are_not_exported_from_outdated_calculated_grades(staff, entry):

@@ -15,7 +15,6 @@ from tests.tournament.classroom.grades.publishing import (
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades import overrides
-from tournament.classroom.grades.feedback import teachers_comment
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.selectors import export_rows, todo_items
 from tournament.classroom.privacy.deletion import delete_person
@@ -127,16 +126,6 @@ def test_an_override_is_scaled_with_the_maximum(grading, staff, eve):
     override(staff, grading, eve, 90)
     Grading.objects.update(for_playing=30, for_place=20)
     assert publish(staff, grading) == {"bob": 50, "eve": 45}
-
-
-def test_exported_override_lines_are_not_taken_for_a_teachers_comment(grading, staff, rivals, eve):
-    override(staff, grading, rivals[1], 80, comment="A “good” idea. Well done")
-    override(staff, grading, eve, 1, "adjust")
-    publish(staff, grading)
-    Grading.objects.update(for_playing=10)
-    publish(staff, grading)
-    reason = grading.grades.get(person__user=eve).reason
-    assert teachers_comment(f"See me\n{reason}", "another explanation") == "See me"
 
 
 @pytest.mark.database

@@ -12,7 +12,6 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
 from tournament.classroom.grades.description import describe
-from tournament.classroom.grades.feedback import teachers_comment
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.selectors import own_grades
 from tournament.classroom.series.models import Series
@@ -22,12 +21,7 @@ from tournament.pipeline import controls
 
 
 def grades(grading):
-    """Return the grades by username, and check that no explanation is taken for a comment."""
-    found = {str(one.person): one for one in calculate_grades(grading)}
-    for one in found.values():
-        for text in (one.reason, one.reason.replace("\n", " ")):
-            assert teachers_comment(f"Well done. {text}", "newer explanation") == "Well done."
-    return found
+    return {str(one.person): one for one in calculate_grades(grading)}
 
 
 def values(grading):

@@ -12,13 +12,6 @@ from tournament.classroom.grades.team_marks import rounded
 from tournament.core.number_parsing import format_number
 
 FULL_WEIGHT = Decimal(100)
-_NUMBER = r"-?[\d.]{1,12}"
-EXPLANATION_PATTERN = (
-    rf"Term total: {_NUMBER} of {_NUMBER}\. ?"
-    rf"|Weighted part \(.{{1,60}}?, {_NUMBER}%\): ({_NUMBER} of {_NUMBER} adds {_NUMBER}"
-    r"|no grade, counted as 0|not graded yet, left out)\. ?"
-)
-"""Regular expression for each sentence that `Total.explanation` writes."""
 
 
 class Marks(Protocol):

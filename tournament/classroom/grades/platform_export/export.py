@@ -3,30 +3,39 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 from typing import Any
 
+from django.utils.text import Truncator
+
 from tournament.classroom.grades import selectors
-from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments
+from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments, combine
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.rosters.import_questions import examples
+from tournament.classroom.rosters.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.core.plurals import counted
 from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
-from .cells import is_text_column
+from .cells import NO_GRADE, is_text_column
+from .earlier_feedback import EarlierExplanations
 from .fill import NO_GRADE_NOTE, PERCENT, Row, fill
+from .instructions import import_instructions
 from .matching import has_title, may_be_total
-from .platforms import MOODLE
+from .memberless_teams import memberless_grades
+from .participants import ParticipantIndex
+from .platforms import MOODLE, WORKSHEET
 from .sheet import NEW, Sheet
 
 _STATUSES = ("ex", "needs grading", "in progress")
 """Status texts that learning platforms write in an otherwise numeric grade column."""
+_LOSSY = "Moodle exports comments without their links, lists and formatting."
 
 
 @dataclass(frozen=True)
@@ -39,6 +48,7 @@ class Source:
     grades: list[Grade]
     warnings: list[str]
     no_grade_note: str = NO_GRADE_NOTE
+    memberless: Callable[[], dict[int, Grade]] = dict  # loads the grades of teams without members
 
 
 @dataclass
@@ -68,7 +78,12 @@ class Export:
 
     @cached_property
     def content(self) -> bytes:
-        rows = [(row.cells, row.value, row.reason) for row in self.rows if row.value is not None]
+        keeps = self.feedback is Feedback.ADD
+        rows = [
+            (row.cells, row.value, combine(row.existing.comment if keeps else "", row.reason))
+            for row in self.rows
+            if row.value is not None
+        ]
         with_feedback = self.feedback is not Feedback.NONE
         return self.sheet.write(
             self.column, self.title, self.maximum, rows, with_feedback=with_feedback
@@ -78,6 +93,13 @@ class Export:
     def digest(self) -> str:
         """The file's SHA-256 hex digest, used to check that the download matches the preview."""
         return hashlib.sha256(self.content).hexdigest()
+
+    @property
+    def instructions(self) -> str:
+        with_feedback = self.feedback is not Feedback.NONE
+        return import_instructions(
+            self.sheet, self.column, self.column_title, with_feedback=with_feedback
+        )
 
     @property
     def example(self) -> str:
@@ -99,7 +121,7 @@ class Export:
     @property
     def comments(self) -> int:
         """The number of exported rows that already have a teacher's comment."""
-        return sum(row.has_comment for row in self.filled)
+        return sum(bool(row.existing.comment) for row in self.filled)
 
     @property
     def kept_comments(self) -> int:
@@ -107,7 +129,30 @@ class Export:
 
     @property
     def warnings(self) -> list[str]:
-        return [*self._maximum_warnings(), *self._feedback_warnings(), *self._column_warnings()]
+        return [
+            *self._maximum_warnings(),
+            *self._feedback_warnings(),
+            *self._column_warnings(),
+            *self._worksheet_warnings(),
+        ]
+
+    def _worksheet_warnings(self) -> Iterator[str]:
+        if self.sheet.platform is not WORKSHEET:
+            return
+        layout = self.sheet.worksheet
+        if layout.has_workflow:
+            yield (
+                "This assignment uses marking workflow. The grades reach Moodle's gradebook and"
+                " the students only after you set their state to “Released”."
+            )
+        at = layout.modified or 0
+        dated = sum(cell_text(row.cells, at) not in NO_GRADE for row in self.filled)
+        if dated and self.sheet.header[at] != "Last modified (grade)":
+            yield (
+                f"Moodle cannot read its own translated dates, so it will skip"
+                f" {counted(dated, 'row')} unless you tick “{moodle.ALLOW_UPDATING}” when you"
+                " upload the file."
+            )
 
     def _column_warnings(self) -> Iterator[str]:
         if self.column != NEW and may_be_total(self.sheet, self.column):
@@ -200,8 +245,23 @@ class Export:
                 "To protect existing comments, the file will not include feedback."
                 f" {self.feedback_obstacle}"
             )
+        outdated = [row.name for row in self.filled if row.existing.is_outdated]
+        if self.feedback is Feedback.NONE and outdated:
+            yield (
+                f"An outdated explanation stays in the feedback of {examples(outdated)}. To replace"
+                f" it, choose “{Feedback.ADD.label}”, or edit it in your learning platform."
+            )
+        unclear = [row.name for row in self.filled if row.existing.is_unclear]
+        if self.feedback is not Feedback.REPLACE and unclear:
+            yield (
+                f"Check the feedback of {examples(unclear)} in your learning platform. It may"
+                " contain part of an earlier explanation, such as the reason for a"
+                " disqualification, which cannot be told apart from a teacher's comment."
+            )
         if self.feedback is Feedback.NONE or self.column == NEW:
             return
+        if self.kept_comments and self.sheet.platform.has_html_feedback:
+            yield f"{counted(self.comments, 'existing comment')} will become plain text. {_LOSSY}"
         if self.sheet.feedback(self.column) is None:
             yield (
                 "Your file does not include this item's comments. If the item has comments, the"
@@ -214,7 +274,14 @@ class Export:
 def scheme_source(grading: Grading) -> Source:
     grades, warning = selectors.grades_to_export(grading), selectors.export_warning(grading)
     most = grades[0].most if grades else grading.most
-    return Source(grading.course_id, grading.name, most, grades, [warning] if warning else [])
+    return Source(
+        grading.course_id,
+        grading.name,
+        most,
+        grades,
+        [warning] if warning else [],
+        memberless=lambda: memberless_grades(grading),
+    )
 
 
 def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
@@ -223,12 +290,9 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
     # New columns and extra-credit columns (maximum 0) default to the grading scheme's total.
     maximum = answers["most"] or sheet.most(column) or total
     as_percent = answers.get("unit") == "percent"
-    feedback = Feedback(answers.get("feedback") or Feedback.ADD)
-    obstacle = ""
-    if not sheet.takes_feedback() or (
-        feedback is Feedback.ADD and (obstacle := cannot_keep_comments(sheet, column))
-    ):
-        feedback = Feedback.NONE
+    participants = None
+    if sheet.platform is WORKSHEET:
+        participants = ParticipantIndex(source.course_id, sheet, grades, source.memberless())
     people = Enrolment.objects.filter(course=source.course_id).select_related("user")
     rows = fill(
         sheet,
@@ -237,10 +301,15 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
         grades,
         people,
         as_percent=as_percent,
-        feedback=feedback,
         merged=list(merges(source.course_id)),
+        participants=participants,
+        earlier=EarlierExplanations.of_course(source.course_id),
         no_grade_note=source.no_grade_note,
     )
+    feedback, obstacle = _choose_feedback(sheet, column, rows, answers.get("feedback"))
+    for row in rows if feedback is Feedback.REPLACE else ():
+        if comment := row.existing.comment:
+            row.note += f" Replaces the comment “{Truncator(comment).chars(80)}”."
     listed = {row.person for row in rows}
     return Export(
         sheet=sheet,
@@ -252,5 +321,28 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
         feedback=feedback,
         feedback_obstacle=obstacle,
         rows=rows,
-        missing=[one.person for one in grades if one.person not in listed],
+        missing=[one.person for one in grades if sheet.identifying and one.person not in listed],
     )
+
+
+def default_feedback(sheet: Sheet) -> Feedback:
+    return Feedback.AUTO if sheet.platform.has_html_feedback else Feedback.ADD
+
+
+def _choose_feedback(
+    sheet: Sheet, column: int, rows: list[Row], answer: str | None
+) -> tuple[Feedback, str]:
+    """Return the feedback to write, and the obstacle if the requested feedback is left out.
+
+    An imported empty cell erases a comment, so feedback is written for all rows or for none.
+    """
+    wanted = Feedback(answer or default_feedback(sheet))
+    if not sheet.takes_feedback():
+        return Feedback.NONE, ""
+    if wanted in (Feedback.REPLACE, Feedback.NONE):
+        return wanted, ""
+    obstacle = cannot_keep_comments(sheet, column)
+    commented = [row.name for row in rows if row.existing.comment]
+    if wanted is Feedback.AUTO and commented and not obstacle:
+        obstacle = f"Teachers have written comments for {examples(commented)}. {_LOSSY}"
+    return (Feedback.NONE if obstacle else Feedback.ADD), obstacle

@@ -5,12 +5,10 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from decimal import Decimal
 
-from django.utils.text import Truncator
-
-from tournament.classroom.grades.feedback import Feedback, combine, teachers_comment
+from tournament.classroom.grades.feedback import ExistingFeedback, read_feedback
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.team_marks import rounded
 from tournament.classroom.rosters.headings import Meaning
@@ -20,8 +18,10 @@ from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
-from .cells import NO_GRADE, raw_cell
+from .cells import NO_GRADE
+from .earlier_feedback import EarlierExplanations
 from .matching import PersonIndex
+from .participants import ParticipantIndex, graded_team
 from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
 from .sheet import NEW, Sheet
 
@@ -46,7 +46,7 @@ class Row:
     reason: str = ""
     note: str = ""
     overwrites: str = ""  # the row's existing grade, if it differs from `value`
-    has_comment: bool = False
+    existing: ExistingFeedback = field(default_factory=ExistingFeedback)
     is_above_maximum: bool = False
 
 
@@ -58,41 +58,53 @@ def fill(
     people: Iterable[Enrolment],
     *,
     as_percent: bool = False,
-    feedback: Feedback = Feedback.ADD,
     merged: Sequence[MergedAccount] = (),
+    participants: ParticipantIndex | None = None,
+    earlier: EarlierExplanations | None = None,
     no_grade_note: str = NO_GRADE_NOTE,
 ) -> list[Row]:
     """Return a `Row` for each person in the sheet, with that person's grade filled in.
 
     Grades are scaled to `maximum`, or converted to percentages if `as_percent` is set.
+    `participants` grades the rows of a worksheet that lead to no student's team.
     """
     index, by_person = PersonIndex(people, merged), {one.person: one for one in grades}
     named = (Meaning.FIRST, Meaning.LAST, Meaning.NAME)
     names = [at for at in sheet.copied_columns if sheet.meanings.get(at) in named]
     limit = PERCENT if as_percent else sheet.most(column)
-    comments = None if feedback is Feedback.NONE else sheet.feedback(column)
+    earlier = earlier or EarlierExplanations()
     rows = []
     for line, cells in sheet.people:
-        name = " ".join(cell_text(cells, at) for at in names or sheet.identifying)
+        name = " ".join(cell_text(cells, at) for at in names or sheet.identifying or [0])
         person, note = index.find(
             {one: cell_text(cells, at) for at, one in sheet.identifying.items()}
         )
         rows.append(Row(line, cells, name, person, note=note))
     times, checks = Counter(row.person for row in rows), _RowChecks(sheet, column)
     for row in rows:
+        grade = by_person.get(row.person) if row.person else None
         if problem := checks.skip_reason(row.cells):
-            row.note = problem
+            grade, row.note = None, problem
         elif row.person and times[row.person] > 1:
-            row.note = f"{row.person} appears in more than one row."
-        elif row.person and row.person not in by_person:
-            row.note = no_grade_note
-        elif row.person:
-            _assign_grade(
-                row, by_person[row.person], PERCENT if as_percent else maximum, limit, checks
-            )
-        if row.value is not None and comments is not None:
-            _merge_comment(row, raw_cell(row.cells, comments), feedback)
+            grade, row.note = None, f"{row.person} appears in more than one row."
+        else:
+            if row.person and not grade:
+                row.note = no_grade_note
+            if participants and not (grade and _is_personal(grade)):
+                match = participants.find(row.cells)
+                if match.is_memberless or not sheet.identifying:
+                    grade, row.note = match.grade, match.note
+        if grade:
+            _assign_grade(row, grade, PERCENT if as_percent else maximum, limit, checks)
+        if row.value is not None:
+            row.existing = read_feedback(sheet.comment(row.cells, column), row.reason, earlier)
+            row.note += " Suspended in Moodle." if sheet.is_suspended(row.cells) else ""
     return rows
+
+
+def _is_personal(grade: Grade) -> bool:
+    """Return True unless the grade is only the 0 of a student who was in no team."""
+    return bool(graded_team(grade) or grade.value or grade.base_reason is not None)
 
 
 def _assign_grade(
@@ -113,15 +125,6 @@ def _assign_grade(
     if old not in NO_GRADE and parse_number(old) != value:
         row.overwrites = old
         row.note += f" Overwrites {old}."
-
-
-def _merge_comment(row: Row, cell: str, feedback: Feedback) -> None:
-    comment = teachers_comment(cell, row.reason)
-    row.has_comment = bool(comment)
-    if feedback is Feedback.ADD:
-        row.reason = combine(comment, row.reason)
-    elif comment:
-        row.note += f" Replaces the comment “{Truncator(comment).chars(80)}”."
 
 
 class _RowChecks:

@@ -98,8 +98,10 @@ class PersonIndex:
 def has_title(sheet: Sheet, column: int, title: str) -> bool:
     """Return True if the column is named `title`, ignoring case and Moodle's `Assignment:`."""
     own = sheet.title(column)
-    names = {normalise(own), normalise(own.partition(":")[2] if sheet.platform is MOODLE else "")}
-    return normalise(title) in names - {""}
+    names = (
+        [own, *re.split("[:\uff1a]", own, maxsplit=1)[1:]] if sheet.platform is MOODLE else [own]
+    )
+    return normalise(title) in {*map(normalise, names)} - {""}
 
 
 def may_be_total(sheet: Sheet, column: int) -> bool:

@@ -28,9 +28,16 @@ from .cells import (
 
 DEFAULT_MAXIMUM = Decimal(100)
 """Moodle's maximum for a new grade item, and the highest grade that it imports by default."""
-PARTICIPANT = re.compile(r"([^\d@]{2,40})\d+")
-FEEDBACK = re.compile("(?i)feedback|commentaire|comentario|comentário|retroalimentaci|komentarz")
-TOTAL = re.compile(r"(?i)^[^:]*(\b(total|totale|summe|suma|razem)|gesamt|totaal)\b")
+ALLOW_UPDATING = "Allow updating records that have been modified more recently"
+"""The start of an option's label on the page that uploads a worksheet."""
+PARTICIPANT = re.compile(r"([^\d@]{2,40})(\d+)")
+FEEDBACK = re.compile(
+    "(?i)feedback|commentaire|comentario|comentário|retroalimentaci|komentarz|rückmeldung|отзыв"
+    "|フィードバック|反馈"
+)
+TOTAL = re.compile(
+    r"(?i)^[^:\uff1a]*(\b(total|totale|summe|suma|razem|итого\w*)|gesamt|totaal|合計|总分)\b"
+)
 """Matches a heading that may belong to a category total."""
 
 _KNOWN_PARTICIPANT = re.compile(r"(Participant|Teilnehmer)\D{0,5}\d+")
@@ -42,7 +49,7 @@ def _keys(words: str) -> frozenset[str]:
     return frozenset(map(normalise, words.split("|")))
 
 
-_POINTS = _keys("Real|Punkte|Brut|Valeur|Reale|Cijfer|Echt")
+_POINTS = _keys("Real|Punkte|Brut|Valeur|Reale|Cijfer|Echt|Reëel|Значение|実データ|分数")
 _NOT_POINTS = _keys(
     "Percentage|Prozent|Prozentwert|Pourcentage|Porcentaje|Percentuale"
     "|Letter|Note|Notenstufe|Lettre|Letra|Lettera"
@@ -50,6 +57,7 @@ _NOT_POINTS = _keys(
 _TOTALS = _keys(
     "Course total|Category total|Kurs gesamt|Kategorie gesamt|Summe für den Kurs|Total du cours"
     "|Total de la catégorie|Total del curso|Total de categoría|Totale corso|Cursustotaal"
+    "|Итоговая оценка за курс|コース合計|课程总分"
 )
 _GRADE = _keys("Grade|Bewertung|Note|Calificación")
 _SCALE = _keys("Scale|Skala|Barème|Échelle|Escala|Schaal|Scala|Шкала")
@@ -116,21 +124,31 @@ def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> G
             if not (is_timestamp_column(columns[at]) or _DOWNLOADED.search(header[at]))
         ]
     items = [at for at in sorted(items) if normalise(parts[at][0]) not in _TOTALS]
-    by_title = {
-        normalise(parts[at][0] if at in displays else FEEDBACK.sub("", header[at])): at
+    subjects = {
+        at: normalise(parts[at][0] if at in displays else FEEDBACK.sub("", header[at]))
         for at in comments
     }
-    feedback = {
-        at: by_title[title]
+    titles = {
+        at: {*map(normalise, (parts[at][0].partition(":")[2], header[at], parts[at][0]))} - {""}
         for at in items
-        for title in (
-            normalise(parts[at][0].partition(":")[2]),
-            normalise(header[at]),
-            normalise(parts[at][0]),
-        )
-        if title in by_title and (title or len(items) == 1)
     }
-    return Gradebook(person, items, feedback)
+    return Gradebook(person, items, _pair_feedback(titles, subjects))
+
+
+def _pair_feedback(titles: dict[int, set[str]], subjects: dict[int, str]) -> dict[int, int]:
+    """Return the feedback column of each grade column that has one.
+
+    `titles` has the names of each grade column, and `subjects` has the name in each feedback
+    column's heading. Items may share a name, so feedback belongs to the last one before it.
+    """
+    found: dict[int, int] = {}
+    for at, subject in subjects.items():
+        named = [
+            item for item in titles if subject in titles[item] or (not subject and len(titles) == 1)
+        ]
+        if named:
+            found.setdefault(max((item for item in named if item < at), default=named[0]), at)
+    return found
 
 
 def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> dict[int, _Display]:
@@ -181,6 +199,7 @@ class Worksheet:
     feedback: int | None
     maximum: Decimal | None = None
     has_scale: bool = False
+    has_workflow: bool = False  # marking workflow, which holds grades back until their release
 
     def is_locked(self, cells: list[str]) -> bool:
         """Return True if the row's "Grade can be changed" cell is "No".
@@ -231,7 +250,9 @@ def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:
     feedback = next((at for at in after if FEEDBACK.search(header[at])), min(after, default=None))
     limit = next((text for _, cells in rows if (text := raw_cell(cells, grade + 1))), "")
     has_scale = grade + 1 < modified and (keys[grade + 1] in _SCALE or _is_scale(limit))
-    return Worksheet(grade, modified, feedback, parse_number(limit), has_scale)
+    # The workflow's state is an extra column between the maximum and "Grade can be changed".
+    has_workflow = min((at for at in times if at > grade), default=0) == grade + 4
+    return Worksheet(grade, modified, feedback, parse_number(limit), has_scale, has_workflow)
 
 
 def _is_scale(text: str) -> bool:

@@ -22,12 +22,13 @@ class Platform:
     """
 
     name: str
-    import_instructions: str  # how to import the file into the platform
+    import_instructions: str  # where to import the file into the platform
     item: str = "(?!)"  # a grade column; the `moodle` module finds Moodle's
     computed: str = "(?!)"  # a calculated column, which cannot be filled in
     most: str = "(?!)"  # captures the column's maximum
     new: str = ""  # heading template that creates a grade column
     feedback: str = ""  # heading template for the feedback column
+    has_html_feedback: bool = False  # stored as HTML, and exported without links or formatting
     encoding: str = "utf-8"
     separator: str = ","
     quotes_all: bool = False
@@ -45,15 +46,18 @@ CANVAS = Platform(
 )
 MOODLE = Platform(
     "Moodle's gradebook",
-    "To import the file in Moodle, go to Grades → Import. Map the email address column to"
-    " “useremail”, and map the grade and feedback columns to the grade item. Grades imported this"
-    " way can no longer be edited in the assignment.",
+    "To import the file in Moodle, go to Grades → Import. Grades imported this way can no longer"
+    " be edited in the assignment.",
     new="{title}",
     feedback="{title} feedback",
+    has_html_feedback=True,
 )
 WORKSHEET = Platform(
     "Moodle's grading worksheet",
-    "To import the file in Moodle, open the assignment and choose Upload grading worksheet.",
+    "To import the file in Moodle, open the assignment and choose Upload grading worksheet. If"
+    f" Moodle skips grades that you have corrected, tick “{moodle.ALLOW_UPDATING}” and upload the"
+    " file again.",
+    has_html_feedback=True,
     above_maximum="Moodle would skip this grade.",
 )
 BLACKBOARD = Platform(

@@ -7,13 +7,14 @@ the instructor imports back into the platform.
 from __future__ import annotations
 
 import csv
+import html
 import io
 import re
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 
-from tournament.classroom.rosters.headings import Meaning, meaning_of, normalise
+from tournament.classroom.rosters.headings import SUSPENDED, Meaning, meaning_of, normalise
 from tournament.classroom.rosters.table_reader import (
     MAX_LINES,
     Rows,
@@ -25,7 +26,7 @@ from tournament.core.number_parsing import as_thousands, format_number, parse_nu
 from tournament.results.exports.tables import escape_formula
 
 from . import moodle
-from .cells import column_of, is_email_column, is_number, values_in
+from .cells import column_of, is_email_column, is_number, raw_cell, values_in
 from .platforms import (
     BLACKBOARD,
     BLACKBOARD_USERNAME,
@@ -46,6 +47,7 @@ NEW = -1
 MAX_COLUMNS = 1_000
 _IDENTIFYING = (Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER)
 _OTHER_PERSON_HEADINGS = ("institution", "department", "abteilung", "lastaccess", "availability")
+_ENTITY = re.compile(r"&#?\w+;")  # without the semicolon, `&copy=1` in a URL would be decoded too
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
 
 
@@ -87,7 +89,7 @@ class Sheet:
                 f"This file has no grade column to fill in. Create one in {sheet.platform.name},"
                 " then export the grades again."
             )
-        if not sheet.identifying:
+        if not sheet.identifying and sheet.platform is not WORKSHEET:
             raise Unreadable(
                 "This file has no email addresses, logins or student numbers, so its rows cannot be"
                 " matched to students. Export the grades again with one of these columns."
@@ -228,6 +230,22 @@ class Sheet:
         wanted = f"^\\* ?{re.escape(self.title(column))}$"
         return next(iter(self.columns(wanted)), None) if self.platform is SAKAI else None
 
+    def comment(self, cells: list[str], column: int) -> str:
+        """Return a row's existing feedback on a grade column, as plain text."""
+        at = self.feedback(column)
+        text = "" if at is None else raw_cell(cells, at)
+        if not self.platform.has_html_feedback:
+            return text
+        return _ENTITY.sub(lambda found: html.unescape(found[0]), text)
+
+    def is_suspended(self, cells: list[str]) -> bool:
+        return any(values_in([cell_text(cells, at)]) for at in self._suspended_columns)
+
+    @cached_property
+    def _suspended_columns(self) -> list[int]:
+        headings = self.header if self.platform is MOODLE else []
+        return [at for at, heading in enumerate(headings) if normalise(heading) in SUSPENDED]
+
     def takes_feedback(self) -> bool:
         if self.platform is WORKSHEET:
             return self.worksheet.feedback is not None
@@ -284,7 +302,7 @@ class Sheet:
 
         `column` is the index of the column that receives the grades. If it is the constant `NEW`, a
         column is added with the given `title` and `maximum` grade. `filled` has an (original cells,
-        grade, feedback) tuple for each row to write.
+        grade, feedback) tuple for each row to write. The feedback is plain text.
         """
         platform, width = self.platform, len(self.header)
         # Sakai expects the same separator and decimal mark that it used in its export.
@@ -306,12 +324,14 @@ class Sheet:
         if platform is CANVAS and self.has_maximum(column):
             own = names["most"] if column == NEW else str(self.most(column))
             table.append({0: "    Points Possible", grade: own})
-        for cells, value, explanation in filled:
+        for cells, value, comment in filled:
             table.append(
                 {
                     **dict(enumerate(cells)),
                     grade: str(value).replace(".", sign),
-                    reason: explanation,
+                    reason: html.escape(comment, quote=False)
+                    if platform.has_html_feedback
+                    else comment,
                 }
             )
         text = io.StringIO()

@@ -1,0 +1,37 @@
+"""Grades of teams that played without members, such as imported anonymous submissions."""
+
+from __future__ import annotations
+
+from tournament.classroom.grades import overrides
+from tournament.classroom.grades.calculation import source_tournaments
+from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.team_marks import rounded, team_marks
+from tournament.domain.tournaments.lateness import days_late
+
+_NOBODY = 0
+
+
+def memberless_grades(grading: Grading) -> dict[int, Grade]:
+    """Return unsaved grades without a person, by the team's ID. Teams' overrides are applied.
+
+    Only people's grades are published, so these grades always come from the current results. A
+    scheme for a series grades people across runs, and therefore has no such grades.
+    """
+    tournament = grading.tournament
+    if not (tournament and tournament.started_at):
+        return {}
+    entries = tournament.entries.filter(participants=None, team__is_baseline=False)
+    memberless = set(entries.values_list("pk", flat=True))
+    if not memberless:
+        return {}
+    sources, most = source_tournaments(grading), rounded(grading.most)
+    late = days_late(sources) if grading.late_penalty else {}
+    changes, found = overrides.of_scheme(grading), {}
+    for one in team_marks(grading, sources, late):
+        if one.entry.pk in memberless:
+            team = one.entry.team_id
+            is_graded = grading.absent_get_zero or not one.is_withdrawn
+            base = overrides.Mark(one.value, team, one.reason) if is_graded else None
+            if mark := overrides.apply_to_student(changes, _NOBODY, team, base, most):
+                found[team] = Grade(value=mark.value, most=most, reason=mark.reason)
+    return found
