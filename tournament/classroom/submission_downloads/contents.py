@@ -31,6 +31,8 @@ class FoundTeam:
 
     - `key` identifies the submitter in later downloads of the same assignment, such as
       "canvas:4101".
+    - `former_key` is a key under which an earlier import may have stored the submitter, but which
+      may also be somebody else's.
     - `name` is a valid team name that no other team in the same `Download` has.
     - `path` is the submission's location in the download, for display.
     - `sha256` is the digest of the canonical zip, as in `TeamArchive.sha256`.
@@ -49,6 +51,7 @@ class FoundTeam:
     submitted_at: datetime | None = None
     late: bool = False
     baseline: bool = False
+    former_key: str = ""
 
 
 @dataclass(frozen=True)

@@ -106,4 +106,5 @@ def _team(outcome: Outcome, name: str, shares_key: bool) -> FoundTeam:
         submitted_at=found.submitted_at,
         late=found.late,
         baseline=found.baseline,
+        former_key=found.former_key,
     )

@@ -32,6 +32,7 @@ class Submission:
     superseded: tuple[Superseded, ...] = ()
     other_paths: tuple[str, ...] = ()
     main: str = ""
+    former_key: str = ""
     label: str = ""
     people: tuple[Person, ...] = ()
     remarks: tuple[str, ...] = ()

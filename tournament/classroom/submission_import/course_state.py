@@ -9,6 +9,7 @@ from collections import Counter, defaultdict
 from tournament.classroom.rosters.headings import normalise
 from tournament.classroom.rosters.team_cells import team_key
 from tournament.classroom.submission_downloads.contents import FoundTeam
+from tournament.classroom.submission_downloads.formats import moodle
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, merges
 from tournament.domain.agents.models import Agent, ImportedSubmitter, Membership, Team
@@ -39,7 +40,9 @@ class CourseState:
             self.versions[agent.team_id].append(agent)
         self._earlier = {one.key: one for one in ImportedSubmitter.objects.filter(course=course)}
         self._by_name: dict[tuple[int, str], list[Team]] = defaultdict(list)
+        self._by_moodle_name: dict[str, list[Team]] = defaultdict(list)
         for team in self.teams.values():
+            self._by_moodle_name[_moodle_key(team.name)].append(team)
             keys = {*enumerate(_name_keys(team.name)), *enumerate(_name_keys(team.former_key))}
             for key in keys:
                 self._by_name[key].append(team)
@@ -48,19 +51,35 @@ class CourseState:
         return self.teams.get(self._team_ids.get(person.user_id, 0))
 
     def earlier(self, found: FoundTeam) -> ImportedSubmitter | None:
-        return self._earlier.get(key_digest(found))
+        former = self._earlier.get(_digest(found.former_key))
+        is_same = former and former.name == name_digest(found)
+        return self._earlier.get(key_digest(found)) or (former if is_same else None)
 
     def teams_named(self, found: FoundTeam) -> list[Team]:
         """Return the teams whose current or former name is closest to the submission's name."""
-        for key in enumerate(_name_keys(found.name)):
-            teams = [one for one in self._by_name.get(key, ()) if one.is_baseline == found.baseline]
-            if key[1] and teams:
+        keys = enumerate(_name_keys(found.name))
+        candidates = [self._by_name.get(key, []) for key in keys if key[1]]
+        if found.key.startswith("moodle:"):
+            # "Team 1/2" and "Team 12" are the same in a download, so an exact match proves nothing.
+            is_group = found.people and moodle.has_group_key(found.key)
+            name = found.people[0].name if is_group else found.name
+            candidates.insert(0, self._by_moodle_name.get(_moodle_key(name), []))
+        for named in candidates:
+            if teams := [one for one in named if one.is_baseline == found.baseline]:
                 return teams
         return []
 
 
 def key_digest(found: FoundTeam) -> str:
-    return hashlib.sha256(ascii(found.key).encode()).hexdigest()
+    return _digest(found.key)
+
+
+def _digest(key: str) -> str:
+    return hashlib.sha256(ascii(key).encode()).hexdigest()
+
+
+def _moodle_key(name: str) -> str:
+    return same_name_key(moodle.cleaned_name(name))
 
 
 def name_digest(found: FoundTeam) -> str:

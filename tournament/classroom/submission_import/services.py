@@ -114,7 +114,8 @@ def _apply(plan: Plan, staged: StagedDownload, by: User) -> None:
     ]
     add_submissions(submissions, by=by, filename=staged.filename, is_imported=True)
     rows = [_outcome_row(plan, step, teams.get(step)) for step in plan.steps]
-    ImportedSubmitter.objects.filter(course=course, key__in=[row.key for row in rows]).delete()
+    earlier = filter(None, (plan.state.earlier(step.found) for step in plan.steps))
+    ImportedSubmitter.objects.filter(pk__in=[row.pk for row in earlier]).delete()
     ImportedSubmitter.objects.bulk_create(rows, 200)
 
 

@@ -37,6 +37,8 @@ from tournament.core.files import store
 from tournament.domain.courses.models import Course
 from tournament.pipeline.submissions.uploads import display_filename, first_report
 
+from .moodle_groups import with_group_keys
+
 KEEP_HOURS = 24
 GONE = (
     "This download has already been imported, or it was discarded. To import it again, upload it"
@@ -88,7 +90,7 @@ def stage(course: Course, filename: str, chunks: Iterable[bytes]) -> StagedDownl
     folder, filename = _folder_of(course.pk) / secrets.token_hex(16), display_filename(filename)
     folder.mkdir(mode=0o700, parents=True)
     try:
-        download = _read(folder, filename, chunks)
+        download = with_group_keys(_read(folder, filename, chunks), course)
         reports = {
             one.key: first_report(replace(read_archive(folder / one.sha256), remarks=one.remarks))
             for one in download.teams

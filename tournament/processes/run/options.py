@@ -128,7 +128,7 @@ def _add_tournament_options(group: argparse._ArgumentGroup) -> None:
         help="game rules (default: modern)",
     )
     add("--layouts", action="append", metavar="LIST",
-        help="built-in layouts, or .lay files, folders or zips (default: all built-in)")  # fmt: skip
+        help="built-in layouts, .lay files, folders or zips (default: all built-in)")  # fmt: skip
     add("--mazes", metavar="SEEDS", help="seeds of additional random mazes, such as 7,42")
     add("--length", metavar="MOVES", help="moves per match, of all four agents (default: 1200)")
     add("--seed", metavar="TEXT",

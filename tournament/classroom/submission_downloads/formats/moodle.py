@@ -1,4 +1,8 @@
-"""Moodle: folders named `NAME_ID_assignsubmission_file`, or files with that prefix."""
+"""Moodle: folders named `NAME_ID_assignsubmission_file`, or files with that prefix.
+
+ID is a participant number or a group's ID. Only the default group, which holds the students without
+a group, has none.
+"""
 
 from __future__ import annotations
 
@@ -11,17 +15,53 @@ from dataclasses import replace
 
 from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads.contents import Person, Superseded
+from tournament.classroom.submission_downloads.formats import teams
 from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.tree import DownloadFile, Entry, peek
 
 NAME = "Moodle"
 _ENTRY = re.compile(
-    r"(?P<name>.*?)_(?P<id>\d+)_assign(?P<kind>submission|feedback)_(?P<plugin>[^\W_]+)"
+    r"(?P<name>.*?)(?:_(?P<id>\d+))?_assign(?P<kind>submission|feedback)_(?P<plugin>[^\W_]+)"
     r"(?:_(?P<file>.*)|\.\w+)?",
     re.DOTALL,
 )
 _WITHOUT_FILES = ("onlinetext", "comments")
-_ANONYMOUS = ("", "participant")
+# Moodle's word for an anonymous participant, in common languages.
+_ANONYMOUS = frozenset(
+    {"", "participant", "participante", "partecipante", "teilnehmer", "teilnehmerin", "deelnemer"}
+    | {"deltagare", "deltager", "deltaker", "uczestnik", "участник", "参加者", "参与者"}
+)
+_PARTICIPANT_KEY = re.compile(r"moodle:\d+(?::.*)?")
+_GROUP_KEY = "moodle:group-id:"
+# Moodle escapes a name for HTML, and then removes the characters that file names may not have.
+_ESCAPED = {"amp;": "&", "lt;": "<", "gt;": ">", "quot;": '"', "#039;": "'"}
+_REMOVED = str.maketrans("_", " ", "&<>\"`|':\\/")
+
+
+def has_participant_key(key: str) -> bool:
+    return _PARTICIPANT_KEY.fullmatch(key) is not None
+
+
+def has_group_key(key: str) -> bool:
+    return key.startswith(_GROUP_KEY)
+
+
+def group_key(participant_key: str) -> str:
+    """Return the key of the group whose ID equals the number in a participant's key."""
+    return _GROUP_KEY + participant_key.removeprefix("moodle:")
+
+
+def is_anonymous(team_name: str) -> bool:
+    return re.fullmatch(r"Participant \d+", team_name) is not None
+
+
+def cleaned_name(name: str) -> str:
+    """Return a name without the characters that a download loses, for comparisons."""
+    return " ".join(_unescaped(name).translate(_REMOVED).split())
+
+
+def _unescaped(name: str) -> str:
+    return re.sub("|".join(_ESCAPED), lambda found: _ESCAPED[found[0]], name)
 
 
 def select(folder: Entry) -> list[Entry]:
@@ -30,31 +70,35 @@ def select(folder: Entry) -> list[Entry]:
 
 def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[Submission]:
     files: dict[tuple[str, str], list[DownloadFile]] = defaultdict(list)
-    paths: dict[tuple[str, str], str] = {}
+    firsts: dict[tuple[str, str], Entry] = {}
     for entry in entries:
         found = _ENTRY.fullmatch(entry.name)
         if found and found["kind"] == "submission":
-            submitter = found["name"].strip("_ "), found["id"]
-            paths.setdefault(submitter, entry.path)
+            submitter = found["name"].strip("_ "), found["id"] or ""
+            firsts.setdefault(submitter, entry)
             if found["plugin"] not in _WITHOUT_FILES:
                 files[submitter] += entry.members(found["file"] or "")
-    found_all = [
-        _submission(name, number, path, files[name, number])
-        for (name, number), path in paths.items()
-    ]
-    yield from _merge_copies(found_all, warn)
-
-
-def _submission(name: str, number: str, path: str, files: list[DownloadFile]) -> Submission:
-    return Submission(
-        key=f"moodle:{number}",
-        name=f"Participant {number}" if name.lower() in _ANONYMOUS else name,
-        path=path,
-        attempts=[files],
-        label=number,
-        people=(Person(name=name, platform_id=number),),
-        problem="" if files else "Only text was submitted, and no file.",
-    )
+    names = {name for name, _ in firsts}
+    is_blind = len(names) == 1 and len(firsts) > 2  # in any language
+    has_groups = any(not number for _, number in firsts)
+    submitted = []
+    for (name, number), first in firsts.items():
+        is_hidden = number and (is_blind or name.lower() in _ANONYMOUS)
+        key = f"moodle:{number}"
+        former_key = key if number else teams.submission(first, ()).key
+        submitted.append(
+            Submission(
+                key=group_key(key) if has_groups else key,
+                former_key=former_key if has_groups else "",
+                name=f"Participant {number}" if is_hidden else _unescaped(name),
+                path=first.path,
+                attempts=[files[name, number]],
+                label=number,
+                people=(Person(name=name, platform_id=number),) if number else (),
+                problem="" if files[name, number] else "Only text was submitted, and no file.",
+            )
+        )
+    yield from submitted if has_groups else _merge_copies(submitted, warn)
 
 
 def _merge_copies(found: list[Submission], warn: Callable[[str], None]) -> Iterator[Submission]:
