@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from tournament.classroom.submission_downloads.accounting import Leftovers
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
+from tournament.classroom.submission_downloads.copies import copy_warnings
 from tournament.classroom.submission_downloads.names import distinct_names, valid_name
 from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.timestamps import sort_key
@@ -46,6 +47,7 @@ def summarise(
         _skipped(one, f"{one.reason} {one.submission.advice}") for one in current if one.reason
     ]
     messages = [*warnings, *(one.submission.warning for one in named if not one.reason)]
+    messages += copy_warnings(teams)
     for group in namesakes:
         if playing := [
             f"{names[at]} is {named[at].submission.path}" for at in group if not named[at].reason

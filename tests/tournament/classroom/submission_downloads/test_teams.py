@@ -176,6 +176,21 @@ def test_two_people_with_one_name_both_play(read):
     assert read(files | {next(iter(files)): b"broken"}).names == {"Lin Wei (2)"}
 
 
+@pytest.mark.parametrize(
+    "pair",
+    [
+        ("owls.zip", "owls (1).zip"),
+        ("owls(1).zip", "owls(2).zip"),
+        ("owls.py", "Owls - Copy.zip"),
+        ("owls.zip", "owls-2.zip"),
+        ("owls_2026-10-05.zip", "owls_2026-10-05 (1).zip"),
+    ],
+)
+def test_a_second_copy_is_named_in_a_warning(read, pair):
+    (warning,) = read(downloaded([*pair, "team-1.zip", "team-2.zip"])).warnings
+    assert all(name in warning for name in pair)
+
+
 def test_same_submitter_in_two_paths(tmp_path):
     first = write(tmp_path / "mon", {"a.py": OLD, "b.py": OLD, "c_2026-10-05.py": OLD})
     second = write(tmp_path / "tue", {"a.py": NEW, "b.py": OLD, "c_2026-10-06.py": NEW})
