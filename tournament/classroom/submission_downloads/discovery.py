@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
@@ -19,10 +20,15 @@ from tournament.classroom.submission_downloads.shapes import (
     has_main_file,
     is_class_name,
     is_generic_name,
+    is_section_name,
     without_versions,
 )
 from tournament.classroom.submission_downloads.submission import Submission
-from tournament.classroom.submission_downloads.tree import UNSUPPORTED_ARCHIVE_SUFFIX, Entry
+from tournament.classroom.submission_downloads.tree import (
+    SOURCE_SUFFIX,
+    UNSUPPORTED_ARCHIVE_SUFFIX,
+    Entry,
+)
 
 _NOT_A_SUBMISSION = re.compile(
     r"\..*|(readme|licen[cs]e|makefile)\b.*|__init__\.py"
@@ -90,12 +96,10 @@ class Discovery:
         self, entries: list[Entry], shapes: Shapes, depth: int, wrapper: Entry | None = None
     ) -> Iterator[Submission]:
         """Yield the submissions among the entries of a folder that holds a whole class."""
-        has_plain_team = any(
-            shapes.of(entry) is Shape.TEAM and not is_class_name(entry) for entry in entries
-        )
+        sections = _sections(entries, shapes)
         plain = []
         for entry in entries:
-            if entry is not wrapper and not _holds_teams(entry, shapes, has_plain_team):
+            if entry is not wrapper and entry not in sections:
                 plain.append(entry)
             elif entry.is_folder:
                 yield from self._folder(entry, shapes, depth)
@@ -171,13 +175,32 @@ def _wrapper(folder: Entry, agents: list[Entry], shapes: Shapes) -> Entry | None
     return inner if _has_named_team(inner, shapes) else None
 
 
-def _holds_teams(entry: Entry, shapes: Shapes, has_plain_team: bool) -> bool:
-    """Return True if an entry next to teams is a download or a section, and not a team itself."""
-    shape = shapes.of(entry)
-    if shape is Shape.TEAM:
-        is_team = has_main_file(entry) or has_framework(entry)
-        return entry.is_folder and is_class_name(entry) and not is_team
-    return shape is Shape.DOWNLOAD or (shape is Shape.SEVERAL and not has_plain_team)
+def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
+    """Return the entries of a class's folder that are downloads or sections, and not teams.
+
+    `Friday/bats/` could be a section with one team, or a team with a subfolder. Unless its name
+    decides, it is read like the level that holds most of the teams.
+    """
+    names = {one: shapes.names_in(one) for one in entries if shapes.of(one) is not Shape.NO_AGENT}
+    certain = {one for one in names if _is_section(one, shapes)}
+    several = [one for one in names if shapes.of(one) is not Shape.TEAM]
+    rest = [one for one in names if one not in certain and shapes.of(one) is Shape.TEAM]
+    single = [one for one in rest if names[one] and not teams.follows_convention(one)]
+    direct = [one for one in rest if one not in single and not teams.is_baseline(one)]
+    # Loose Python files, and names that recur, are more likely to be versions of one team's agent.
+    deeper = (name for one in {*several, *certain} for name in names[one])
+    inner = Counter(name for name in deeper if not SOURCE_SUFFIX.search(name))
+    distinct = sum(count == 1 for count in inner.values())
+    is_deeper = inner.total() >= len(single) and (not direct or distinct > 2 * len(direct))
+    return {*certain, *several, *single} if is_deeper else certain
+
+
+def _is_section(entry: Entry, shapes: Shapes) -> bool:
+    """Return True if an entry holds teams, whatever is next to it."""
+    if shapes.of(entry) is Shape.TEAM and entry.is_folder and is_class_name(entry):
+        return not (has_main_file(entry) or has_framework(entry))
+    is_named = is_section_name(entry) and bool(shapes.names_in(entry))
+    return is_named or shapes.of(entry) is Shape.DOWNLOAD
 
 
 def _naming_entry(entry: Entry) -> Entry:

@@ -20,6 +20,10 @@ _CLASS_NAME = re.compile(
     r"|(section|cohort|tutorial|class)[-_ ]*([a-z]|\d+)",
     re.IGNORECASE,
 )
+_SECTION_NAME = re.compile(
+    r"(mon|tues|wednes|thurs|fri|satur|sun)day\b.*|(lab|tut|workshop|seminar)[-_ ]*([a-z]|\d+)",
+    re.IGNORECASE,
+)
 _GENERIC_NAME = re.compile(
     r"team|(?:(?:my_?team|pac-?man|(?:mini)?contest\d?|capture|the|flag|ctf|src|source|code|agents?"
     r"|submission|solution|project|assignment|final|main|master|python\d?|files|archive)"
@@ -43,6 +47,11 @@ class Shape(Enum):
 def is_class_name(entry: Entry) -> bool:
     """Return True for a name such as "teams" or "section 2", which suggests a whole class."""
     return _CLASS_NAME.fullmatch(entry.stem) is not None
+
+
+def is_section_name(entry: Entry) -> bool:
+    """Return True for a name such as "Friday" or "Lab 2", which a team may have too."""
+    return _SECTION_NAME.fullmatch(entry.stem) is not None
 
 
 def is_generic_name(entry: Entry) -> bool:
@@ -76,9 +85,23 @@ class Shapes:
         self._limits, self._max_file, self._depth = limits, max_file, depth
         self._is_probe = is_probe
         self.of = cache(self._classify)
+        self._names_in_archives: dict[Entry, list[str]] = {}
 
     def agents_in(self, folder: Entry) -> list[Entry]:
         return [child for child in folder.children if self.of(child) is not Shape.NO_AGENT]
+
+    def names_in(self, entry: Entry) -> list[str]:
+        """Return the names of the files and folders that are teams if the entry is a section."""
+        if self.of(entry) is Shape.NO_AGENT or not entry.is_folder:
+            return self._names_in_archives.get(entry, [])
+        is_team = has_framework(entry) or has_main_file(entry) or entry.is_repository
+        if is_team or any(platform.select(entry) for platform in PLATFORMS):
+            return []
+        names = []
+        for agent in without_versions(self.agents_in(entry)):
+            is_wrapper = is_generic_name(agent) or agent.stem.casefold() == entry.stem.casefold()
+            names += self.names_in(agent) if is_wrapper else [agent.name]
+        return names
 
     def _classify(self, entry: Entry) -> Shape:
         if entry.is_folder:
@@ -96,7 +119,9 @@ class Shapes:
         usage = Usage(replace(self._limits, ratio_floor=self._max_file))
         try:
             with open_archive(file, usage, self._max_file) as root:
-                return Shapes(self._limits, self._max_file, self._depth + 1, True).of(root)
+                inner = Shapes(self._limits, self._max_file, self._depth + 1, True)
+                self._names_in_archives[file] = inner.names_in(root)
+                return inner.of(root)
         except TemporarySpaceError:
             raise
         except DownloadError:

@@ -43,6 +43,11 @@ def downloaded(paths):
         ("pacman/myTeam.py agents/myTeam.py", "pacman agents"),
         ("mon/a/myTeam.py mon/b/myTeam.py tue/c.zip tue/d.zip", "a b c d"),
         ("section1/a/myTeam.py section1/b/myTeam.py section2/c/myTeam.py", "a b c"),
+        ("Monday/a/myTeam.py Friday/b/myTeam.py", "a b"),
+        ("north/a/myTeam.py north/b/myTeam.py south/c/myTeam.py", "a b c"),
+        ("north/a.zip north/b.zip south/c.py staff_team.py", "a b c staff_team"),
+        ("north/a.zip north/b.zip north/c.zip south/d/src/myTeam.py e/myTeam.py", "a b c d e"),
+        ("a/Hunter/myTeam.py b/Runner/myTeam.py", "a b"),
         ("team-1/myTeam.py team-2/myTeam.py", "team-1 team-2"),
         ("team-submissions/team-1/myTeam.py team-submissions/team-2/myTeam.py", "team-1 team-2"),
         ("s310/myTeam.py s311/myTeam.py", "s310 s311"),
@@ -59,6 +64,11 @@ def downloaded(paths):
 def test_team_names(read, paths, names):
     result = read(downloaded(paths.split()))
     assert (result.names, result.skipped) == (set(names.split()), [])
+
+
+def test_sections_may_be_archives(read):
+    north, south = downloaded(["a/myTeam.py", "b/myTeam.py"]), downloaded(["c/myTeam.py"])
+    assert read({"north.zip": zipped(north), "south.zip": zipped(south)}).names == set("abc")
 
 
 def test_repository_names_do_not_depend_on_other_teams(read):

@@ -34,10 +34,14 @@ def format_name(entry: Entry) -> str:
     return "Team folders" if entry.is_folder else "Team files"
 
 
+def is_baseline(entry: Entry) -> bool:
+    return _name_and_time(entry)[0].lower().startswith(_BASELINE_PREFIX)
+
+
 def follows_convention(entry: Entry) -> bool:
     """Return True if a timestamp, a staff prefix or an assignment prefix marks a team's entry."""
     name, time = _name_and_time(entry)
-    return time is not None or name != entry.stem or name.lower().startswith(_BASELINE_PREFIX)
+    return time is not None or name != entry.stem or is_baseline(entry)
 
 
 def submission(entry: Entry, files: Iterable[DownloadFile]) -> Submission:
@@ -49,7 +53,7 @@ def submission(entry: Entry, files: Iterable[DownloadFile]) -> Submission:
         path=entry.path,
         attempts=[list(files)],
         submitted_at=time,
-        baseline=name.lower().startswith(_BASELINE_PREFIX),
+        baseline=is_baseline(entry),
     )
 
 
