@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import os
 import subprocess
 import sys
@@ -9,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from pacman_engine.runtime import store
+from pacman_engine.runtime import images_folder, store
 from tests.live_site import ROOT
+from tests.system.released.open_release import unpacked
 
 pytestmark = pytest.mark.stack
 FOLDER = Path(__file__).with_name("released")
@@ -18,23 +20,58 @@ IMAGES = {
     "0.1.0": "3a0b16e8355eab4cc7ac26717e6d4977205e6106270ea47b1e49fc84429ed731",
     "192e047": "de2e5281c6c0dc566b85b1a449f5e0232c3ea43742b361ca18bf79941ce98fcc",
     "2e996a7": "12cc1521a83311862d07606756d32a06e5c39968f91912f4ecf7e5eeb5fe5821",
+    "25f102c3": "c30ac11f9e97c72e1cb795529f5e634d8ec1f31bf4959ffee9619f0e41fb8e51",
 }
 LATEST = list(IMAGES)[-1]
-DATABASES = [
-    pytest.param("sqlite", marks=pytest.mark.journey),
-    "mariadb",
-    pytest.param("mysql", marks=pytest.mark.conda),
-]
+WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
+SERVERS = ["mariadb", pytest.param("mysql", marks=pytest.mark.conda)]
 
 
 def has_image(release: str) -> bool:
     return store().get(IMAGES[release]) is not None
 
 
-@pytest.mark.parametrize("database", DATABASES)
+@pytest.mark.journey
 @pytest.mark.parametrize("release", IMAGES)
-def test_the_data_of_a_release_loads_completely(release: str, database: str) -> None:
+def test_the_data_of_a_release_loads_on_sqlite(release: str) -> None:
+    """The latest release has too many pages for a journey. The test of its work opens them."""
+    options = ["--quick"] if release == LATEST else []
+    assert open_release(release, "sqlite", *options) == "All of it is there.\n"
+
+
+@pytest.mark.parametrize("database", SERVERS)
+@pytest.mark.parametrize("release", IMAGES)
+def test_the_data_of_a_release_loads_on_a_server(release: str, database: str) -> None:
     assert open_release(release, database) == "All of it is there.\n"
+
+
+@pytest.mark.parametrize("database", ["sqlite", *SERVERS])
+@pytest.mark.parametrize("release", WITH_BACKUP_AND_RUN)
+def test_the_backup_of_a_release_is_restored(release: str, database: str) -> None:
+    assert open_release(release, database, "--from-backup") == "All of it is there.\n"
+
+
+@pytest.mark.parametrize("release", WITH_BACKUP_AND_RUN)
+def test_an_interrupted_run_plays_only_its_missing_pairings(release: str) -> None:
+    with unpacked(FOLDER / f"{release}.tar.xz") as (folder, expected):
+        command = [sys.executable, "manage.py", "run", "--config", folder / "run" / "week.toml"]
+        environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
+        environment |= {"IMAGES_DIR": str(images_folder()), "NUMPY": "0", "WHOLE_MATCHES": "0"}
+        subprocess.run(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, check=True)
+
+        def table(name: str, *columns: str) -> list[list[str]]:
+            text = (folder / "run" / "results" / f"{name}.csv").read_text("utf-8-sig")
+            return sorted(
+                [row[one] for one in columns] for row in csv.DictReader(text.splitlines())
+            )
+
+        old = expected["run"]
+        assert table("matches", "red", "blue", "number", "score", "digest") == old["matches"]
+        assert table("standings", "team", "rank", "points") == old["standings"]
+        # A pairing that was played again would have another duration.
+        jobs = table("jobs", "first", "second", "seconds")
+        seconds = {f"{first} against {second}": float(time) for first, second, time in jobs}
+        assert old["seconds"].items() <= seconds.items()
 
 
 def test_released_grades_are_unchanged_by_migrating_and_publishing_again() -> None:

@@ -13,6 +13,9 @@ from typing import Any
 
 from django.apps import apps
 
+HOST = {"host": "127.0.0.1:8000"}
+"""The header that names the site on which every release's data was made."""
+
 
 def difference(where: str, new: object, old: object) -> Iterator[str]:
     """Yield a message for each value in `old` that is missing or different in `new`.

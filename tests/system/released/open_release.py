@@ -1,6 +1,6 @@
 """Loads the data of a release with the current code and prints every difference.
 
-    python -m tests.system.released.open_release ARCHIVE.tar.xz [--work | --play]
+    python -m tests.system.released.open_release ARCHIVE [--quick | --from-backup] [--work | --play]
 
 The archive contains a site's `VAR_DIR` on SQLite, the same rows as a MariaDB dump (used when
 `DATABASE_URL` is set), downloaded exports, a PyMW journal with its program, a standalone BOINC
@@ -12,8 +12,13 @@ project, and `expected.json` with these keys:
     held              cookies, links and keys that users hold, with text that must (not) appear
     image, end        runtime image and final digests of the interrupted tournament
     after, mails      rows and email recipients once the queued work is done
+    tokens, api       API tokens by name, and requests with their responses
+    login             a layout and the output of commands that use the saved login in `login/`
+    backup            offset at which the runtime image was cut out of `backup-without-image`
+    run               results of the interrupted `manage.py run` in `run/`, once it has been resumed
 
-Older releases lack `private`, `held`, `after` and `mails`. The exit code is 0 if nothing differs.
+Older releases lack `private`, `held` and the keys from `after` on. The exit code is 0 if nothing
+differs.
 """
 
 from __future__ import annotations
@@ -24,62 +29,100 @@ import json
 import logging
 import lzma
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import django
 from django.apps import apps
+from django.conf import settings
+from django.shortcuts import resolve_url
 from django.test import Client
 
 from pacman_engine.runtime import images_folder
-from tests.system.released.comparison import applies_today, csv_difference, difference, stored_rows
+from tests.system.released.api_access import api_responses, saved_login
+from tests.system.released.backup import backup_without_image
+from tests.system.released.comparison import (
+    HOST,
+    applies_today,
+    csv_difference,
+    difference,
+    stored_rows,
+)
 from tests.system.released.dump import load_dump
 from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
 
 PASSWORD = "correct horse battery"
-HOST = {"host": "127.0.0.1:8000"}
 
 
 def main() -> int:
     parser = argparse.ArgumentParser()
     parser.add_argument("archive")
+    parser.add_argument("--quick", action="store_true", help="skip the pages and the other files")
+    parser.add_argument("--from-backup", action="store_true", help="restore the site; also quick")
     parser.add_argument("--work", action="store_true", help="run queued checks and emails")
     parser.add_argument("--play", action="store_true", help="also finish tournaments (old image)")
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="released-") as name:
-        folder = Path(name)
-        archive = lzma.decompress(Path(options.archive).read_bytes())  # xz may not be installed
-        subprocess.run(["tar", "-xf-", "--no-same-owner", "-C", folder], input=archive, check=True)
-        expected = json.loads((folder / "expected.json").read_text("utf-8"))
-        upgrade(folder)
-        differences = list(site(folder, expected))
+    is_quick = options.quick or options.from_backup
+    with unpacked(Path(options.archive)) as (folder, expected):
+        if options.from_backup:
+            restore(folder, expected)
+        else:
+            upgrade(folder)
+        differences = list(site(folder, expected, with_pages=not is_quick))
+        uses_sqlite = not os.environ.get("DATABASE_URL")
+        if uses_sqlite:  # the saved login and the other files do not depend on the database
+            differences += saved_login(folder, expected)
         if options.play:
             differences += resume_everything(expected)
         elif options.work:
             differences += resume_work(expected)
-        if not os.environ.get("DATABASE_URL"):  # these files do not depend on the database
+        if uses_sqlite and not is_quick:
             differences += files(folder)
     print(*differences or ["All of it is there."], sep="\n")
     return bool(differences)
 
 
+@contextmanager
+def unpacked(archive: Path) -> Iterator[tuple[Path, dict[str, Any]]]:
+    """Yield a temporary folder with the archive's files, and the contents of `expected.json`."""
+    with tempfile.TemporaryDirectory(prefix="released-") as name:
+        data = lzma.decompress(archive.read_bytes())  # xz may not be installed
+        subprocess.run(["tar", "-xf-", "--no-same-owner", "-C", name], input=data, check=True)
+        yield Path(name), json.loads(Path(name, "expected.json").read_text("utf-8"))
+
+
 def upgrade(folder: Path) -> None:
     """Migrate the unpacked site and configure Django for it."""
     (folder / "site").chmod(0o700)
-    os.environ["IMAGES_DIR"] = str(images_folder())
-    os.environ.update(VAR_DIR=str(folder / "site"), SITE_URL="http://127.0.0.1:8000", TZ="UTC")
-    os.environ.update(DJANGO_SETTINGS_MODULE="tournament.settings", NUMPY="0", WHOLE_MATCHES="0")
+    _configure(folder / "site", images_folder())
     django.setup()
     if os.environ.get("DATABASE_URL"):
         load_dump(folder / "site.sql")
     run("manage.py", "migrate", "--no-input")
     logging.disable(logging.WARNING)  # some requests are expected to be rejected
+
+
+def restore(folder: Path, expected: dict[str, Any]) -> None:
+    """Create the site from the release's backup alone, and configure Django for it."""
+    shutil.rmtree(folder / "site")
+    _configure(folder / "site", folder / "images")
+    run("manage.py", "restore", backup_without_image(folder, expected["backup"]["image_at"]))
+    django.setup()  # only now, because the settings read the restored secret key
+    logging.disable(logging.WARNING)
+
+
+def _configure(var: Path, images: Path) -> None:
+    os.environ.update(VAR_DIR=str(var), IMAGES_DIR=str(images), SITE_URL="http://127.0.0.1:8000")
+    os.environ.update(DJANGO_SETTINGS_MODULE="tournament.settings", TZ="UTC")
+    os.environ.update(NUMPY="0", WHOLE_MATCHES="0")
 
 
 def run(*words: str | Path) -> str:
@@ -94,7 +137,7 @@ def run(*words: str | Path) -> str:
     return done.stdout
 
 
-def site(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
+def site(folder: Path, expected: dict[str, Any], *, with_pages: bool) -> Iterator[str]:
     """Yield a message for each row, page, export or credential that differs from what the release
     recorded.
     """
@@ -104,14 +147,25 @@ def site(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
         yield from versions()
     if "courses.Course" not in expected["counts"]:
         yield from course()
-    for user, urls in expected["pages"].items():
-        for url, status in urls.items():
-            found = client_of(user).get(url)
-            found.close()
-            yield from difference(f"{url} for {user or 'everybody'}", found.status_code, status)
+    if with_pages:
+        yield from pages(expected)
     yield from exports(folder, expected)
     for held in filter(applies_today, expected.get("held", [])):
         yield from credential(held)
+    yield from api_responses(expected)
+
+
+def pages(expected: dict[str, Any]) -> Iterator[str]:
+    """Yield a message for each URL with another status. A page may redirect to another page."""
+    refusals = ("/", resolve_url(settings.LOGIN_URL))
+    for user, urls in expected["pages"].items():
+        for url, status in urls.items():
+            found = client_of(user).get(url, follow=status == 200)
+            found.close()
+            where = f"{url} for {user or 'everybody'}"
+            yield from difference(where, found.status_code, status)
+            if getattr(found, "redirect_chain", None) and found.wsgi_request.path in refusals:
+                yield f"{where} leads to {found.wsgi_request.path}"
 
 
 @cache

@@ -5,11 +5,8 @@ python -m tests.system.released.republish_grades ARCHIVE.tar.xz
 
 from __future__ import annotations
 
-import lzma
 import sqlite3
-import subprocess
 import sys
-import tempfile
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -17,7 +14,8 @@ from typing import Any
 from django.apps import apps
 from django.test import Client
 
-from tests.system.released.open_release import HOST, upgrade
+from tests.system.released.comparison import HOST
+from tests.system.released.open_release import unpacked, upgrade
 
 # The archive has grades only in its first course. Tournament 1 belongs to the second.
 SECOND_COURSE = """
@@ -38,25 +36,25 @@ VALUES = "SELECT grading_id, person_id, entry_id, value, most FROM grades_grade 
 
 
 def main() -> None:
-    with tempfile.TemporaryDirectory(prefix="released-") as name:
-        archive = lzma.decompress(Path(sys.argv[1]).read_bytes())
-        subprocess.run(["tar", "-xf-", "--no-same-owner", "-C", name], input=archive, check=True)
-        with closing(sqlite3.connect(Path(name, "site", "site.sqlite3"))) as database:
+    with (
+        unpacked(Path(sys.argv[1])) as (folder, _),
+        closing(sqlite3.connect(folder / "site" / "site.sqlite3")) as database,
+    ):
 
-            def rows(sql: str) -> list[Any]:
-                return database.execute(sql).fetchall()
+        def rows(sql: str) -> list[Any]:
+            return database.execute(sql).fetchall()
 
-            database.executescript(SECOND_COURSE)
-            columns = {one: [row[1] for row in rows(f"PRAGMA table_info({one})")] for one in TABLES}
-            queries = [f"SELECT {', '.join(columns[one])} FROM {one} ORDER BY id" for one in TABLES]
-            before, values = [*map(rows, queries)], rows(VALUES)
-            assert {row[0] for row in values} == {1, 2}
-            upgrade(Path(name))
-            assert [*map(rows, queries)] == before
-            assert rows("SELECT id, course_id FROM grades_grading ORDER BY id") == [(1, 1), (2, 2)]
-            publish_again()
-            # Student 20 joined after the first publication, and now gets 0 for being absent.
-            assert set(rows(VALUES)) ^ set(values) == {(1, 20, None, 0, 10)}
+        database.executescript(SECOND_COURSE)
+        columns = {one: [row[1] for row in rows(f"PRAGMA table_info({one})")] for one in TABLES}
+        queries = [f"SELECT {', '.join(columns[one])} FROM {one} ORDER BY id" for one in TABLES]
+        before, values = [*map(rows, queries)], rows(VALUES)
+        assert {row[0] for row in values} == {1, 2}
+        upgrade(folder)
+        assert [*map(rows, queries)] == before
+        assert rows("SELECT id, course_id FROM grades_grading ORDER BY id") == [(1, 1), (2, 2)]
+        publish_again()
+        # Student 20 joined after the first publication, and now gets 0 for being absent.
+        assert set(rows(VALUES)) ^ set(values) == {(1, 20, None, 0, 10)}
 
 
 def publish_again() -> None:
