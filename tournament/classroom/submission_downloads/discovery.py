@@ -25,6 +25,7 @@ from tournament.classroom.submission_downloads.shapes import (
 )
 from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.tree import (
+    ARCHIVE_SUFFIX,
     SOURCE_SUFFIX,
     UNSUPPORTED_ARCHIVE_SUFFIX,
     Entry,
@@ -189,7 +190,7 @@ def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
     direct = [one for one in rest if one not in single and not teams.is_baseline(one)]
     # Loose Python files, and names that recur, are more likely to be versions of one team's agent.
     deeper = (name for one in {*several, *certain} for name in names[one])
-    inner = Counter(name for name in deeper if not SOURCE_SUFFIX.search(name))
+    inner = Counter(ARCHIVE_SUFFIX.sub("", one) for one in deeper if not SOURCE_SUFFIX.search(one))
     distinct = sum(count == 1 for count in inner.values())
     is_deeper = inner.total() >= len(single) and (not direct or distinct > 2 * len(direct))
     return {*certain, *several, *single} if is_deeper else certain
