@@ -99,7 +99,11 @@ class _Unpacker:
             raise errors[0]
         if len(with_agent) > 1:
             listed = ", ".join(map(quote_name, with_agent))
-            raise ArchiveError("several_archives", f"Several archives contain an agent: {listed}.")
+            raise ArchiveError(
+                "several_archives",
+                f"Several archives contain an agent: {listed}.",
+                tuple(with_agent),
+            )
         if errors:  # Keep the archives, so that the upload reader lists them as skipped.
             layers[0] = files
         return layers

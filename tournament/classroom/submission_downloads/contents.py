@@ -37,6 +37,7 @@ class FoundTeam:
     - `path` is the submission's location in the download, for display.
     - `sha256` is the digest of the canonical zip, as in `TeamArchive.sha256`.
     - `files` maps the path of each file that was kept to the SHA-256 of the file as submitted.
+    - `main` is the file that plays, and `other_agents` are the files that could play instead.
     - `remarks` are messages for the team about how its files were read, as in `TeamArchive`.
     - `submitted_at` is the time that the download states. It is naive if no zone is stated.
     """
@@ -52,6 +53,8 @@ class FoundTeam:
     late: bool = False
     baseline: bool = False
     former_key: str = ""
+    main: str = ""
+    other_agents: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -59,11 +62,14 @@ class Skipped:
     """A submission that cannot play. `reason` is a message for the instructor.
 
     `other_paths` are its files that are not at or under `path`, as in a download without folders.
+    `name` is the team's name, if the files are a team's. `choices` are its possible main files.
     """
 
     path: str
     reason: str
     other_paths: tuple[str, ...] = ()
+    name: str = ""
+    choices: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

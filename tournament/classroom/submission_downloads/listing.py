@@ -13,6 +13,7 @@ def as_json(download: Download) -> dict[str, Any]:
         "teams": [
             {
                 "name": team.name,
+                "main": team.main,
                 "files": dict(team.files),
                 "late": team.late,
                 "baseline": team.baseline,

@@ -24,6 +24,9 @@ class Outcome:
     sha256: str = ""
     files: Mapping[str, str] = field(default_factory=dict)
     reason: str = ""
+    main: str = ""
+    other_agents: tuple[str, ...] = ()
+    is_starter: bool = False
 
 
 def summarise(
@@ -43,10 +46,14 @@ def summarise(
         for one, name in zip(named, names, strict=True)
         if not one.reason
     ]
+    name_of = {id(one): name for one, name in zip(named, names, strict=True)}
     skipped += [
-        _skipped(one, f"{one.reason} {one.submission.advice}") for one in current if one.reason
+        _skipped(one, f"{one.reason} {one.submission.advice}", name_of.get(id(one), ""))
+        for one in current
+        if one.reason
     ]
     messages = [*warnings, *(one.submission.warning for one in named if not one.reason)]
+    messages += [_starter_warning(one, name_of[id(one)]) for one in named if one.is_starter]
     messages += copy_warnings(teams)
     for group in namesakes:
         if playing := [
@@ -65,6 +72,12 @@ def summarise(
         superseded=tuple(old for one in outcomes for old in one.submission.superseded),
         ignored=tuple(leftovers.ignored),
     )
+
+
+def _starter_warning(outcome: Outcome, name: str) -> str:
+    others = ", ".join(outcome.other_agents)
+    also = f" It also has {others}." if others else ""
+    return f"{name} plays with {outcome.main}, which looks like unchanged starter code.{also}"
 
 
 def _key(submission: Submission) -> str:
@@ -90,9 +103,11 @@ def _without_duplicates(outcomes: Sequence[Outcome]) -> tuple[list[Outcome], lis
     return current, skipped
 
 
-def _skipped(outcome: Outcome, reason: str) -> Skipped:
+def _skipped(outcome: Outcome, reason: str, name: str = "") -> Skipped:
     found = outcome.submission
-    return Skipped(found.path, printable(reason.strip()), found.other_paths)
+    return Skipped(
+        found.path, printable(reason.strip()), found.other_paths, name, outcome.other_agents
+    )
 
 
 def _team(outcome: Outcome, name: str, shares_key: bool) -> FoundTeam:
@@ -109,4 +124,6 @@ def _team(outcome: Outcome, name: str, shares_key: bool) -> FoundTeam:
         late=found.late,
         baseline=found.baseline,
         former_key=found.former_key,
+        main=outcome.main,
+        other_agents=outcome.other_agents,
     )

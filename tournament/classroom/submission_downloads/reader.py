@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 import os
 import stat
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from hashlib import sha256
@@ -18,6 +18,7 @@ from tournament.classroom.submission_downloads.accounting import unused_versions
 from tournament.classroom.submission_downloads.contents import Download, DownloadError
 from tournament.classroom.submission_downloads.discovery import Discovery
 from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
+from tournament.classroom.submission_downloads.main_files import is_starter, other_agents
 from tournament.classroom.submission_downloads.outcomes import Outcome, summarise
 from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.team_files import read_team
@@ -38,6 +39,7 @@ def read_downloads(
     *,
     baselines: Sequence[Path] = (),
     exclude: Sequence[Path] = (),
+    mains: Mapping[str, str] | None = None,
     save: Callable[[bytes], object] | None = None,
     limits: Limits | None = None,
     download_limits: DownloadLimits | None = None,
@@ -45,8 +47,9 @@ def read_downloads(
     """Return the teams in `paths` and `baselines`, and the submissions that cannot play.
 
     Each path is a zip file, a tar file, a folder or a Python file, and contains a class or a single
-    team. Folders in `exclude` are ignored. `save` is called with each team's canonical zip, and its
-    exceptions are not caught. `limits` apply to each submission.
+    team. Folders in `exclude` are ignored. `mains` maps a submission's path to the file or archive
+    that is to play. `save` is called with each team's canonical zip, and its exceptions are not
+    caught. `limits` apply to each submission.
 
     Raises `DownloadError` if a path is unreadable, contains no submissions or exceeds a limit.
     """
@@ -61,7 +64,7 @@ def read_downloads(
         for submission in discovery.search(_root(path, excluded, discovery)):
             _check_count(len(outcomes) + 1, path, discovery.usage.limits)
             marked = replace(submission, baseline=True) if is_baseline else submission
-            outcomes.append(_read(marked, limits, save))
+            outcomes.append(_read(marked, (mains or {}).get(marked.path, ""), limits, save))
         if len(outcomes) == before and not any(path in other.parents for other in given):
             raise DownloadError(
                 f"{_shown(path)} contains no submissions. Use a download from a learning "
@@ -108,7 +111,7 @@ def _check_count(count: int, path: Path, limits: DownloadLimits) -> None:
 
 
 def _read(
-    submission: Submission, limits: Limits, save: Callable[[bytes], object] | None
+    submission: Submission, main: str, limits: Limits, save: Callable[[bytes], object] | None
 ) -> Outcome:
     locations = (file.location for attempt in submission.attempts for file in attempt)
     others = (one for one in locations if not f"{one}/".startswith(f"{submission.path}/"))
@@ -116,10 +119,10 @@ def _read(
     if submission.problem:
         return Outcome(without_files, reason=submission.problem)
     try:
-        team, files = read_team(submission, limits)
+        team, files = read_team(submission, limits, main)
         data = team.to_zip()
     except ArchiveError as error:
-        return Outcome(without_files, reason=_reason(error))
+        return Outcome(without_files, reason=_reason(error), other_agents=error.choices)
     except Exception as error:  # One submission must never stop the others.
         logger.debug("Cannot read %s", submission.path, exc_info=True)
         return Outcome(without_files, reason=f"The files cannot be read ({type(error).__name__}).")
@@ -128,7 +131,14 @@ def _read(
     remarks = (*submission.remarks, *team.remarks)
     superseded = (*submission.superseded, *unused_versions(submission, team.main, files, limits))
     read = replace(without_files, remarks=remarks, superseded=superseded)
-    return Outcome(read, sha256(data).hexdigest(), files)
+    return Outcome(
+        read,
+        sha256(data).hexdigest(),
+        files,
+        main=team.main,
+        other_agents=other_agents(team),
+        is_starter=not (submission.baseline or main) and is_starter(team),
+    )
 
 
 def _reason(error: ArchiveError) -> str:

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from pacman_engine.teams.upload.archive import read_upload
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import FileReferences, cleaned
 from pacman_engine.teams.upload.junk import is_attachment
 from pacman_engine.teams.upload.main_file import FRAMEWORK
@@ -27,26 +27,32 @@ from tournament.classroom.submission_downloads.attempts import (
     unpack,
 )
 from tournament.classroom.submission_downloads.submission import Submission
-from tournament.classroom.submission_downloads.tree import SOURCE_SUFFIX, peek
+from tournament.classroom.submission_downloads.tree import ARCHIVE_SUFFIX, SOURCE_SUFFIX, peek
 
 _MAX_REMARKS = 5
 # The upload reader takes a zip with the default date of 1980 for a team that it has already read.
 _DATE = (2000, 1, 1, 0, 0, 0)
 
 
-def read_team(submission: Submission, limits: Limits) -> tuple[TeamArchive, dict[str, str]]:
+def read_team(
+    submission: Submission, limits: Limits, main: str = ""
+) -> tuple[TeamArchive, dict[str, str]]:
     """Return the team and the SHA-256 of each of its files as submitted.
 
-    Raises `ArchiveError` if the submission cannot play.
+    `main` chooses the main file, or one of several archives. Raises `ArchiveError` if the
+    submission cannot play.
     """
+    if ARCHIVE_SUFFIX.search(main):
+        submission, main = _with_one_archive(submission, main), ""
     files = [file for attempt in submission.attempts for file in attempt]
     if len(files) > MAX_ENTRIES_FACTOR * limits.files:
         raise too_many(len(files), limits)
-    single = _read_single(files[0], limits) if len(files) == 1 else None
-    team, originals = single or _read_merged(submission, limits)
+    single = _read_single(files[0], limits, main) if len(files) == 1 else None
+    team, originals = single or _read_merged(submission, limits, main)
     others = {base_name(path) for path in team.files}
     is_in_starter_code = "capture.py" in others or any(map(is_main_name, others))
-    if base_name(team.main) in FRAMEWORK and is_in_starter_code and not submission.baseline:
+    is_intended = submission.baseline or main
+    if base_name(team.main) in FRAMEWORK and is_in_starter_code and not is_intended:
         raise ArchiveError(
             "sample_team",
             f"The only agent is the contest's sample, {team.main}. There is no myTeam.py that "
@@ -55,11 +61,23 @@ def read_team(submission: Submission, limits: Limits) -> tuple[TeamArchive, dict
     return team, _digests(team, originals)
 
 
-def _read_single(file: Member, limits: Limits) -> tuple[TeamArchive, Sequence[Member]] | None:
+def _with_one_archive(submission: Submission, path: str) -> Submission:
+    if not any(file.path == path for attempt in submission.attempts for file in attempt):
+        raise ArchiveError("no_such_main", f"There is no archive named {quote_name(path)}.")
+    attempts = [
+        [file for file in attempt if file.path == path or not ARCHIVE_SUFFIX.search(file.path)]
+        for attempt in submission.attempts
+    ]
+    return replace(submission, attempts=attempts)
+
+
+def _read_single(
+    file: Member, limits: Limits, main: str
+) -> tuple[TeamArchive, Sequence[Member]] | None:
     """Read a submission of one file as an upload. Return None to try it as loose files."""
     data = read_whole(file, limits)
     try:
-        team = read_upload(data, file.path, limits)
+        team = read_upload(data, file.path, limits, main)
     except ArchiveError as error:
         is_unrelated = error.code == "kind" and not is_agent(data)
         if error.code == "nested" or is_unrelated:
@@ -70,13 +88,15 @@ def _read_single(file: Member, limits: Limits) -> tuple[TeamArchive, Sequence[Me
     return team, unpack(data, limits)
 
 
-def _read_merged(submission: Submission, limits: Limits) -> tuple[TeamArchive, Sequence[Member]]:
+def _read_merged(
+    submission: Submission, limits: Limits, main: str
+) -> tuple[TeamArchive, Sequence[Member]]:
     """Pass loose files to the upload reader as a zip file, which is the form that it accepts.
 
     A file that is unreadable or too large causes an error only if the agent needs it.
     """
     merged = merge(submission.attempts, limits)
-    merged.main = merged.main or submission.main
+    merged.main = main or merged.main or submission.main
     data, faults = _pack(merged.files, limits)
     if fault := next((fault for path, fault in faults.items() if _is_main(path, merged)), None):
         raise fault

@@ -174,5 +174,6 @@ def _found_team(fields: dict[str, Any]) -> FoundTeam:
         FoundTeam(**fields),
         people=tuple(Person(**one) for one in fields["people"]),
         remarks=tuple(fields["remarks"]),
+        other_agents=tuple(fields.get("other_agents", ())),
         submitted_at=datetime.fromisoformat(at) if at else None,
     )

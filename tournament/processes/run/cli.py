@@ -54,7 +54,7 @@ def _dry_run(options: Options) -> int:
     if options.json:
         print(json.dumps(as_json(download), indent=1))
     else:
-        output.write(*output.download_lines(download), *output.team_lines(download))
+        output.write(*output.download_lines(download), *output.team_lines(download.teams))
         output.write(*output.unused_lines(download), *output.skipped_lines(download.skipped))
     return 0
 

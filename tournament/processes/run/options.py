@@ -41,6 +41,7 @@ FORM_FIELDS = {
     "total_limit": "total",
 }
 """Maps each option that the site's tournament form validates to the name of its form field."""
+_LIST_KEYS = ("submissions", "baselines", "layouts", "exclude", "main", "mazes")
 _PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts")
 
 
@@ -53,6 +54,7 @@ class Options:
     private: Path | None = None
     baselines: Sequence[str] = ()
     exclude: Sequence[str] = ()
+    main: Sequence[tuple[str, str]] = ()
     skip_late: bool = False
     layouts: Sequence[str] = ()
     seed: str = ""
@@ -103,6 +105,8 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
     add("--baselines", action="append", metavar="PATH|NAME",
         help="a folder of baselines, one team, or a built-in team; can be repeated")  # fmt: skip
     add("--exclude", action="append", metavar="TEAM", help="leave a team out; can be repeated")
+    add("--main", action="append", type=_main, metavar="TEAM=FILE",
+        help="choose the file that plays for a team; can be repeated")  # fmt: skip
     add("--skip-late", action=argparse.BooleanOptionalAction,
         help="leave out submissions that the download marks as late")  # fmt: skip
     add("--gifs", action=argparse.BooleanOptionalAction,
@@ -166,6 +170,13 @@ def _path(text: str) -> Path:
     if not text:
         raise argparse.ArgumentTypeError("the path is empty")
     return Path(os.path.expanduser(text))
+
+
+def _main(text: str) -> tuple[str, str]:
+    team, _, file = (part.strip() for part in text.rpartition("="))
+    if not (team and file):
+        raise argparse.ArgumentTypeError("give the team and its file, such as Owls=finalTeam.py")
+    return team, file
 
 
 def _format(text: str) -> str:
@@ -267,11 +278,5 @@ def _check_key(key: str, value: Any) -> None:
     is_switch = isinstance(getattr(Options(), key, None), bool)
     if is_switch != isinstance(value, bool):
         raise RunError(f"{key} must {'' if is_switch else 'not '}be true or false.")
-    if isinstance(value, list) and key not in (
-        "submissions",
-        "baselines",
-        "layouts",
-        "exclude",
-        "mazes",
-    ):
+    if isinstance(value, list) and key not in _LIST_KEYS:
         raise RunError(f"{key} takes one value, not a list.")

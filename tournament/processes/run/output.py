@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TextIO
 
-from tournament.classroom.submission_downloads.contents import Download, Skipped
+from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
 from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
 
@@ -36,13 +36,17 @@ def download_lines(download: Download) -> list[str]:
     return [*lines, *(f"Note: {warning}" for warning in download.warnings)]
 
 
-def team_lines(download: Download) -> list[str]:
-    """Return one line per team, with the number of its files and its location in the download."""
-    return [
-        f"  {team.name}{' (baseline)' if team.baseline else ''}: "
+def team_lines(teams: Sequence[FoundTeam]) -> list[str]:
+    """Return one line per team, with its main file, its location and its other agents."""
+    lines = [
+        f"  {team.name}{' (baseline)' if team.baseline else ''}: {team.main}, "
         f"{counted(len(team.files), 'file')} from {team.path}"
-        for team in download.teams
+        + (f" (other agents: {listed(team.other_agents)})" if team.other_agents else "")
+        for team in teams
     ]
+    if any(team.other_agents for team in teams):
+        lines.append("To let another agent play for a team, use --main TEAM=FILE.")
+    return lines
 
 
 def unused_lines(download: Download) -> list[str]:

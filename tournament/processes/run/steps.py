@@ -43,7 +43,7 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
     prepare_quickly(output.write)
     settings = tournament_settings(options)
     download = read_submissions(options, save=store.put)
-    output.write(*output.download_lines(download))
+    output.write(*output.download_lines(download), *output.team_lines(download.teams))
     skipped = list(download.skipped)
     _check_size(settings, [team.baseline for team in download.teams], skipped)
     prepare_image(output.write)

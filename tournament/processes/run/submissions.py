@@ -3,42 +3,78 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from pacman_engine.agents import team_names, team_path
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
 from tournament.classroom.submission_downloads.reader import read_downloads
+from tournament.classroom.submission_downloads.tree import ARCHIVE_SUFFIX
 from tournament.domain.accounts.names import same_name_key
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import Options
+
+_EXCLUDED = "The team was left out with --exclude."
 
 
 def read_submissions(options: Options, save: Callable[[bytes], object] | None = None) -> Download:
     """Read the submissions and baselines, and list the teams that the options leave out as skipped.
 
     `save` receives each team's canonical zip. Raises DownloadError if a path cannot be read, and
-    RunError if `--exclude` names an unknown team.
+    RunError if `--exclude` or `--main` names an unknown team or file.
     """
-    download = read_downloads(
+    read = partial(
+        read_downloads,
         options.submissions,
         baselines=[_baseline_path(text) for text in options.baselines],
         exclude=[options.out.resolve(), options.private_folder],
-        save=save,
     )
-    found = {same_name_key(team.name) for team in download.teams}
-    for name in options.exclude:
-        if same_name_key(name) not in found:
-            raise RunError(
-                f"--exclude: No team is named “{name}”. Use --dry-run to list the teams' names."
-            )
+    mains = {}
+    if options.main:  # The teams' names are known only after all of them have been read.
+        named = read()
+        mains = {_find("--main", team, named).path: file for team, file in options.main}
+    download = read(mains=mains, save=save)
+    for name, file in dict(options.main).items():
+        _check_main(_find("--main", name, download), name, file)
+    excluded = {_find("--exclude", name, download).path for name in options.exclude}
     reasons = [(team, _reason_to_skip(team, options)) for team in download.teams]
+    unusable = (
+        replace(one, reason=_EXCLUDED) if one.path in excluded else _with_advice(one)
+        for one in download.skipped
+    )
     return replace(
         download,
         teams=tuple(team for team, reason in reasons if not reason),
-        skipped=(*download.skipped, *(Skipped(team.path, why) for team, why in reasons if why)),
+        skipped=(*unusable, *(Skipped(team.path, why) for team, why in reasons if why)),
     )
+
+
+def _find(option: str, name: str, download: Download) -> FoundTeam | Skipped:
+    """Return the team with this name, whether or not it can play."""
+    submissions: tuple[FoundTeam | Skipped, ...] = (*download.teams, *download.skipped)
+    for one in submissions:
+        if one.name and same_name_key(one.name) == same_name_key(name):
+            return one
+    raise RunError(f"{option}: No team is named “{name}”. Use --dry-run to list the teams' names.")
+
+
+def _check_main(found: FoundTeam | Skipped, name: str, file: str) -> None:
+    if isinstance(found, Skipped):
+        if found.choices and file not in found.choices:
+            choices = ", ".join(found.choices)
+            raise RunError(f"--main: {name} cannot play with {file}. Choose one of {choices}.")
+    elif not (ARCHIVE_SUFFIX.search(file) or f"/{file}".endswith(f"/{found.main}")):
+        raise RunError(f"--main: {name} has no file {file}. Its only file is {found.main}.")
+
+
+def _with_advice(skipped: Skipped) -> Skipped:
+    if not (skipped.name and skipped.choices):
+        return skipped
+    example = shlex.quote(f"{skipped.name}={skipped.choices[0]}")
+    return replace(skipped, reason=f"{skipped.reason} To choose, use --main {example}")
 
 
 def _baseline_path(text: str) -> Path:
@@ -48,5 +84,5 @@ def _baseline_path(text: str) -> Path:
 
 def _reason_to_skip(team: FoundTeam, options: Options) -> str:
     if same_name_key(team.name) in map(same_name_key, options.exclude):
-        return "The team was left out with --exclude."
+        return _EXCLUDED
     return "The submission is late (--skip-late)." if team.late and options.skip_late else ""

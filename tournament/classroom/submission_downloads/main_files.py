@@ -1,0 +1,54 @@
+"""The alternatives to a team's main file, and recognition of starter code that nobody changed."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.teams.upload.import_graph import imported_files
+from pacman_engine.teams.upload.main_file import FRAMEWORK
+from pacman_engine.teams.upload.strip_literals import source_text, without_literals
+from tournament.classroom.submission_downloads.agent_files import base_name, is_agent
+
+_STATEMENT = re.compile(r"\b(?:if|for|while|lambda|min|max)\b")
+
+
+def other_agents(team: TeamArchive) -> tuple[str, ...]:
+    """Return the files that could be the main file instead, except the contest's sample team."""
+    return tuple(
+        path
+        for path, source in sorted(team.files.items())
+        if path.endswith(".py") and path != team.main and base_name(path) not in FRAMEWORK
+        if is_agent(source)
+    )
+
+
+def is_starter(team: TeamArchive) -> bool:
+    """Return True if the main file is starter code, apart from comments and spacing.
+
+    Courses hand out this project's starter, a copy of the sample team, or an agent that makes no
+    decision other than a random move.
+    """
+    text = without_literals(source_text(team.files[team.main]))
+    samples = (
+        _squashed(without_literals(source_text(source)))
+        for path, source in team.files.items()
+        if base_name(path) in FRAMEWORK and path != team.main
+    )
+    if _squashed(text) in {*_starters(), *samples}:
+        return True
+    if "return random.choice(" not in text or _STATEMENT.search(text):
+        return False
+    return not set(imported_files(team.files, team.main)) & set(other_agents(team))
+
+
+@cache
+def _starters() -> frozenset[str]:
+    return frozenset(_squashed(without_literals(starter(style))) for style in STYLES)
+
+
+def _squashed(code: str) -> str:
+    """Remove white space, and the empty strings that stand for docstrings."""
+    return "".join(code.split()).replace('""', "")
