@@ -47,13 +47,17 @@ _PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts")
 
 @dataclass(frozen=True)
 class Options:
-    """The parsed options. `form` has those in `FORM_FIELDS`, as text, keyed by form field."""
+    """The parsed options. `form` has those in `FORM_FIELDS`, as text, keyed by form field.
+
+    `saved_exclude` is the part of `exclude` that comes from the TOML file.
+    """
 
     submissions: Sequence[Path] = ()
     out: Path = Path("results")
     private: Path | None = None
     baselines: Sequence[str] = ()
     exclude: Sequence[str] = ()
+    saved_exclude: Sequence[str] = field(default=(), compare=False)
     main: Sequence[tuple[str, str]] = ()
     skip_late: bool = False
     layouts: Sequence[str] = ()
@@ -194,13 +198,13 @@ def _workers(text: str) -> int:
 
 
 def parse_options(arguments: Sequence[str], program: str) -> Options:
-    """Parse the command line, whose options override those in its `--config` file.
+    """Parse the command line, whose options add to or override those in its `--config` file.
 
     Raises RunError if an option is invalid. The values in `Options.form` are validated later.
     """
     given = _parse(arguments, program)
     if config := given.pop("config", None):
-        given = {**_read_config(config, program), **given}
+        given = _combined(_read_config(config, program), given)
     form = {FORM_FIELDS[name]: given.pop(name) for name in FORM_FIELDS if name in given}
     options = Options(**given, form={"name": DEFAULT_NAME, "backend": "wasm", **form})
     if not options.submissions:
@@ -212,6 +216,17 @@ def parse_options(arguments: Sequence[str], program: str) -> Options:
         raise RunError("--json needs --dry-run. A full run writes standings.json into --out.")
     if options.broker and options.interface != "celery":
         raise RunError("--broker needs --interface celery.")
+    return options
+
+
+def _combined(saved: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
+    """Join the lists of both sources. Paths of submissions replace the saved ones instead.
+
+    Otherwise, this week's download would play together with last week's.
+    """
+    options = {**saved, **given, "saved_exclude": saved.get("exclude", ())}
+    for key in saved.keys() & given.keys() & set(_LIST_KEYS) - {"submissions"}:
+        options[key] = f"{saved[key]},{given[key]}" if key == "mazes" else saved[key] + given[key]
     return options
 
 
@@ -241,6 +256,8 @@ def _read_config(path: Path, program: str) -> dict[str, Any]:
         raise RunError(f"Cannot read {path}. Save the file as UTF-8.") from error
     except tomllib.TOMLDecodeError as error:
         raise RunError(f"{path} is not valid TOML: {error}.") from error
+    except (RecursionError, ValueError) as error:
+        raise RunError(f"{path} has a value that is too long or nested too deeply.") from error
     except RunError as error:
         raise RunError(f"{path}: {error}") from error
 
@@ -249,6 +266,8 @@ def _as_arguments(key: str, value: Any, folder: Path) -> Iterator[str]:
     """Yield the command-line arguments that correspond to one key of a TOML file."""
     if key == "no_gifs" and isinstance(value, bool):
         key, value = "gifs", not value
+    if key == "main" and isinstance(value, dict):
+        value = [f"{team}={file}" for team, file in value.items()]
     _check_key(key, value)
     values = value if isinstance(value, list) else [value]
     if isinstance(value, bool):
@@ -267,7 +286,7 @@ def _as_arguments(key: str, value: Any, folder: Path) -> Iterator[str]:
 
 
 def _check_key(key: str, value: Any) -> None:
-    known = {*FORM_FIELDS, *(one.name for one in fields(Options))} - {"form"}
+    known = {*FORM_FIELDS, *(one.name for one in fields(Options))} - {"form", "saved_exclude"}
     if isinstance(value, dict):
         raise RunError(f"Remove the heading [{key}]. All options belong at the top level.")
     if key not in known:
@@ -280,3 +299,8 @@ def _check_key(key: str, value: Any) -> None:
         raise RunError(f"{key} must {'' if is_switch else 'not '}be true or false.")
     if isinstance(value, list) and key not in _LIST_KEYS:
         raise RunError(f"{key} takes one value, not a list.")
+    for one in value if isinstance(value, list) else [value]:
+        if isinstance(one, list | dict):
+            raise RunError(f'{key} must be a plain list, such as ["a", "b"].')
+        if "\0" in str(one):
+            raise RunError(f"{key} must not contain a null character.")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import os
 import shlex
 from collections.abc import Callable
@@ -39,7 +40,9 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
     download = read(mains=mains, save=save)
     for name, file in dict(options.main).items():
         _check_main(_find("--main", name, download), name, file)
-    excluded = {_find("--exclude", name, download).path for name in options.exclude}
+    absent = [name for name in options.saved_exclude if _is_absent(name, download)]
+    notes = [f"The excluded team {name} is not in the download." for name in absent]
+    excluded = {_find("--exclude", n, download).path for n in options.exclude if n not in absent}
     reasons = [(team, _reason_to_skip(team, options)) for team in download.teams]
     unusable = (
         replace(one, reason=_EXCLUDED) if one.path in excluded else _with_advice(one)
@@ -49,6 +52,7 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
         download,
         teams=tuple(team for team, reason in reasons if not reason),
         skipped=(*unusable, *(Skipped(team.path, why) for team, why in reasons if why)),
+        warnings=(*download.warnings, *notes),
     )
 
 
@@ -59,6 +63,12 @@ def _find(option: str, name: str, download: Download) -> FoundTeam | Skipped:
         if one.name and same_name_key(one.name) == same_name_key(name):
             return one
     raise RunError(f"{option}: No team is named “{name}”. Use --dry-run to list the teams' names.")
+
+
+def _is_absent(name: str, download: Download) -> bool:
+    """Return True if no team has this name or a similar one, which would suggest a typing error."""
+    names = [one.name for one in download.teams] + [one.name for one in download.skipped]
+    return not difflib.get_close_matches(same_name_key(name), map(same_name_key, names), 1, 0.85)
 
 
 def _check_main(found: FoundTeam | Skipped, name: str, file: str) -> None:

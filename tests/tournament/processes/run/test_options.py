@@ -60,9 +60,18 @@ def test_a_toml_file_gives_the_same_options_as_the_command_line(tmp_path, encodi
 
 def test_the_command_line_overrides_the_file(tmp_path):
     (tmp_path / "run.toml").write_text(CONFIG, "utf-8")
-    options = parse("b.zip", "--config", tmp_path / "run.toml", "--gifs", "--baselines", "x")
-    assert (options.submissions, options.gifs, options.baselines) == ([Path("b.zip")], True, ["x"])
-    assert options.skip_late
+    options = parse("b.zip", "--config", tmp_path / "run.toml", "--gifs")
+    assert (options.submissions, options.gifs, options.skip_late) == ([Path("b.zip")], True, True)
+
+
+def test_lists_on_the_command_line_add_to_those_in_the_file(tmp_path):
+    (tmp_path / "run.toml").write_text(f"{CONFIG}exclude = ['Moles']\nmain.Owls = 'a.py'", "utf-8")
+    options = parse(
+        *("--config", tmp_path / "run.toml", "--exclude", "Bats", "--baselines", "x"),
+        *("--layouts", "meadow", "--mazes", "9", "--main", "Foxes=b.py"),
+    )
+    assert (options.exclude, options.form["mazes"]) == (["Moles", "Bats"], "7,42,9")
+    assert (len(options.baselines), len(options.layouts), len(options.main)) == (3, 3, 2)
 
 
 @pytest.mark.parametrize(
@@ -77,8 +86,13 @@ def test_the_command_line_overrides_the_file(tmp_path):
         ("workers = 0", "workers"),
         ("config = 'run.toml'", "config"),
         ("#" * 200_000, "100 kB"),
+        (f"mazes = {'[' * 1000}7{']' * 1000}", "nested"),
+        (f"length = {'9' * 5000}", "long"),
+        (f"length = 0x{'f' * 5000}", "long"),
+        ("exclude = [['Owls']]", "exclude"),
+        ('out = "a\\u0000"', "out"),
     ],
-    ids=range(9),
+    ids=range(14),
 )
 def test_a_mistake_in_the_file_is_named(tmp_path, text, mentioned):
     (tmp_path / "run.toml").write_text(text)

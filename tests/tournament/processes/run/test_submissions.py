@@ -63,3 +63,11 @@ def test_an_unknown_team_or_main_file_is_an_error(read, choice):
 def test_a_team_without_an_agent_can_be_excluded(read):
     download = read({"owls/notes.txt": b"Sorry"}, "--exclude", "Owls")
     assert (len(download.teams), len(download.skipped)) == (1, 1)
+
+
+def test_a_saved_exclusion_outlasts_its_team_unless_it_looks_mistyped(read, tmp_path):
+    config = tmp_path / "run.toml"
+    config.write_text("exclude = ['Moles']")
+    assert "Moles" in read({}, "--config", str(config)).warnings[0]
+    with pytest.raises(RunError, match="Moles"):
+        read({"mole/myTeam.py": FINAL}, "--config", str(config))
