@@ -13,6 +13,7 @@ from django.db import transaction
 from pacman_engine.layout import Layout
 from pacman_engine.numpy_image import Phase, standing
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
+from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.native_only import imports
 from pacman_engine.teams.upload.archive import read_archive
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
@@ -123,7 +124,10 @@ def _prepare_numpy(agents: Iterable[Agent]) -> None:
 
 
 def _rejection(agent: Agent) -> str:
-    report = agent.check_row.report
-    message = readable_message(report["fault"]["message"])[:MAX_REASON_LENGTH]
+    fault = agent.check_row.report["fault"]
+    message = readable_message(fault["message"])[:MAX_REASON_LENGTH].rstrip(".")
+    frames = fault.get("traceback") or ()
+    place = f" ({frames[-1].get('file')}, line {frames[-1].get('line')})" if frames else ""
+    hint = f" Hint: {parse_hint(fault['hint'])[1]}" if fault.get("hint") else ""
     advice = " To allow other packages, use --sandbox native." if agent.native_only else ""
-    return f"did not pass the check: {message.rstrip('.')}.{advice}"
+    return f"did not pass the check: {message}{place}.{hint}{advice}"

@@ -67,6 +67,7 @@ class Options:
     broker: str = ""
     gifs: bool = True
     dry_run: bool = False
+    check_only: bool = False
     json: bool = False
     traceback: bool = False
     form: dict[str, str] = field(default_factory=dict)
@@ -116,6 +117,8 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
     add("--gifs", action=argparse.BooleanOptionalAction,
         help="render one GIF per pairing after the standings (default: yes)")  # fmt: skip
     add("--dry-run", action="store_true", help="list the submissions; play and write nothing")
+    add("--check-only", action="store_true",
+        help="check the submissions and estimate the full run, but play no pairings")  # fmt: skip
     add("--json", action="store_true", help="print the list of --dry-run as JSON")
     add("--traceback", action="store_true", help="show the traceback of an error")
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
 
 from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.submission_downloads.contents import Skipped
@@ -24,6 +23,7 @@ from tournament.processes.run import history, matches, output
 from tournament.processes.run.background import run_tasks
 from tournament.processes.run.entrants import check_teams
 from tournament.processes.run.errors import RunError
+from tournament.processes.run.estimate import estimate_line
 from tournament.processes.run.options import Options
 from tournament.processes.run.private_folder import PrivateFolder
 from tournament.processes.run.submissions import read_submissions
@@ -32,7 +32,7 @@ from tournament.processes.sandbox_images import prepare_image
 from tournament.processes.standings_text import format_standings
 from tournament.results.replays.gif_rendering import run_gif
 from tournament.results.replays.models import Gif
-from tournament.web.static_report.private_files import write_private_files
+from tournament.web.static_report.private_files import write_check_reports, write_private_files
 from tournament.web.static_report.report import write_report
 
 INCOMPLETE = 1
@@ -44,16 +44,26 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
     settings = tournament_settings(options)
     download = read_submissions(options, save=store.put)
     output.write(*output.download_lines(download), *output.team_lines(download.teams))
-    skipped = list(download.skipped)
-    _check_size(settings, [team.baseline for team in download.teams], skipped)
+    schedule = Schedule(*(settings[name] for name in vars(Schedule())))
+    problem = _size_problem(schedule, [team.baseline for team in download.teams])
+    if problem and not options.check_only:
+        _list_skipped(download.skipped, folder)
+        raise RunError(problem)
     prepare_image(output.write)
 
     entrants = check_teams(download.teams, layouts_named(settings["layouts"]), options.workers)
-    skipped += entrants.skipped
-    _check_size(settings, [agent.team.is_baseline for agent in entrants.ready], skipped)
-    listing = "".join(f"{line}\n" for line in output.skipped_lines(skipped))
-    write_atomically(folder.skipped, plain_text(listing).encode())
-    output.write(*output.skipped_lines(skipped))
+    _list_skipped([*download.skipped, *entrants.skipped], folder)
+    write_check_reports(settings["name"], folder.teams, [*entrants.ready, *entrants.rejected])
+    problem = _size_problem(schedule, [agent.team.is_baseline for agent in entrants.ready])
+    if problem or options.check_only:
+        output.write(f"{counted(len(entrants.ready), 'submission')} passed the check.")
+        output.write(f"Code and check reports: {_short(folder.teams)}")
+    if options.check_only:
+        length = settings["length"]
+        output.write(problem or estimate_line(entrants.ready, schedule, length, options.workers))
+        return INCOMPLETE if entrants.unchecked else 0
+    if problem:
+        raise RunError(problem)
 
     tournament = history.tournament_for(entrants.ready, settings, options.seed, folder)
     matches.play(tournament, options.workers)
@@ -74,24 +84,22 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
     return INCOMPLETE if _report_failures(tournament, entrants.unchecked, folder) else 0
 
 
-def _check_size(
-    settings: dict[str, Any], baselines: list[bool], skipped: Sequence[Skipped]
-) -> None:
-    """Raise RunError if there are too few or too many teams. `baselines` has one flag per team."""
-    schedule = Schedule(*(settings[name] for name in vars(Schedule())))
+def _list_skipped(skipped: Sequence[Skipped], folder: PrivateFolder) -> None:
+    lines = output.skipped_lines(skipped)
+    write_atomically(folder.skipped, plain_text("".join(f"{line}\n" for line in lines)).encode())
+    output.write(*lines)
+
+
+def _size_problem(schedule: Schedule, baselines: list[bool]) -> str:
+    """Return a message if there are too few or too many teams. `baselines` has a flag per team."""
     problem = size_error(schedule, baselines.count(False), baselines.count(True))
-    if not problem:
-        return
-    output.write(*output.skipped_lines(skipped))
     if problem == NO_BASELINE:
-        raise RunError(
-            "--format baselines needs a baseline that can play. Add one with --baselines."
-        )
-    needed = 1 if schedule.system == System.BASELINES else 2
+        return "--format baselines needs a baseline that can play. Add one with --baselines."
     if problem in AWAITING_TEAMS:
+        needed = 1 if schedule.system == System.BASELINES else 2
         teams = counted(baselines.count(False), "team")
-        raise RunError(f"{teams} can play, but this tournament needs at least {needed}.")
-    raise RunError(problem)
+        return f"{teams} can play, but this tournament needs at least {needed}."
+    return problem
 
 
 def _render_gifs(tournament: Tournament, workers: int, folder: PrivateFolder) -> bool:

@@ -90,9 +90,10 @@ def check_folder(path: Path, kind: FolderKind = REPORT) -> None:
         )
 
 
-def update_folder(folder: Path, kind: FolderKind, files: Files) -> None:
+def update_folder(folder: Path, kind: FolderKind, files: Files, *, keep: bool = False) -> None:
     """Write the new and changed files in the given order, then delete the obsolete ones.
 
+    With `keep`, no file is obsolete.
     After an interruption or an `OSError`, every file is complete, and the next call finishes the
     update.
     """
@@ -103,6 +104,7 @@ def update_folder(folder: Path, kind: FolderKind, files: Files) -> None:
         leftover.unlink()
     known = _read_manifest(folder, kind) or {}
     root, keys = os.fspath(folder), {path: file.key for path, file in files.items()}
+    keys = known | keys if keep else keys
     missing = {path for path in files if not _has_content(f"{root}/{path}")}
     due = [path for path in files if path in missing or known.get(path) != keys[path]]
     if not due and known == keys:

@@ -15,10 +15,10 @@ from tournament.core.database.transactions import snapshot
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document, plain_text
 from tournament.domain.agents.models import Agent, Check
+from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.results.exports.tables import as_csv
-from tournament.results.standings.selectors import StandingsLine
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.agents.check_progress import steps_of
 from tournament.web.common.templatetags.components import fault_title
@@ -45,6 +45,26 @@ def write_private_files(
     update_folder(folder, PRIVATE, files)
 
 
+def write_check_reports(name: str, folder: Path, agents: Sequence[Agent]) -> None:
+    """Write the source code and check report of submissions that have not played yet.
+
+    `name` is the tournament's name. An accepted submission that already has a page keeps it,
+    because that page may have results too.
+    """
+    checks = {one.agent_id: one for one in Check.objects.filter(agent__in=agents)}
+    files = {}
+    for agent in agents:
+        stem = file_stem(agent.team)
+        if agent.state != AgentState.READY or not (folder / stem / _source_name(agent)).exists():
+            own = _team_files({"tournament": {"name": name}}, [agent], checks)
+            files |= {f"{stem}/{path}": file for path, file in own.items()}
+    update_folder(folder, PRIVATE, files, keep=True)
+
+
+def _source_name(agent: Agent) -> str:
+    return f"source-v{agent.version}.zip"
+
+
 def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
     lines = {line.entry.team_id: line for line in contents.lines}
     wanted = {one.pk for one in agents} | {line.entry.agent_id for line in lines.values()}
@@ -55,7 +75,11 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
     files, index = {}, []
     for own in by_team.values():
         team, line = own[0].team, lines.get(own[0].team_id)
-        for path, file in _team_files(contents, line, own, checks).items():
+        logs: Files = {}
+        context: dict[str, Any] = {"tournament": contents.tournament}
+        if line:
+            context |= team_context(contents, line, partial(_add_log, logs, line.entry))
+        for path, file in (logs | _team_files(context, own, checks)).items():
             files[f"{file_stem(team)}/{path}"] = file
         index.append(
             {
@@ -70,25 +94,20 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
     return files
 
 
-def _team_files(
-    contents: Contents, line: StandingsLine | None, agents: list[Agent], checks: dict[int, Check]
-) -> Files:
+def _team_files(results: dict[str, Any], agents: list[Agent], checks: dict[int, Check]) -> Files:
     files = {"style.css": style_sheet()}
     submissions = []
     for agent in agents:
-        source = f"source-v{agent.version}.zip" if store.has(agent.sha256) else ""
+        source = _source_name(agent) if store.has(agent.sha256) else ""
         if source:
             files[source] = OutputFile(agent.sha256[:20], partial(store.get, agent.sha256))
         submissions.append({"agent": agent, "source": source, **_check(checks.get(agent.pk))})
     context = {
-        "tournament": contents.tournament,
         "team": agents[0].team,
         "submissions": submissions,
         "assets": {"style": "style.css"},
     }
-    if line:
-        context |= team_context(contents, line, partial(_add_log, files, line.entry))
-    files["index.html"] = render_page("private.html", context)
+    files["index.html"] = render_page("private.html", context | results)
     return files
 
 

@@ -112,6 +112,23 @@ def test_a_team_whose_new_code_fails_the_check_does_not_play_with_its_old_code(t
     assert (three_teams.teams(), three_teams.played()) == ({"Foxes", "Żółwie"}, 3)
 
 
+def test_check_reports_are_written_even_if_too_few_teams_pass(workspace):
+    workspace.add("Owls")
+    workspace.write("teams/typo/myTeam.py", "\n\ndef createTeam(*a):\n    return undefined\n")
+    assert re.search(r"typo.*myTeam\.py, line 4", workspace.run(code=2).stdout)
+    assert "typo" in (workspace.private / "skipped.txt").read_text("utf-8")
+    assert len(list(workspace.private.glob("teams/*/index.html"))) == 2
+
+
+def test_check_only_plays_nothing_and_keeps_earlier_results(three_teams):
+    assert "3 pairings" in three_teams.run("--check-only").stdout
+    assert (three_teams.played(), three_teams.out.exists()) == (0, False)
+    three_teams.run()
+    before = all_text(three_teams.private / "teams")
+    three_teams.run("--check-only")
+    assert all_text(three_teams.private / "teams") == before
+
+
 def test_teams_can_play_against_baselines_only(three_teams):
     assert "--baselines" in three_teams.run("--format", "baselines", code=2).stderr
     three_teams.add("../staff/easy", "wanderer")
