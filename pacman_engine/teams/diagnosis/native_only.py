@@ -11,6 +11,7 @@ from importlib.machinery import PathFinder
 from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.archive import TeamArchive
+from pacman_engine.teams.upload.import_graph import imported_files
 
 
 def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
@@ -39,12 +40,15 @@ def _exists_natively(name: str, archive: TeamArchive) -> bool:
 
 
 def imports(archive: TeamArchive, package: str) -> bool:
-    """Return True if any Python file in the archive imports `package`, even if the import is
-    unused.
+    """Return True if the main file, or a file that it can import, imports `package`.
+
+    The import may be unused. Other files, such as a script that plots results, do not count.
     """
     line = rb"^[ \t]*(?:from[ \t]+|import[ \t]+(?:[^#\n]*,[ \t]*)?)%s\b" % package.encode()
     pattern = re.compile(line, re.MULTILINE)
-    return any(pattern.search(data) for name, data in archive.files.items() if name.endswith(".py"))
+    files = archive.files
+    users = {name for name in files if name.endswith(".py") and pattern.search(files[name])}
+    return bool(users) and not users.isdisjoint(imported_files(files, archive.main))
 
 
 def may_use(archive: TeamArchive, package: str) -> bool:
