@@ -7,10 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import cache
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
+from urllib.parse import unquote
 
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
+
+from .heading_anchors import anchors
 
 if TYPE_CHECKING:
     from markdown_it import MarkdownIt
@@ -20,19 +23,24 @@ MAX_LENGTH = 20_000
 """The number of characters that are rendered. Forms must not accept longer text."""
 MAX_HTML_LENGTH = 100_000
 _SAFE_LINKS = ("https://", "http://", "mailto:")
+_PAGE_IDS = ("main", "live-words", "strip", "preview")  # used by the page around the text
 
 
-def render_untrusted(text: str, *, top_level: int = 2) -> SafeString:
+def render_untrusted(text: str, *, top_level: int = 2, id_prefix: str = "") -> SafeString:
     """Return the HTML for Markdown `text`. Put it in an element with the class `markdown`.
 
     Raw HTML is escaped, images become links, and links may lead only to web pages and email
     addresses. Headings start at `top_level` and skip no level. Text whose HTML would be longer than
     `MAX_HTML_LENGTH` is shown without formatting.
+
+    Bare URLs become links and headings get anchors, as on GitHub. If a page shows several texts,
+    give each its own `id_prefix`.
     """
     text = text[:MAX_LENGTH]
     parser = _parser()
     tokens = parser.parse(text)
     _fit_headings(tokens, top_level)
+    _anchor_headings(tokens, id_prefix)
     size = 0
     for token in tokens:
         if token.attrs.pop("style", None) == "text-align:right":  # the CSP blocks inline styles
@@ -52,13 +60,23 @@ def render_untrusted(text: str, *, top_level: int = 2) -> SafeString:
 def _parser() -> MarkdownIt:
     from markdown_it import MarkdownIt  # imported late, because most processes never need it
 
-    parser = MarkdownIt("commonmark", {"html": False}).enable(["table", "strikethrough"])
+    parser = MarkdownIt("commonmark", {"html": False, "linkify": True})
+    parser.enable(["table", "strikethrough", "linkify"])
+    _link_only_explicit_urls(parser.linkify)
     parser.validateLink = _is_safe_link  # type: ignore[method-assign]
     parser.add_render_rule("table_open", lambda *_: '<div class="table-frame" tabindex="0"><table>')
     parser.add_render_rule("table_close", lambda *_: "</table></div>\n")
     for name in ("fence", "code_block"):
         parser.add_render_rule(name, _code_block)
     return parser
+
+
+def _link_only_explicit_urls(linkify: Any) -> None:
+    """Require a scheme or `www.`, because a file name such as `myTeam.py` is also a domain."""
+    match = linkify.add("//", None).match
+    linkify.match = lambda text: [
+        one for one in match(text) or () if one.schema or one.raw.lower().startswith("www.")
+    ]
 
 
 def _is_safe_link(url: str) -> bool:
@@ -78,6 +96,20 @@ def _fit_headings(tokens: Sequence[Token], top_level: int) -> None:
             outline = [*(tag for tag in outline if tag < token.tag), token.tag]
         if token.type in ("heading_open", "heading_close"):
             token.tag = f"h{min(top_level + len(outline) - 1, 6)}"
+
+
+def _anchor_headings(tokens: Sequence[Token], prefix: str) -> None:
+    """Give each heading an ID, and point the text's own links to these IDs."""
+    starts = [at for at, token in enumerate(tokens) if token.type == "heading_open"]
+    titles = ("".join(one.content for one in tokens[at + 1].children or ()) for at in starts)
+    ids = {}
+    for at, anchor in zip(starts, anchors(titles), strict=True):
+        if anchor:
+            ids[f"#{anchor}"] = f"{prefix or ('section-' if anchor in _PAGE_IDS else '')}{anchor}"
+            tokens[at].attrSet("id", ids[f"#{anchor}"])
+    for link in (one for token in tokens for one in token.children or ()):
+        if target := ids.get(unquote(str(link.attrs.get("href", ""))).lower()):
+            link.attrSet("href", f"#{target}")
 
 
 def _without_images(tokens: Sequence[Token]) -> list[Token]:

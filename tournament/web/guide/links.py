@@ -1,9 +1,8 @@
-"""Conversion of the links in `docs/` to site URLs, with the same heading anchors as on GitHub."""
+"""Conversion of the links in `docs/` to site URLs."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
 
 from django.templatetags.static import static
 from django.urls import reverse
@@ -12,15 +11,6 @@ from tournament.web.guide.contents import NAMES, title
 
 _PAGE_LINK = re.compile(r"(?P<name>[\w-]+)\.md(?P<anchor>#.*)?")
 _UNCHANGED_LINK = re.compile(r"https?://|#")
-
-
-def anchors(headings: Iterable[str]) -> Iterator[str]:
-    """Yield the anchor that GitHub would generate for each heading of a page, in order."""
-    seen: dict[str, int] = {}
-    for heading in headings:
-        plain = re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
-        repeats = seen[plain] = seen.get(plain, -1) + 1
-        yield f"{plain}-{repeats}" if repeats else plain
 
 
 def site_url(link: str) -> str:

@@ -11,8 +11,9 @@ from django.utils.safestring import SafeString
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
+from tournament.web.common.heading_anchors import anchors
 from tournament.web.guide.document import GuidePage, Section
-from tournament.web.guide.links import anchors, image_url, link_text, site_url
+from tournament.web.guide.links import image_url, link_text, site_url
 
 
 def parse_page(source: str) -> GuidePage:

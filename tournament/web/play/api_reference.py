@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from tournament.web.guide.links import anchors
+from tournament.web.common.heading_anchors import anchors
 
 _HOOK_COLUMN = "When it is called"
 _HEADING = re.compile(r"^#{2,} (.+)$", re.MULTILINE)

@@ -36,6 +36,36 @@ def test_safe_links_are_kept(url: str) -> None:
     assert f'<a href="{url}">a</a>' in render_untrusted(f"[a]({url})")
 
 
+@pytest.mark.parametrize(
+    ("text", "links"),
+    [
+        ("See https://uni.example/a_b_c?x=1.", ["https://uni.example/a_b_c?x=1"]),
+        (
+            "(www.example.org/a), ada@example.org",
+            ["http://www.example.org/a", "mailto:ada@example.org"],
+        ),
+        ("myTeam.py, run.sh, 7 //example.org, ftp://example.org, `https://example.org`", []),
+        ("[https://example.org](/a)", ["/a"]),
+    ],
+)
+def test_bare_urls_become_links_but_file_names_do_not(text: str, links: list[str]) -> None:
+    assert re.findall('href="(.*?)"', render_untrusted(text)) == links
+
+
+@pytest.mark.parametrize(
+    ("prefix", "ids"),
+    [
+        ("", ["späte-abgabe", "späte-abgabe-1", "section-main"]),
+        ("a-", ["a-späte-abgabe", "a-späte-abgabe-1", "a-main"]),
+    ],
+)
+def test_links_lead_to_headings(prefix: str, ids: list[str]) -> None:
+    links = "[a](#Späte-abgabe) [b](#späte-abgabe-1) [c](#main)"
+    text = f"{links}\n# Späte *Abgabe*!\n# `Späte` Abgabe\n# Main"
+    html = render_untrusted(text, id_prefix=prefix)
+    assert re.findall('href="#(.*?)"', html) == re.findall('id="(.*?)"', html) == ids
+
+
 def test_images_become_links() -> None:
     assert render_untrusted("![a<b](/a.png)") == '<p><a href="/a.png">a&lt;b</a></p>\n'
     assert render_untrusted("[![a](/a.png)](/b)") == '<p><a href="/b">a</a></p>\n'
@@ -46,7 +76,7 @@ def test_images_become_links() -> None:
 )
 def test_headings_fit_under_the_title_of_the_page(levels: str, shown: str) -> None:
     html = render_untrusted("\n".join(f"{'#' * int(level)} a" for level in levels))
-    assert "".join(re.findall(r"<h(\d)>a</h\1>", html)) == shown
+    assert "".join(re.findall(r"<h(\d)[^>]*>a</h\1>", html)) == shown
 
 
 def test_the_size_is_bounded() -> None:

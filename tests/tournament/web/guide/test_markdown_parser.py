@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tournament.web.guide.links import anchors
+from tournament.web.common.heading_anchors import anchors
 from tournament.web.guide.markdown_parser import parse_page
 
 

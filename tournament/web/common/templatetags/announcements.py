@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import zlib
 from typing import Any
 
 from django import template
@@ -17,7 +18,7 @@ MAX_LATEST = 3
 
 @register.filter
 def announcement_html(text: str, top_level: int) -> SafeString:
-    return render_untrusted(text, top_level=top_level)
+    return render_untrusted(text, top_level=top_level, id_prefix=f"a{zlib.crc32(text.encode()):x}-")
 
 
 @register.inclusion_tag("announcements/_latest.html")
