@@ -33,12 +33,15 @@ class Finding:
     - `faults` is True if the output blames a submitted program for a fault.
     - `problem` is the reason for rejecting the output, or "" if it is accepted.
     - `forged` is True if no honest computation could have produced the output.
+    - `obsolete` is True if the workunit's task has been replaced or withdrawn. The output is then
+      dropped, and the host is neither credited nor blamed.
     """
 
     digest: str = ""
     faults: bool = False
     problem: str = ""
     forged: bool = False
+    obsolete: bool = False
 
     def __post_init__(self) -> None:
         if bool(self.digest) is bool(self.problem):

@@ -15,6 +15,7 @@ from pymw_bridge.boinc.validation.quorum import Decision, QuorumContext, Verdict
 from pymw_bridge.boinc.validation.transitioner import (
     Transition,
     build_transition,
+    cancelled,
     is_unchecked,
     is_viable,
     transition,
@@ -54,10 +55,15 @@ def apply_findings(
     before, workunit = results, replace(workunit)
     after = [replace(result) for result in results]
     changes = _HostChanges([], {})
-    for result in after:
-        if result.id in findings and is_unchecked(result):
-            _record_finding(result, findings[result.id], changes)
-    if not workunit.error_mask:
+    checked = [(r, findings[r.id]) for r in after if r.id in findings and is_unchecked(r)]
+    obsolete = next((finding for _, finding in checked if finding.obsolete), None)
+    if obsolete:
+        workunit = cancelled(workunit, now=now)
+        _drop_undecided(after, obsolete.problem)
+    else:
+        for result, finding in checked:
+            _record_finding(result, finding, changes)
+    if not obsolete and not workunit.error_mask:
         decision = decide(workunit, after, context, settings)
         for result in after:
             if is_viable(result) and result.digest:
@@ -73,6 +79,12 @@ def apply_findings(
         host_updates=(*changes.host_updates, *step.host_updates),
         distrusted=tuple(changes.distrusted.items()),
     )
+
+
+def _drop_undecided(results: Sequence[Result], reason: str) -> None:
+    for result in results:
+        if is_viable(result) and result.validate_state in _OPEN:
+            result.validate_state, result.problem = ValidateState.NO_CHECK, reason
 
 
 def _record_finding(result: Result, finding: Finding, changes: _HostChanges) -> None:

@@ -15,7 +15,7 @@ from tournament.pipeline.dispatch.validation import Validator
 
 from .output_check import validate_output_file
 
-_JOB_MISSING = Finding(problem="The job no longer exists.")
+_OBSOLETE = Finding(problem="The job has been requeued or no longer exists.", obsolete=True)
 _TIMED_OUT = Finding(problem="Validating the result took too long.")
 # Not marked as forged, because the host may not be the cause of the crash.
 _CRASHED = Finding(problem="The validation process crashed while checking this result.")
@@ -38,7 +38,7 @@ class MatchJudge:
             else None
             for workunit, _, path in jobs
         ]
-        return [_JOB_MISSING if check is None else wait_for_finding(check) for check in checks]
+        return [_OBSOLETE if check is None else wait_for_finding(check) for check in checks]
 
 
 def wait_for_finding(check: Future[Finding]) -> Finding:
@@ -55,13 +55,10 @@ def wait_for_finding(check: Future[Finding]) -> Finding:
 
 
 def _specs(keys: Collection[str]) -> dict[str, Any]:
-    """Return a dict from PyMW task key to job spec, omitting tasks whose job no longer exists.
+    """Return a dict from PyMW task key to job spec, for the tasks that are still current.
 
-    A task key has the form "JOB_KEY#N", where N is a counter that can increase when the job is
-    requeued. N is ignored here. Requeuing normally leaves the spec unchanged, so outputs computed
-    before the requeue can still be validated against it.
+    Requeuing gives a job a new task key and may change its spec, for example its seeds. An honest
+    output for the earlier task would look forged if it were checked against the new spec.
     """
-    job_of = {key: key.rpartition("#")[0] for key in keys}
-    jobs = Job.objects.filter(key__in=set(job_of.values()))
-    specs = dict(jobs.values_list("key", "spec"))
-    return {key: specs[job] for key, job in job_of.items() if job in specs}
+    jobs = Job.objects.filter(key__in={key.rpartition("#")[0] for key in keys})
+    return {job.task_key: job.spec for job in jobs.only("key", "generation", "spec")}

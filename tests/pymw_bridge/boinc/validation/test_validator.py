@@ -229,3 +229,24 @@ def test_results_of_a_distrusted_host_are_replaced():
     assert states(move, results)[2] == ValidateState.INVALID
     assert len(move.new) == 1
     assert not move.host_updates
+
+
+OBSOLETE = Finding(problem="replaced", obsolete=True)
+
+
+def test_a_late_output_of_a_replaced_task_is_dropped_without_blame():
+    results = [
+        a_success(1, "x", validate_state=ValidateState.VALID),
+        a_success(2, "y", validate_state=ValidateState.INCONCLUSIVE),
+        a_success(3, ""),
+    ]
+    move = run_validator(a_workunit(canonical=1, needs_trusted=True), results, {3: OBSOLETE})
+    assert (move.host_updates, move.distrusted, move.new) == ((), (), ())
+    assert (move.workunit.canonical, move.workunit.need_validate) == (1, False)
+    assert states(move, results)[1] == ValidateState.VALID
+    assert states(move, results)[3] == ValidateState.NO_CHECK
+
+
+def test_an_unfinished_workunit_of_a_replaced_task_is_cancelled():
+    move = run_validator(a_workunit(), [a_success(1, "")], {1: OBSOLETE})
+    assert (move.workunit.error_mask, move.host_updates, move.new) == (ErrorMask.CANCELLED, (), ())

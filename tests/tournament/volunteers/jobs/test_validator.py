@@ -168,14 +168,16 @@ def test_a_local_read_error_is_not_blamed_on_the_host(played, tmp_path):
 
 
 @pytest.mark.django_db
-def test_a_result_from_before_a_job_was_requeued_is_valid(checker, played, tmp_path):
+def test_only_a_result_of_the_current_generation_is_checked(checker, played, tmp_path):
     started_tournament(make_builtin_teams("baseline", "greedy"))
     job = Job.objects.get()
     Job.objects.filter(pk=job.pk).update(spec=played[0], generation=1)
     (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=True, value=played[1])))
     judge = MatchJudge(checker)
-    (found,) = judge.examine([(SimpleNamespace(key=job.task_key), None, tmp_path / "output")])
-    assert found.digest
+    keys = (job.task_key, Job.objects.get().task_key)
+    old, new = judge.examine([(SimpleNamespace(key=k), None, tmp_path / "output") for k in keys])
+    assert (old.obsolete, old.forged) == (True, False)
+    assert new.digest
 
 
 @pytest.mark.django_db
@@ -236,4 +238,4 @@ def test_each_output_is_validated_against_its_own_job(checker, played, tmp_path)
         [(SimpleNamespace(key=key), None, tmp_path / name) for key, name in names]
     )
     assert [bool(each.digest) for each in found] == [True, False, False]
-    assert "no longer exists" in found[1].problem
+    assert found[1].obsolete
