@@ -61,12 +61,13 @@ def ensure_compiled(image: Image) -> None:
     """
     from pymw_bridge.interpreter import wasm
     from pymw_bridge.interpreter.errors import ImageError
+    from pymw_bridge.interpreter.progress import reporting
 
     if wasm.is_compiled(image):
         return
-    _log("Compiling the runtime image for this computer (first time only, about 10 s)")
     try:
-        wasm.prepare(image)
+        with reporting("Compiling the runtime image for this computer", _log):
+            wasm.prepare(image)
     except ImageError as error:
         raise UsageError(str(error)) from error
 

@@ -8,6 +8,7 @@ from time import monotonic
 
 from pacman_engine import numpy_image
 from pacman_engine.cli.errors import UsageError
+from pacman_engine.cli.image_option import ensure_compiled
 from pacman_engine.cli.program_name import command
 from pacman_engine.runtime import Image, ImageError, current_image, recipe, store
 from pacman_engine.versions import version_of
@@ -27,9 +28,7 @@ def build(options: argparse.Namespace) -> int:
 
 def _build_plain() -> Image:
     image = current_image(_log)
-    if not wasm.is_compiled(image):
-        _log("Compiling the runtime image for this computer (first time only, about 10 s)")
-        wasm.prepare(image)
+    ensure_compiled(image)
     return image
 
 

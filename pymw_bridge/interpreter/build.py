@@ -9,16 +9,18 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.fastpaths import add_fast_paths
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.labels import with_label
+from pymw_bridge.interpreter.progress import Progress, reporting
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION, Recipe
 
-Progress = Callable[[str], None]
+__all__ = ["Progress", "ensure"]
+
 BUILD_TIMEOUT = 3600.0
 _PROGRAM = "from componentize_py import script; script()"
 
@@ -42,9 +44,8 @@ def ensure(
     with _lock(store.folder, report):
         found = store.of_recipe(recipe.key)
         if found is None:
-            duration = "about ten seconds" if packages is None else "about a minute"
-            report(f"Building the runtime image (first time only, takes {duration})")
-            found = store.add(_build(recipe, packages), recipe.key)
+            with reporting("Building the runtime image", report):
+                found = store.add(_build(recipe, packages), recipe.key)
     return found
 
 
