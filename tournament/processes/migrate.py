@@ -5,6 +5,7 @@ from __future__ import annotations
 import sqlite3
 from collections.abc import Callable
 from contextlib import closing
+from itertools import count
 from pathlib import Path
 
 from django.apps import apps
@@ -12,6 +13,7 @@ from django.core.management import call_command
 from django.core.management.base import CommandError
 from django.core.management.sql import emit_post_migrate_signal
 from django.db import connection
+from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
@@ -23,6 +25,7 @@ NEWER_DATABASE_ERROR = (
 NEWER_DATABASE_HINT = (
     "Install the newer version again, or restore the backup from before the upgrade."
 )
+_NEW_DATABASE_STEP = 20  # migrations per progress message
 
 
 def unknown_migrations() -> list[str]:
@@ -47,11 +50,21 @@ def bring_up_to_date(write: Callable[[str], object]) -> None:
         )
     executor = MigrationExecutor(connection)
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
-    if plan and executor.loader.applied_migrations:  # The database is neither new nor up to date.
+    is_new = not executor.loader.applied_migrations
+    if plan and not is_new:
         if connection.vendor == "sqlite":
             write(f"Saved a copy of the database as {_back_up_sqlite(plan[0][0].name)}")
         write(f"Upgrading the database: applying {len(plan)} migration{pluralize(len(plan))}")
-    call_command("migrate", verbosity=0)
+    numbers = count(1)
+
+    def show_progress(migration: Migration) -> None:
+        number = next(numbers)
+        if not is_new:
+            write(f"Applying {migration} ({number} of {len(plan)})")
+        elif number % _NEW_DATABASE_STEP == 1:
+            write(f"Creating the database's tables ({number} of {len(plan)})")
+
+    call_command("migrate", verbosity=0, on_migration=show_progress)
 
 
 def prepare_quickly(write: Callable[[str], object]) -> None:

@@ -42,7 +42,7 @@ def migration_count(path):
 
 @pytest.mark.slow
 def test_an_older_database_is_backed_up_and_migrated(run, tmp_path):
-    assert run("-c", UPGRADE).stdout == ""  # creating a new database prints nothing
+    assert "Upgrading" not in run("-c", UPGRADE).stdout
     file = tmp_path / "var" / "site.sqlite3"
     now = migration_count(file)
     assert run("manage.py", "migrate", "-v0", "replays", "zero").returncode == 0
@@ -51,6 +51,7 @@ def test_an_older_database_is_backed_up_and_migrated(run, tmp_path):
     (copy,) = file.parent.glob("site-before-*.sqlite3")
     assert output[0].endswith(f" {copy}")
     assert f" {now - before} migrations" in output[1]
+    assert len(output) == 2 + now - before
     assert (migration_count(copy), migration_count(file)) == (before, now)
 
 

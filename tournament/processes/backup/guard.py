@@ -34,7 +34,7 @@ log = logging.getLogger(__name__)
 
 MARKER = "restore_in_progress"
 STOP_TIMEOUT = 200.0
-"""Seconds that a restore waits for other processes. A background task can take 170 seconds."""
+"""Seconds that a restore waits for other processes. Most background tasks end within 170 s."""
 POLL_INTERVAL = 0.5
 _SITE_LOCK, _RESTORE_LOCK = "site.lock", "restore.lock"
 _FIND_MARKER = {

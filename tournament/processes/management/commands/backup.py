@@ -8,8 +8,10 @@ from typing import Any
 
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError, CommandParser
+from django.db import connection
 from django.template.defaultfilters import pluralize
 
+from tournament.core.database.migration_journal import unfinished_migrations
 from tournament.core.files.disk import size_text
 from tournament.processes.backup import creation
 from tournament.processes.backup.command import STREAM, reported_errors
@@ -29,6 +31,12 @@ class Command(BaseCommand):
         )
 
     def handle(self, *args: Any, file: str, **options: Any) -> None:
+        if unfinished := unfinished_migrations(connection):
+            raise CommandError(
+                f"The migration {min(unfinished)} is unfinished, so a backup could not be restored."
+                " Run `manage.py migrate` first.",
+                returncode=2,
+            )
         if file == STREAM:
             if sys.stdout.isatty():
                 raise CommandError("Redirect standard output to a file or a pipe.", returncode=2)
