@@ -52,7 +52,7 @@ def write_check_reports(name: str, folder: Path, agents: Sequence[Agent]) -> Non
     because that page may have results too.
     """
     checks = {one.agent_id: one for one in Check.objects.filter(agent__in=agents)}
-    files = {}
+    files: Files = {}
     for agent in agents:
         stem = file_stem(agent.team)
         if agent.state != AgentState.READY or not (folder / stem / _source_name(agent)).exists():
