@@ -22,6 +22,9 @@ TIMEOUT = 30.0
 _CHUNK_BYTES = 64 * 1024
 _MIN_BYTES_PER_SECOND = 2_000
 _MAX_ERROR_BYTES = 1_000_000
+_PROXY_ADVICE = (
+    "Check the proxy in HTTPS_PROXY or in your system's settings, or add the site to NO_PROXY."
+)
 OnProgress = Callable[[int], None]
 
 
@@ -47,30 +50,44 @@ def send(
     `progress` receives the number of bytes of the response that have arrived.
     """
     site = parse_url(url).origin
+    proxy = _proxy_for(site)
     request = urllib.request.Request(url, headers=dict(headers), method=method)  # noqa: S310
     if body is not None:
         # The timeout applies to each write, so a large body must be written in pieces.
         request.data = (body[at : at + _CHUNK_BYTES] for at in range(0, len(body), _CHUNK_BYTES))
         request.add_header("Content-Length", str(len(body)))
     try:
-        with _opener(site).open(request, timeout=timeout) as response:
+        with _opener(site, proxy).open(request, timeout=timeout) as response:
             limit = max_bytes if response.status < 300 else _MAX_ERROR_BYTES
             content = _read(response, site, limit, timeout, progress)
             return Response(response.status, response.headers, content)
     except URLError as error:  # urllib raises it only until the whole request has been written
-        raise _not_sent(site, error.reason) from error
+        raise _not_sent(site, proxy, error.reason) from error
     except (OSError, HTTPException, ValueError) as error:
-        raise _no_response(site, error) from error
+        raise _no_response(site, proxy, error) from error
 
 
-def _opener(site: str) -> urllib.request.OpenerDirector:
+def _proxy_for(site: str) -> str:
+    """Return the configured proxy, or "". A proxy could read plain HTTP, so that never uses one."""
+    if site.startswith("http://") or is_local(site):
+        return ""
+    proxy = urllib.request.getproxies().get("https", "")
+    return "" if not proxy or urllib.request.proxy_bypass(site.partition("://")[2]) else proxy
+
+
+def _proxy_name(proxy: str) -> str:
+    """Return the proxy's host and port, without its username and password."""
+    return proxy.rpartition("@")[2].rpartition("://")[2].rstrip("/")
+
+
+def _opener(site: str, proxy: str) -> urllib.request.OpenerDirector:
     opener = urllib.request.OpenerDirector()
-    if site.startswith("http://"):  # never through a proxy, which could read the request
+    if site.startswith("http://"):
         opener.add_handler(urllib.request.HTTPHandler())
         return opener
     opener.add_handler(urllib.request.HTTPSHandler(context=_tls_context()))
-    if not is_local(site):
-        opener.add_handler(urllib.request.ProxyHandler())  # tunnels the encrypted connection
+    if proxy:  # It tunnels the encrypted connection.
+        opener.add_handler(urllib.request.ProxyHandler({"https": proxy}))
     return opener
 
 
@@ -103,7 +120,7 @@ def _read(
     raise error
 
 
-def _not_sent(site: str, reason: object) -> ClientError:
+def _not_sent(site: str, proxy: str, reason: object) -> ClientError:
     if isinstance(reason, ssl.SSLCertVerificationError):
         return ClientError(_certificate_message(site, reason), "bad-certificate")
     if isinstance(reason, ssl.SSLError) and reason.errno == ssl.SSL_ERROR_SSL:
@@ -118,6 +135,11 @@ def _not_sent(site: str, reason: object) -> ClientError:
         cause = "the connection timed out"
     else:
         cause = getattr(reason, "strerror", None) or str(reason)
+    if proxy:
+        return NetworkError(
+            f"Cannot reach {site} through the proxy {_proxy_name(proxy)}: {cause}. {_PROXY_ADVICE}",
+            "unreachable",
+        )
     return NetworkError(
         f"Cannot reach {site}: {cause}. Check the URL and your network connection (the site may "
         "need a VPN), then try again.",
@@ -138,13 +160,12 @@ def _certificate_message(site: str, error: ssl.SSLCertVerificationError) -> str:
     )
 
 
-def _no_response(site: str, error: Exception) -> NetworkError:
+def _no_response(site: str, proxy: str, error: Exception) -> NetworkError:
     if isinstance(error, TimeoutError):
         message, code = f"{site} did not respond in time.", "timeout"
     else:
         message, code = f"The connection to {site} was lost.", "connection-lost"
-    return NetworkError(
-        f"{message} Check the URL and your network connection, then try again.",
-        code,
-        may_have_arrived=True,
-    )
+    advice = "Check the URL and your network connection, then try again."
+    if proxy:
+        advice = f"The request went through the proxy {_proxy_name(proxy)}. {_PROXY_ADVICE}"
+    return NetworkError(f"{message} {advice}", code, may_have_arrived=True)

@@ -1,5 +1,6 @@
 """Tests of where the API client sends a token, and of its errors for misbehaving servers."""
 
+import gc
 import ssl
 import threading
 
@@ -105,6 +106,22 @@ def test_a_proxy_never_sees_the_token(start_server, monkeypatch):
     error_of(Connection(site, new_token(site)).get, "/me")
     assert [one.command for one in proxy.requests] == ["CONNECT"]
     assert tokens_seen(proxy) == []
+
+
+@pytest.mark.filterwarnings("ignore::ResourceWarning")  # http.client leaks a refused tunnel
+@pytest.mark.parametrize("problem", ["not running", "wants a password", "hangs up"])
+def test_an_error_names_the_proxy_but_not_its_password(
+    problem, start_server, closed_url, monkeypatch
+):
+    responses = {"wants a password": lambda one: one.reply(407), "hangs up": lambda one: None}
+    url = start_server(responses[problem]).url if problem in responses else closed_url
+    port = url.rpartition(":")[2]
+    monkeypatch.setenv("https_proxy", f"http://ann:s3cret@127.0.0.1:{port}")
+    monkeypatch.setenv("no_proxy", "other.example")
+    message = str(error_of(Connection("https://pacman.example").get, "/"))
+    assert f"proxy 127.0.0.1:{port}" in message
+    assert "s3cret" not in message
+    gc.collect()
 
 
 def test_https_needs_a_trusted_certificate(start_server, tmp_path, monkeypatch):
