@@ -71,10 +71,16 @@ class _Schema(OpenAPISchema):
         (check,) = operation.auth_callbacks
         assert isinstance(check, BearerToken)  # noqa: S101
         is_public = Audience.ANONYMOUS in PERMISSIONS[check.resource]
+        for response in details["responses"].values():
+            content = response.get("content", {})
+            if "application/zip" in content:  # Some client generators know only this binary type.
+                content["application/octet-stream"] = content["application/zip"]
         details["responses"]["4XX"] = _ERROR
         details["security"] = [{BearerToken.__name__: [check.scope.value]}]
         if is_public:
             details["security"].append({})
+        for body in details.get("requestBody", {}).get("content", {}).values():
+            _drop_default(body)
         for parameter in details["parameters"]:
             if parameter["in"] == "path" and parameter["name"] == "course":
                 parameter.setdefault("description", "The course's slug, as listed by `/courses`.")
@@ -87,6 +93,15 @@ class _Schema(OpenAPISchema):
         problem = ProblemDetails.model_json_schema(ref_template=REF_TEMPLATE)
         self.add_schema_definitions({**problem.pop("$defs"), "ProblemDetails": problem})
         return super().get_components()
+
+
+def _drop_default(body: dict[str, Any]) -> None:
+    """Remove an optional body's default, because client generators reject an object as a default.
+
+    The body's fields state their own defaults.
+    """
+    if "default" in body["schema"]:
+        (body["schema"],) = body["schema"]["allOf"]
 
 
 def _token_note(check: BearerToken, is_public: bool) -> str:

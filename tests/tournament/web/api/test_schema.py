@@ -26,3 +26,9 @@ def test_schema_names_are_readable_and_unique():
     assert [name for name in names if not re.fullmatch("[A-Z][A-Za-z]+", name)] == []
     classes = Counter(one.__name__ for one in subclasses(Schema) if "tournament" in one.__module__)
     assert [name for name in names if classes[name] > 1] == []
+
+
+def test_no_request_body_has_a_default_that_client_generators_reject():
+    for name, operation in operations().items():
+        for body in operation.details.get("requestBody", {}).get("content", {}).values():
+            assert "default" not in body["schema"], name
