@@ -20,12 +20,12 @@ from functools import partial
 from typing import Any, TypeVar
 
 from django.conf import settings
-from django.core.mail import DNS_NAME, EmailMessage
+from django.core.mail import EmailMessage
 from django.db import models
 from django.utils import timezone
 
 from tournament.core.background import work
-from tournament.core.background.smtp import Outcome, Status, Transfer
+from tournament.core.background.smtp import Outcome, Status, Transfer, mail_domain
 from tournament.core.background.work import WorkState
 
 log = logging.getLogger(__name__)
@@ -170,7 +170,7 @@ def _deliver(mail: Mail, message: EmailMessage | None, *, in_request: bool) -> N
         )
         return
     if not mail.message_id:
-        work.renew_lease(mail, message_id=make_msgid(domain=str(DNS_NAME)))
+        work.renew_lease(mail, message_id=make_msgid(domain=mail_domain()))
     message.extra_headers |= {"Message-ID": mail.message_id, "Auto-Submitted": "auto-generated"}
     transfer = Transfer(
         reply_timeout=settings.EMAIL_TIMEOUT if in_request else REPLY_TIMEOUT,

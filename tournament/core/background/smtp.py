@@ -15,10 +15,15 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum, auto
+from ipaddress import ip_address
 from typing import Any
+from urllib.parse import urlsplit
 
-from django.core.mail import EmailMessage, get_connection
+from django.conf import settings
+from django.core.mail import DNS_NAME, EmailMessage, get_connection
+from django.core.mail.backends.base import BaseEmailBackend
 from django.core.mail.backends.smtp import EmailBackend
+from django.utils.encoding import punycode
 
 MAX_REPLY_LENGTH = 500
 _ACCEPTED = range(200, 300)
@@ -43,6 +48,41 @@ class Outcome:
     detail: str = ""
 
 
+def mail_domain() -> str:
+    """Return the name with which the site greets a mail server, and that ends its message IDs.
+
+    Strict servers accept only a full domain name or a bracketed address. A container's own host
+    name is neither.
+    """
+    host = urlsplit(settings.SITE_URL).hostname or ""
+    with suppress(ValueError):
+        address = ip_address(host)
+        return f"[{address}]" if address.version == 4 else f"[IPv6:{address}]"
+    name = punycode(host) if "." in host else str(DNS_NAME)
+    return name if "." in name else "[127.0.0.1]"
+
+
+def mail_connection(**options: Any) -> BaseEmailBackend:
+    """Return Django's email backend, set up to greet the mail server with `mail_domain`."""
+    backend: BaseEmailBackend = get_connection(**options)
+    if not isinstance(backend, EmailBackend):
+        return backend
+    base: Any = backend.connection_class
+
+    class Client(base):  # type: ignore[misc]
+        def __init__(self, *arguments: Any, **more: Any) -> None:
+            super().__init__(*arguments, **{**more, "local_hostname": mail_domain()})
+
+    return _with_client(backend, Client, **options)
+
+
+def _with_client(backend: EmailBackend, client: type, **options: Any) -> EmailBackend:
+    changed: EmailBackend = type("Backend", (type(backend),), {"connection_class": client})(
+        **options
+    )
+    return changed
+
+
 class Transfer:
     """One attempt to send one email.
 
@@ -52,10 +92,10 @@ class Transfer:
 
     def __init__(self, *, reply_timeout: float, before_end_of_data: Callable[[], None]) -> None:
         self._before_end_of_data = before_end_of_data
-        self._backend: Any = get_connection()
+        self._backend: Any = mail_connection()
         if isinstance(self._backend, EmailBackend):
             client = _client_class(self._backend, reply_timeout, before_end_of_data)
-            self._backend = type("Backend", (type(self._backend),), {"connection_class": client})()
+            self._backend = _with_client(self._backend, client)
 
     def send(self, message: EmailMessage) -> Outcome | None:
         """Transfer the message. Return None if the server's final reply has yet to be read."""

@@ -7,12 +7,11 @@ from smtplib import SMTPAuthenticationError, SMTPException, SMTPNotSupportedErro
 
 from django.conf import settings
 from django.core.checks import CheckMessage, Warning
-from django.core.mail import get_connection
 from django.db import DatabaseError
 
 from tournament.core.background import work
 from tournament.core.background.mail import UNDELIVERED, Mail
-from tournament.core.background.smtp import describe
+from tournament.core.background.smtp import describe, mail_connection
 
 CONNECT_TIMEOUT = 10
 
@@ -47,7 +46,7 @@ def _undelivered(kind: work.Kind) -> list[CheckMessage]:
 def _check_connection() -> list[CheckMessage]:
     """Connect to the mail server, and sign in if a password is set. No email is sent."""
     try:
-        with get_connection(timeout=CONNECT_TIMEOUT):
+        with mail_connection(timeout=CONNECT_TIMEOUT):
             return []
     except (SMTPException, OSError) as error:
         server = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT}"

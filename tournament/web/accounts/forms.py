@@ -11,11 +11,11 @@ from django.conf import settings
 from django.contrib.auth import password_validation
 from django.contrib.auth.forms import AuthenticationForm, PasswordResetForm
 from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
-from django.core.mail import get_connection
 from django.db.models import Q
 from django.http import HttpRequest
 
 from tournament.classroom.password_reset import send_password_reset
+from tournament.core.background.smtp import mail_connection
 from tournament.domain.accounts import throttle
 from tournament.domain.accounts.models import MAX_SHOWN_NAME, User
 from tournament.domain.accounts.names import (
@@ -211,7 +211,7 @@ def _require_mail_server() -> None:
     account.
     """
     try:
-        with get_connection():
+        with mail_connection():
             return
     except OSError as error:
         log.warning("cannot connect to the mail server: %s", error)

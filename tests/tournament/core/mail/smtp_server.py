@@ -32,6 +32,7 @@ class MailServer:
         self.port = 0
         self.replies: dict[tuple[str, str], str] = {}
         self.attempts: list[str] = []
+        self.greetings: list[str] = []
         self.received: list[EmailMessage] = []
         self.accepted: list[EmailMessage] = []
         self.release = Event()
@@ -43,6 +44,7 @@ class MailServer:
         return self.replies.get((step, address)) or self.replies.get((step, "*"), "")
 
     async def handle_MAIL(self, smtp, session, envelope, address, options):
+        self.greetings.append(session.host_name)
         if reply := self.reply("MAIL"):
             return reply
         envelope.mail_from = address

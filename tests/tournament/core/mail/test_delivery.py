@@ -219,3 +219,22 @@ def test_staff_manage_only_the_emails_of_their_course(
     staff.post(f"{PAGE}dismiss/", {"email": "all"})
     page = staff.get(PAGE).text
     assert (UMA in page, YAN in page) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("url", "name"),
+    [
+        ("https://contest.example:8443", "contest.example"),
+        ("https://bücher.example", "xn--bcher-kva.example"),
+        ("http://192.0.2.7:8000", "[192.0.2.7]"),
+        ("http://localhost:8000", "[127.0.0.1]"),
+    ],
+)
+def test_a_site_in_a_container_greets_with_a_full_name(
+    url, name, server, sweep, settings, monkeypatch
+):
+    monkeypatch.setattr(smtp, "DNS_NAME", "3f2a9c1b7d4e")
+    settings.SITE_URL = url
+    sweep()
+    assert set(server.greetings) == {name}
+    assert umas_email().message_id.endswith(f"@{name}>")
