@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import multiprocessing
-import os
 from collections import deque
 from collections.abc import Generator, Iterator, Sequence
 from concurrent.futures import ProcessPoolExecutor
@@ -18,6 +17,7 @@ from pacman_engine.practice import play_without_updates
 from pacman_engine.runtime import Image
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pymw_bridge.cpus import usable_cpus
 
 _QUEUED_PER_PROCESS = (
     3  # matches queued per process, so that one long match does not idle the others
@@ -46,7 +46,7 @@ def play_in_parallel(
     Closing the generator kills the running matches. Raises `HostFault` if a process of the pool
     dies.
     """
-    processes = min(_MAX_PROCESSES, cores or os.cpu_count() or 1)
+    processes = min(_MAX_PROCESSES, cores or usable_cpus())
     others = set(multiprocessing.active_children())
     spawning = multiprocessing.get_context("spawn")
     pool = ProcessPoolExecutor(processes, spawning, _init_worker, (teams, image))

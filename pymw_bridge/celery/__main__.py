@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import argparse
 import logging
-import os
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
 from pymw_bridge.boinc.functions.image import user_images_folder
+from pymw_bridge.cpus import usable_cpus
 from pymw_bridge.errors import InterfaceException
 
 __all__ = ["main"]
@@ -59,7 +59,7 @@ def _parser() -> argparse.ArgumentParser:
     worker.add_argument(
         "--processes",
         type=_whole_number,
-        default=os.cpu_count() or 1,
+        default=usable_cpus(),
         help="number of tasks to run at once (default: one per CPU core)",
     )
     worker.add_argument(

@@ -12,6 +12,7 @@ import secrets
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import NamedTemporaryFile
+from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from django.core.exceptions import ImproperlyConfigured
@@ -83,6 +84,28 @@ def choice(name: str, default: str, choices: Sequence[str]) -> str:
 def names(name: str, default: Sequence[str] = ()) -> list[str]:
     """Read a variable as a comma-separated list, skipping empty items."""
     return [word.strip() for word in text(name, ",".join(default)).split(",") if word.strip()]
+
+
+def origin(name: str, default: str) -> str:
+    """Read the URL of a site: a scheme, a host and an optional port, without a trailing slash."""
+    value = (text(name).strip() or default).rstrip("/")
+    if "@" in value:  # The value is not repeated, because it may contain a password.
+        raise ImproperlyConfigured(f"{name} must not contain a username or password.")
+    try:
+        url = urlsplit(value)
+        is_valid = url.scheme in ("http", "https") and bool(url.hostname) and url.port != 0
+    except ValueError:
+        is_valid = False
+    if not is_valid or re.search(r"[\s,\\]", value):
+        raise ImproperlyConfigured(
+            f"{name} must be a URL such as https://contest.example, not {value!r}."
+        )
+    if value.partition("://")[2] != url.netloc:
+        raise ImproperlyConfigured(
+            f"{name} must end after the host name or port, as in {url.scheme}://{url.netloc}. The "
+            "site cannot be served under a path, so give it a host name or port of its own."
+        )
+    return value
 
 
 def time_zone(name: str, default: str) -> str:

@@ -7,7 +7,6 @@ library that distributes jobs to workers) and the result validator, and dispatch
 from __future__ import annotations
 
 import logging
-import os
 import signal
 import threading
 from collections.abc import Callable, Iterator, Sequence
@@ -18,6 +17,7 @@ from django.conf import settings
 from django.db import OperationalError
 
 from pymw_bridge import InterfaceException, Master, get_interface
+from pymw_bridge.cpus import usable_cpus
 from tournament.classroom.disputes.rerun import DisputeRunner
 from tournament.classroom.practice.runner import PracticeRunner
 from tournament.core.lab_workers import LAB_INTERFACE
@@ -55,14 +55,14 @@ def run_master(
 ) -> None:
     """Play queued jobs until `stop` is set or, with `until_idle`, until no jobs are left.
 
-    A `workers` value of 0 means one worker per core. Raises `LeaseHeld` if another master is
-    running. Raises `MasterStopped` if this master cannot continue, after requeuing the jobs that it
-    had claimed.
+    A `workers` value of 0 means `MATCH_WORKERS`, or else one worker per usable core. Raises
+    `LeaseHeld` if another master is running. Raises `MasterStopped` if this master cannot continue,
+    after requeuing the jobs that it had claimed.
 
     `loop_tasks` replaces the site's other work: scheduled actions, disputes, practice matches and
     pruning. `retry` and `task_name` are passed to the `Dispatcher`.
     """
-    workers = workers or os.cpu_count() or 1
+    workers = workers or settings.MATCH_WORKERS or usable_cpus()
     owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
     practice_runner = PracticeRunner(workers, wake=lambda: dispatcher.wake())
     try:

@@ -7,7 +7,6 @@ the features that a guest lacks: threads, SIMD instructions and BLAS.
 from __future__ import annotations
 
 import hashlib
-import os
 import re
 import shutil
 import sys
@@ -15,6 +14,7 @@ import tarfile
 from functools import cache
 from pathlib import Path
 
+from pymw_bridge.cpus import usable_cpus
 from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.packages import compiler, headers, libraries
@@ -95,7 +95,7 @@ def compiler_count() -> int:
         available = int(meminfo.partition("MemAvailable:")[2].split()[0]) * 1024
     except (OSError, ValueError, IndexError):
         available = 0
-    return max(1, min(MAX_COMPILERS, os.cpu_count() or 1, available // MEMORY_PER_COMPILER))
+    return max(1, min(MAX_COMPILERS, usable_cpus(), available // MEMORY_PER_COMPILER))
 
 
 class _Build:

@@ -155,6 +155,7 @@ def test_mysql_uses_utf8mb4_and_the_given_socket(tmp_path, password):
         ("DATABASE_URL", "postgres://u@h/d", "sqlite or mysql"),
         ("DATABASE_URL", "nonsense", "DATABASE_URL must look like"),
         ("SITE_URL", "contest.example", "SITE_URL must be a URL"),
+        ("SITE_URL", "https://uni.example/pacman/", "SITE_URL must end after the host"),
         ("CELERY_BROKER_URL", "redi://localhost", "redi:// is not a supported"),
         ("CELERY_BROKER_URL", "localhost:6379", "CELERY_BROKER_URL must look like redis://"),
         ("CELERY_BROKER_URL", "sqs://", "sqs:// is missing"),
@@ -178,3 +179,14 @@ def test_an_invalid_setting_stops_startup_with_a_clear_message(tmp_path, name, v
     assert done.returncode != 0
     assert done.stderr.splitlines()[-1].startswith("django.core.exceptions.ImproperlyConfigured: ")
     assert sentence in done.stderr.splitlines()[-1]
+
+
+@pytest.mark.parametrize(
+    "end", ["/pacman", "?a=1", "#top", "?", ":port", ":99999", ",b", "@b", "["]
+)
+def test_an_origin_has_only_a_scheme_a_host_and_a_port(end, monkeypatch):
+    monkeypatch.setenv("ORIGIN", "https://[::1]:8443/")
+    assert env.origin("ORIGIN", "") == "https://[::1]:8443"
+    monkeypatch.setenv("ORIGIN", f"https://contest.example{end}")
+    with pytest.raises(ImproperlyConfigured, match="ORIGIN"):
+        env.origin("ORIGIN", "")

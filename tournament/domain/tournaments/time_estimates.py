@@ -8,13 +8,14 @@ Each estimate has a margin of error, which combines two sources:
 
 from __future__ import annotations
 
-import os
 from dataclasses import dataclass
 from math import sqrt
 from typing import Any
 
+from django.conf import settings
 from django.db.models import Avg, Count, StdDev
 
+from pymw_bridge.cpus import usable_cpus
 from tournament.core.cache import cached
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import JobState
@@ -37,12 +38,12 @@ class Estimate:
 def parallel_jobs() -> int:
     """Return the number of jobs that run in parallel.
 
-    This is the master process's number of workers, or the CPU count if that number is unknown.
+    This is the master process's number of workers, or its default if no master is running.
     """
     from tournament.domain.tournaments.master_lease import current_master
 
     master = current_master()
-    return (master.workers if master else 0) or os.cpu_count() or 1
+    return (master.workers if master else 0) or settings.MATCH_WORKERS or usable_cpus()
 
 
 def estimate_jobs(

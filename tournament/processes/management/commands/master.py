@@ -25,7 +25,7 @@ class Command(BaseCommand):
             "--workers",
             type=int,
             default=0,
-            help="number of jobs to run in parallel (default: one per CPU core)",
+            help="number of jobs to run in parallel (default: $MATCH_WORKERS or one per CPU core)",
         )
         parser.add_argument(
             "--until-idle",

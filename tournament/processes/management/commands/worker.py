@@ -5,7 +5,6 @@ With `--play`, the command instead plays matches as a lab machine for another si
 
 from __future__ import annotations
 
-import os
 import warnings
 from argparse import ArgumentParser
 from threading import Event
@@ -17,6 +16,7 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
 from pymw_bridge import InterfaceException
+from pymw_bridge.cpus import usable_cpus
 from tournament import celery_app
 from tournament.core.background import work
 from tournament.processes import pool_watchdog, subprocesses
@@ -57,7 +57,7 @@ class Command(BaseCommand):
     def handle(self, *args: Any, processes: int | None, play: bool, **options: Any) -> None:
         warnings.filterwarnings("ignore", category=SecurityWarning)  # See check tournament.W004.
         if play:
-            _play(os.cpu_count() or 1 if processes is None else max(1, processes))
+            _play(usable_cpus() if processes is None else max(1, processes))
         else:
             self._work(settings.WORKER_PROCESSES if processes is None else processes)
 
