@@ -14,9 +14,9 @@ from pacman_engine.rules import RULES_VERSION
 from pacman_engine.versions import is_supported
 from tournament.core.files.runtime_images import MISSING_IMAGE_ADVICE
 from tournament.core.sandbox_backends import disallowed_reason
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Backend, Job, Tournament
-from tournament.domain.tournaments.selectors import AUTO_PAUSED
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import move
 
@@ -70,4 +70,6 @@ def pause(tournament: int, reason: str) -> None:
     row = Tournament.objects.select_for_update().get(pk=tournament)
     if row.state == TournamentState.RUNNING:
         move(row, TournamentState.PAUSED)
-        record(tournament=row, action=AUTO_PAUSED, sentence=f"Paused automatically. {reason}")
+        record(
+            tournament=row, action=Action.AUTO_PAUSED, sentence=f"Paused automatically. {reason}"
+        )

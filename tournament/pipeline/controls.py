@@ -17,9 +17,14 @@ from django.utils import timezone
 
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
+from tournament.core.sentences import (
+    mention,
+    private_reason,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.agents import publishing
-from tournament.domain.tournaments.audit import VISIBILITY_CHANGED, record
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.deadlines import format_moment, open_extensions
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import (
@@ -83,7 +88,7 @@ def pause(*, tournament: Tournament, actor: Actor) -> None:
     """Pause the tournament so that no new job starts. Running jobs still finish and count."""
     with locked_tournament(tournament) as row:
         move(row, TournamentState.PAUSED)
-        record(tournament=row, actor=actor, action="pause", sentence="Paused the tournament.")
+        record(tournament=row, actor=actor, action=Action.PAUSE, sentence="Paused the tournament.")
 
 
 def resume(*, tournament: Tournament, actor: Actor) -> None:
@@ -91,7 +96,9 @@ def resume(*, tournament: Tournament, actor: Actor) -> None:
         if row.state != TournamentState.PAUSED:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.RUNNING)
         move(row, TournamentState.RUNNING)
-        record(tournament=row, actor=actor, action="resume", sentence="Resumed the tournament.")
+        record(
+            tournament=row, actor=actor, action=Action.RESUME, sentence="Resumed the tournament."
+        )
 
 
 def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
@@ -104,7 +111,7 @@ def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
         dropped = _cancel_jobs(row.jobs.all(), OPEN_JOB_STATES)
         detail = why or f"This left {counted(dropped, 'pairing')} unplayed."
         message = f"Cancelled the tournament. {detail}"
-        record(tournament=row, actor=actor, action="cancel", sentence=message)
+        record(tournament=row, actor=actor, action=Action.CANCEL, sentence=message)
 
 
 def set_visibility(
@@ -134,7 +141,7 @@ def set_visibility(
         record(
             tournament=row,
             actor=actor,
-            action=VISIBILITY_CHANGED,
+            action=Action.VISIBILITY_CHANGED,
             sentence=f"Results are now {visibility}{until}.",
         )
 
@@ -152,7 +159,7 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
         agents = sorted({key for pair in played for key in pair if key})
         publishing.publish(agents=agents, published=published)
         message = "Published the source code." if published else "Made the source code private."
-        record(tournament=row, actor=actor, action="publish", sentence=message)
+        record(tournament=row, actor=actor, action=Action.PUBLISH_CODE, sentence=message)
 
 
 def reject_during_extension(tournaments: QuerySet[Tournament]) -> None:
@@ -189,8 +196,9 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
         move(locked, JobState.WAITING, **UNPLAYED_FIELDS, **changes)
         reopen(row)
         seeds = " with new seeds" if new_seeds else ""
-        message = f"Requeued pairing {locked.key}{seeds} (previous status: {was}). {why}".rstrip()
-        record(tournament=row, actor=actor, action="requeue", sentence=message, job=locked)
+        message = f"Requeued pairing {locked.key}{seeds} (previous status: {was})."
+        message += why and " " + why
+        record(tournament=row, actor=actor, action=Action.REQUEUE, sentence=message, job=locked)
 
 
 def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
@@ -250,8 +258,8 @@ def reset_job(*, job: Job, actor: Actor, why: str) -> None:
             return requeue(job=locked, actor=actor, why=why)
         locked.generation += 1
         locked.save(update_fields=["generation"])
-        message = f"Restarted pairing {locked.key}. {why}"
-        record(tournament=row, actor=actor, action="requeue", sentence=message, job=locked)
+        message = f"Restarted pairing {locked.key}. " + why
+        record(tournament=row, actor=actor, action=Action.REQUEUE, sentence=message, job=locked)
 
 
 def annul_job(*, job: Job, actor: Actor, reason: str = "") -> None:
@@ -272,7 +280,7 @@ def annul_job(*, job: Job, actor: Actor, reason: str = "") -> None:
             locked.annulled = reason
             locked.save(update_fields=["annulled"])
         message = f"Annulled pairing {locked.key}: {reason}"
-        record(tournament=row, actor=actor, action="drop", sentence=message, job=locked)
+        record(tournament=row, actor=actor, action=Action.ANNUL, sentence=message, job=locked)
         notify_job_change(locked, f"The pairing was annulled and does not count: {reason}")
 
 
@@ -286,7 +294,7 @@ def restore_job(*, job: Job, actor: Actor) -> None:
         locked.annulled = ""
         locked.save(update_fields=["annulled"])
         message = f"Restored pairing {locked.key}."
-        record(tournament=row, actor=actor, action="count", sentence=message, job=locked)
+        record(tournament=row, actor=actor, action=Action.RESTORE, sentence=message, job=locked)
         notify_job_change(locked, "The pairing was restored and counts again.")
 
 
@@ -301,8 +309,9 @@ def remove_entry(*, entry: Entry, state: EntryState, reason: str, actor: Actor) 
         _cancel_jobs(jobs_of(locked), (*OPEN_JOB_STATES, JobState.UNDECIDED))
         move(locked, state, reason=reason[:MAX_REASON])
         word = EntryState(state).label.lower()
-        message = f"{locked.team.name} was {word}" + (f": {reason}" if reason else ".")
-        record(tournament=row, actor=actor, action=state, sentence=message)
+        message = mention(locked.team) + f" was {word}."
+        message += private_reason(reason and f" Reason: {reason}", locked.team)
+        record(tournament=row, actor=actor, action=Action(state), sentence=message)
 
 
 def reinstate(*, entry: Entry, actor: Actor) -> None:
@@ -315,8 +324,10 @@ def reinstate(*, entry: Entry, actor: Actor) -> None:
         missed_rounds = row.system == System.SWISS
         if queued or missed_rounds:
             reopen(row, pair=missed_rounds)
-        message = f"{locked.team.name} was reinstated, with {counted(queued, 'pairing')} to play."
-        record(tournament=row, actor=actor, action="reinstate", sentence=message)
+        message = (
+            mention(locked.team) + f" was reinstated, with {counted(queued, 'pairing')} to play."
+        )
+        record(tournament=row, actor=actor, action=Action.REINSTATE, sentence=message)
 
 
 def finish_if_complete(*, tournament: Tournament) -> bool:
@@ -331,7 +342,7 @@ def finish_if_complete(*, tournament: Tournament) -> bool:
         left = row.jobs.filter(state=JobState.UNDECIDED).count()
         undecided = f", with {counted(left, 'pairing')} awaiting a decision" if left else ""
         message = f"The tournament finished{undecided}."
-        record(tournament=row, action="finish", sentence=message)
+        record(tournament=row, action=Action.FINISH, sentence=message)
         render_all(tournament=row)
         timeout_searches.queue(tournament=row)
     return True

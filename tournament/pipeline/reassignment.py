@@ -6,8 +6,9 @@ from django.db import transaction
 from django.db.models import F
 
 from tournament.core.database.locks import lock_rows
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.labels import REASSIGNED, computed_by_alternatives
+from tournament.domain.tournaments.labels import computed_by_alternatives
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
 from tournament.domain.tournaments.transitions import move_all
@@ -38,4 +39,4 @@ def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -
     move_all(jobs, [JobState.RUNNING], JobState.WAITING, **STOPPED_FIELDS)
     jobs.update(generation=F("generation") + 1)
     message = f"Changed where matches may run to “{computed_by.label}”."
-    record(tournament=row, actor=actor, action=REASSIGNED, sentence=message)
+    record(tournament=row, actor=actor, action=Action.REASSIGNED, sentence=message)

@@ -6,7 +6,7 @@ from typing import Any
 
 from tournament.domain.accounts.models import User
 
-from .models import MAX_PROBLEM, ProjectEvent
+from .models import ProjectEvent
 
 
 def record(*, action: str, sentence: str, actor: User | None = None, **about: Any) -> ProjectEvent:
@@ -15,5 +15,5 @@ def record(*, action: str, sentence: str, actor: User | None = None, **about: An
     `about` names the affected `user`, `host` or `workunit`. `actor` is None for automatic actions.
     """
     return ProjectEvent.objects.create(
-        action=action, sentence=sentence[:MAX_PROBLEM], actor=actor, **about
+        action=action, actor=actor, **ProjectEvent.columns(sentence), **about
     )

@@ -12,12 +12,15 @@ from django.db import connection
 from tournament.classroom.teams import assignment
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
+from tournament.core.sentences import (
+    share_mentions,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of, unclaimed_entries
 from tournament.domain.agents.models import Membership
 from tournament.domain.courses.enrolment import check_role_change, lock, sync_user_role
-from tournament.domain.courses.models import CourseRole, Enrolment, InvitationMail
-from tournament.domain.tournaments.models import Participant
+from tournament.domain.courses.models import Course, CourseRole, Enrolment, InvitationMail
+from tournament.domain.tournaments.models import AuditEvent, Participant
 
 INVITATION_USED = (
     "This invitation has already been used or was withdrawn. If you have an account, sign in."
@@ -47,6 +50,7 @@ def _claim(entry: Enrolment, user: User) -> None:
             f" linked to {person}."
         )
     placeholder = person.user
+    share_log_entries(course, placeholder, user)
     has_team = Membership.objects.filter(course=course, user=user).exists()
     assignment.apply_moves(
         course, {placeholder: None, **({} if has_team else {user: team_of(person)})}
@@ -72,6 +76,12 @@ def _claim(entry: Enrolment, user: User) -> None:
     InvitationMail.objects.filter(enrolment=person).delete()
     _delete_placeholders([placeholder.pk])
     sync_user_role(user)
+
+
+def share_log_entries(course: Course, old: User, new: User) -> None:
+    """Ensure that deleting the account `new` also erases what the logs say about `old`."""
+    share_mentions(AuditEvent.objects.filter(tournament__course=course), old, new)
+    share_mentions(course.events.all(), old, new)
 
 
 def remove(*, person: Enrolment, by: User) -> None:

@@ -10,9 +10,14 @@ from django.db import transaction
 from tournament.core.background import work
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
+from tournament.core.sentences import (
+    mention,
+    private_reason,
+)
 from tournament.domain.agents.models import Team
 from tournament.domain.files.references import release
 from tournament.domain.tournaments import rulings
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -60,9 +65,11 @@ def open_dispute(*, match: Match, team: Team | None, reason: str, actor: control
         raise Refusal("A re-run has already been requested. Its result is shown above the replay.")
     if team is not None:
         _check_quota(team)
-    who = f"{team} disputed" if team else "Requested a re-run of"
-    message = f"{who} match {match.number} of {job.key}. {reason}".strip()
-    record(tournament=job.tournament, actor=actor, action="contest", sentence=message, job=job)
+    who = mention(team) + " disputed" if team else "Requested a re-run of"
+    why = f" {reason}".rstrip()
+    message = who + f" match {match.number} of {job.key}."
+    message += private_reason(why, team) if team else why
+    record(tournament=job.tournament, actor=actor, action=Action.DISPUTE, sentence=message, job=job)
     Contest.objects.create(
         job=job, evidence_digest=match.evidence_digest, team=team, reason=reason, is_open=bool(team)
     )
@@ -116,7 +123,7 @@ def apply_ruling(*, match: Match, ruling: str, reason: str, actor: controls.Acto
         disputes_of(match).update(is_open=False)
         description = f"{match.ruling_words(ruling)}. Reason: {reason}"
         message = f"Ruling on match {match.number} of {job.key}: {description}"
-        record(tournament=row, actor=actor, action="rule", sentence=message, job=job)
+        record(tournament=row, actor=actor, action=Action.RULING, sentence=message, job=job)
         notify_job_change(job, description, match)
 
 

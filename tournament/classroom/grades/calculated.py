@@ -22,7 +22,7 @@ from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.audit import PRUNED
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import AuditEvent, Participant, Tournament
 from tournament.domain.tournaments.progress import cache_version
@@ -176,7 +176,7 @@ def _digest(grading: Grading) -> str:
         [getattr(grading, name) for name in (*RULES, *SOURCE)],
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
-        events.exclude(action__in=("grade", PRUNED)).count(),
+        events.exclude(action__in=(Action.GRADES, Action.PRUNED)).count(),
         Participant.objects.filter(entry__tournament__in=sources).aggregate(
             rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
         ),

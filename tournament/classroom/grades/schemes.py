@@ -15,6 +15,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import TEACHING, Course, Enrolment
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
 
@@ -61,7 +62,7 @@ def remove(*, grading: Grading, actor: User) -> None:
     course = lock(grading.course_id)
     message = f"Deleted the grading scheme “{grading}” and its grades."
     if grading.tournament:
-        record(tournament=grading.tournament, actor=actor, action="grade", sentence=message)
+        record(tournament=grading.tournament, actor=actor, action=Action.GRADES, sentence=message)
     else:
         CourseEvent.objects.create(course=course, actor=actor, sentence=message)
     grading.delete()

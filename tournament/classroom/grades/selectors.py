@@ -15,10 +15,10 @@ from tournament.core.plurals import counted
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
-from tournament.domain.tournaments.audit import PARTICIPANTS
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
-from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
+from tournament.domain.tournaments.states import JobState, TournamentState
 
 from . import calculated, missing_baselines, overrides
 from .calculation import calculate_grades, source_tournaments
@@ -26,15 +26,15 @@ from .models import Grade, Grading
 from .preview import Change, Preview, compare
 
 _GRADE_CHANGING_ACTIONS = (
-    "rule",
-    "drop",
-    "count",
-    "requeue",
-    "enter",
-    "reinstate",
-    PARTICIPANTS,
-    "participants",
-    *EntryState.values,
+    Action.RULING,
+    Action.ANNUL,
+    Action.RESTORE,
+    Action.REQUEUE,
+    Action.LATE_ENTRY,
+    Action.REINSTATE,
+    Action.PARTICIPANTS,
+    Action.WITHDRAW,
+    Action.DISQUALIFY,
 )
 
 

@@ -16,6 +16,7 @@ from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import lock
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.results.notices.services import Notification, notify_users
 
@@ -143,7 +144,7 @@ def _selected_rows(
 def _log(grading: Grading, actor: User, sentence: str) -> str:
     """Write to the tournament's activity log, or else the course's. Return a key for the entry."""
     if tournament := grading.tournament:
-        event = record(tournament=tournament, actor=actor, action="grade", sentence=sentence)
+        event = record(tournament=tournament, actor=actor, action=Action.GRADES, sentence=sentence)
         return f"event-{event.pk}"
     entry = CourseEvent.objects.create(course_id=grading.course_id, actor=actor, sentence=sentence)
     return f"course-event-{entry.pk}"

@@ -17,6 +17,10 @@ from tournament.classroom.teams import assignment, membership
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
+from tournament.core.sentences import (
+    mention,
+    private_reason,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import (
@@ -33,6 +37,7 @@ from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course, Enrolment, InvitationMail
 from tournament.domain.tournaments import audit
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import Participant
 from tournament.results.notices.mail import MERGE_PREFIX
 from tournament.results.notices.models import Notice
@@ -86,6 +91,7 @@ def _lock(course: Course, kept: Enrolment, duplicate: Enrolment) -> None:
     lock_hosts(user__in=accounts)
     exclude_from_jobs(accounts, [team for one in (kept, duplicate) if (team := team_of(one))])
     lock_rows(course.tournaments.all())
+    members.share_log_entries(course, duplicate.user, kept.user)
     lock_rows(course.teams.all())
 
 
@@ -117,10 +123,12 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
 
 def _log(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -> CourseEvent:
     """Log the merge, and each choice that dropped a team, a participation or a grade."""
-    summary = f"Merged the account {account_name(plan.duplicate)} into {account_name(plan.kept)}"
+    old, new = plan.duplicate.user, plan.kept.user
+    summary = "Merged the account " + mention(old, new, name=account_name(plan.duplicate))
+    summary += " into " + mention(new, name=account_name(plan.kept)) + "."
     for tournament in plan.tournaments:
         audit.record(
-            tournament=tournament, actor=actor, action=audit.PARTICIPANTS, sentence=f"{summary}."
+            tournament=tournament, actor=actor, action=Action.PARTICIPANTS, sentence=summary
         )
     for item in plan.questions:
         # Roster details and the comments of overrides are personal, and the log is permanent.
@@ -129,9 +137,9 @@ def _log(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -> 
             if any(isinstance(row, Override) for row in item.rows):
                 options = [text.partition(" (")[0] for text in options]
             chosen, dropped = options if sides[item.key] == Side.KEPT else options[::-1]
-            sentence = f"{summary}. {item.label}: kept “{chosen}” instead of “{dropped}”."
-            course.events.create(actor=actor, sentence=sentence[: audit.MAX_MESSAGE_LENGTH])
-    return course.events.create(actor=actor, sentence=f"{summary}.")
+            choice = private_reason(f" {item.label}: kept “{chosen}” instead of “{dropped}”.", new)
+            course.events.create(actor=actor, **CourseEvent.columns(summary + choice))
+    return course.events.create(actor=actor, **CourseEvent.columns(summary))
 
 
 def _merge_memberships(course: Course, plan: Plan, side: Side) -> None:

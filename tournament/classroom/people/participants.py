@@ -13,11 +13,15 @@ from tournament.classroom.grades.models import Grading
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.tournaments import audit
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
 
 
@@ -85,7 +89,7 @@ def correct(
                 sentences += _add(target, add, old)
             for sentence in sentences:
                 audit.record(
-                    tournament=run, actor=actor, action=audit.PARTICIPANTS, sentence=sentence
+                    tournament=run, actor=actor, action=Action.PARTICIPANTS, sentence=sentence
                 )
             if sentences:
                 outcome.changed.append(run)
@@ -112,17 +116,20 @@ def update_grades(
 def _remove(entry: Entry, users: Collection[int], names: dict[int, str]) -> list[str]:
     """Remove the users from the entry, and return the sentences for the activity log."""
     rows = entry.participants.filter(user__in=users)
-    removed = [names.get(one.user_id) or one.user for one in rows]
+    removed = [mention(one.user, name=names.get(one.user_id, "")) for one in rows]
     rows.delete()
-    return [f"Removed {name} from the participants of {entry.team}." for name in removed]
+    team = mention(entry.team)
+    return ["Removed " + name + " from the participants of " + team + "." for name in removed]
 
 
 def _add(entry: Entry, person: Enrolment, old: Participant | None) -> list[str]:
     """Add or move the person to the entry, and return the sentences for the activity log."""
+    name, team = mention(person.user, name=str(person)), mention(entry.team)
     if old is None:
         entry.participants.create(user_id=person.user_id, joined_at=timezone.now())
-        return [f"Added {person} to the participants of {entry.team}."]
+        return ["Added " + name + " to the participants of " + team + "."]
     if old.entry_id == entry.pk:
         return []
     Participant.objects.filter(pk=old.pk).update(entry=entry, is_lead=False)
-    return [f"Moved {person} from the participants of {old.team} to those of {entry.team}."]
+    origin = " from the participants of " + mention(old.team)
+    return ["Moved " + name + origin + " to those of " + team + "."]

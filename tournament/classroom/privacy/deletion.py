@@ -5,11 +5,8 @@ The user's row is anonymised rather than deleted, so that tournament results sta
 
 from __future__ import annotations
 
-import re
 import secrets
-from collections.abc import Mapping
 from functools import partial
-from typing import Any
 
 from django.db import transaction
 from django.db.models import Q, QuerySet
@@ -27,22 +24,21 @@ from tournament.domain.agents.models import Agent, ImportedSubmitter, Invitation
 from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.enrolment import check_role_change
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
-from tournament.domain.tournaments.audit import PARTICIPANTS
 from tournament.domain.tournaments.models import (
     Accommodation,
-    AuditEvent,
+    Entry,
     Extension,
     Participant,
     PlannedExtension,
     Tournament,
 )
-from tournament.results.notices.models import Notice, StaffMessage
+from tournament.results.notices.models import StaffMessage
 from tournament.volunteers.models import ProjectEvent, Result, Volunteer
 from tournament.volunteers.services.abandoned_results import abandon_results
 
+from .log_erasure import Erasure
+
 DELETED_PERSON = "a deleted person"
-# The part of a dispute's entry in the activity log that comes before the reason.
-_DISPUTE_SUMMARY = re.compile(r".*? match \d of \S+\.(?= )")
 
 
 def delete_person(*, user: User) -> str:
@@ -80,14 +76,26 @@ def _delete(pk: int) -> str:
         )
     for person in user.enrolments.filter(course__archived_at=None):
         check_role_change(person, CourseRole.STUDENT, None)
-    _anonymise_hosts(user)
-    _anonymise_corrections(user)
     teams = list(user.memberships.values_list("team", flat=True))
-    renamed = _anonymise_teams(user)
+    theirs_ever = _teams_of(user)
+    renamed = _without_other_members(user, theirs_ever)
+    marks = {team: secrets.token_hex(3) for team in (*renamed, *_inherited(user, renamed))}
+    names = {team: f"Former team {mark}" for team, mark in marks.items()}
+    erasure = Erasure(user, names, DELETED_PERSON)
+    _anonymise_hosts(user)
+    erasure.from_project_log()
+    with_reasons = Q(extensions__team__in=renamed) | Q(entries__team__in=renamed)
+    keys = list(Tournament.objects.filter(with_reasons).values_list("pk", flat=True))
+    lock_rows(Tournament.objects.filter(pk__in=keys))
+    erasure.from_activity_logs()
+    _erase_reasons(renamed, theirs_ever)
+    for team, mark in marks.items():
+        team.name, team.slug, team.former_key = names[team], f"former-team-{mark}", ""
+        team.save()
     theirs = [agent.pk for agent in (*authored_by(user), *_baseline_copies(user))]
     Agent.objects.filter(pk__in=theirs).update(filename="upload", note="", published=False)
-    _forget_imports(user, list(renamed))
-    erase_overrides(user, list(renamed), DELETED_PERSON)
+    _forget_imports(user, renamed)
+    erase_overrides(user, renamed, DELETED_PERSON)
     addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
     _anonymise_account(user)
     user.memberships.all().delete()
@@ -100,8 +108,7 @@ def _delete(pk: int) -> str:
     user.enrolments.all().delete()
     StaffMessage.objects.filter(mails=None).delete()  # their last recipient is gone
     user.notices.all().delete()
-    for team, old in renamed.items():
-        _replace_names(Notice.objects.filter(course=team.course_id), {old: team.name})
+    erasure.from_notices()
     left = [
         f"The team had no other members. Its matches are kept under the name {one}."
         for one in renamed
@@ -124,7 +131,6 @@ def _forget_imports(user: User, own_teams: list[Team]) -> None:
 
 
 def _anonymise_hosts(user: User) -> None:
-    hosts = {host.domain_name: f"host {host.pk}" for host in user.hosts.all() if host.domain_name}
     user.hosts.update(domain_name="", ip="", cpid="", os_version="", cpu_model="", trusted=False)
     user.devices.update(name="deleted", revoked_at=timezone.now())
     Volunteer.objects.filter(user=user).update(admitted=False, shows_name=False)
@@ -133,92 +139,43 @@ def _anonymise_hosts(user: User) -> None:
     ProjectEvent.objects.filter(user=user).update(
         sentence=f"A decision was made about {DELETED_PERSON}."
     )
-    _replace_names(ProjectEvent.objects.filter(host__user=user), hosts)
-    extended = list(Extension.objects.values_list("tournament", flat=True))
-    # `_erase_extension_reasons` needs these locks, which must be taken before any audit event is
-    # changed.
-    lock_rows(Tournament.objects.filter(pk__in=extended))
-    computed = {f"{old} had computed": f"{new} had computed" for old, new in hosts.items()}
-    _replace_names(AuditEvent.objects.filter(action="requeue"), computed)
 
 
-def _anonymise_corrections(user: User) -> None:
-    """Erase the user's names from the log entries about corrected participants and merges."""
-    for person in user.enrolments.all():
-        known_by = [str(person), user.username, person.email, person.login, person.number]
-        for merge in person.merges.all():
-            known_by += [str(merge), merge.email, merge.login, merge.number]
-        names = dict.fromkeys(sorted(filter(None, known_by), key=len, reverse=True), DELETED_PERSON)
-        corrections = AuditEvent.objects.filter(
-            tournament__course=person.course_id, action=PARTICIPANTS
-        )
-        _replace_names(corrections, names)
-        _replace_names(person.course.events.filter(sentence__startswith="Merged the "), names)
-
-
-def _anonymise_teams(user: User) -> dict[Team, str]:
-    """Anonymise the teams that only this user was in, because they may be named after the user.
-
-    Returns a mapping from each of these teams to its old name.
-    """
-    theirs = {
+def _teams_of(user: User) -> set[int]:
+    return {
         *user.memberships.values_list("team", flat=True),
         *user.participations.values_list("entry__team", flat=True),
         *Agent.objects.filter(uploaded_by=user).values_list("team", flat=True),
         *user.invitations.filter(invited_by=user).values_list("team", flat=True),
     }
+
+
+def _without_other_members(user: User, teams: set[int]) -> list[Team]:
+    """Return the teams that only this user was in, which may be named after the user."""
     members = Membership.objects.exclude(user=user).values("team")
     played = (
         Participant.objects.filter(user__is_active=True).exclude(user=user).values("entry__team")
     )
-    alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
-    names = tuple(team.name for team in alone)
-    _erase_extension_reasons(alone)
+    return list(Team.objects.filter(pk__in=teams).exclude(Q(pk__in=members) | Q(pk__in=played)))
+
+
+def _inherited(user: User, teams: list[Team]) -> set[Team]:
+    """Return the baselines of later courses that are named after one of the user's own teams."""
+    names = tuple(team.name for team in teams)
+    return {agent.team for agent in _baseline_copies(user) if agent.team.name.startswith(names)}
+
+
+def _erase_reasons(own_teams: list[Team], all_teams: set[int]) -> None:
+    """Erase the reasons for extra time, removals and disputes, which may be personal."""
+    Accommodation.objects.filter(team__in=own_teams).delete()
     # The reason for a remaining team's accommodation may be about this user.
-    Accommodation.objects.filter(team__in=theirs).update(reason="")
-    _erase_dispute_reasons(user, alone)
-    inherited = {
-        agent.team for agent in _baseline_copies(user) if agent.team.name.startswith(names)
-    }
-    for team in (*alone, *inherited):
-        mark = secrets.token_hex(3)
-        old, team.name, team.slug = team.name, f"Former team {mark}", f"former-team-{mark}"
-        team.former_key = ""
-        _replace_names(
-            AuditEvent.objects.filter(tournament__course=team.course_id), {old: team.name}
-        )
-    Contest.objects.filter(team__in=alone).update(reason="")
-    for team in (*alone, *inherited):
-        team.save()
-    return dict(zip(alone, names, strict=True))
-
-
-def _erase_extension_reasons(teams: list[Team]) -> None:
-    """Erase the reasons for these teams' deadline extensions, which may be personal information."""
-    Accommodation.objects.filter(team__in=teams).delete()
-    PlannedExtension.objects.filter(team__in=teams).delete()
-    if extensions := Extension.objects.filter(team__in=teams):
+    Accommodation.objects.filter(team__in=all_teams).update(reason="")
+    PlannedExtension.objects.filter(team__in=own_teams).delete()
+    if extensions := Extension.objects.filter(team__in=own_teams):
         extensions.update(reason="", outcome="The extension has ended.")
-    for team in teams:
-        events = AuditEvent.objects.filter(tournament__course=team.course_id, action="extend")
-        prefix = f"{team} has an extension"
-        events.filter(sentence__startswith=prefix).update(sentence=f"{prefix}.")
-
-
-def _erase_dispute_reasons(user: User, teams: list[Team]) -> None:
-    """Erase the reasons for these teams' disputes from the activity log."""
-    for team in teams:
-        events = AuditEvent.objects.filter(tournament__course=team.course_id, action="contest")
-        # Entries from earlier releases say "contests".
-        by_name = Q(sentence__startswith=f"{team} disputed match ") | Q(
-            sentence__startswith=f"{team} contests match "
-        )
-        # The team may have had another name when the entry was written.
-        by_user = Q(actor=user) & (Q(job__first__team=team) | Q(job__second__team=team))
-        for event in events.filter(by_name | by_user):
-            if summary := _DISPUTE_SUMMARY.match(event.sentence):
-                event.sentence = summary[0]
-                event.save(update_fields=["sentence"])
+    if entries := Entry.objects.filter(team__in=own_teams).exclude(reason=""):
+        entries.update(reason="")
+    Contest.objects.filter(team__in=own_teams).update(reason="")
 
 
 def _baseline_copies(user: User) -> QuerySet[Agent]:
@@ -238,13 +195,3 @@ def _anonymise_account(user: User) -> None:
     user.identities.all().delete()
     user.access_tokens.all().delete()
     user.password_reset_mails.all().delete()
-
-
-def _replace_names(events: QuerySet[Any], names: Mapping[str, str]) -> None:
-    for old, new in names.items():
-        for event in events.filter(sentence__contains=old):
-            max_length = event._meta.get_field("sentence").max_length
-            event.sentence = re.sub(rf"(?<!\w){re.escape(old)}(?!\w)", new, event.sentence)[
-                :max_length
-            ]
-            event.save(update_fields=["sentence"])

@@ -14,7 +14,7 @@ from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.practice.models import Practice, PracticeState
-from tournament.domain.tournaments.audit import VISIBILITY_CHANGED
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import SETTLED
@@ -40,7 +40,9 @@ def expired_runs(cutoff: datetime, among: QuerySet[Tournament]) -> list[int]:
     newer = Tournament.objects.filter(
         SETTLED, series=OuterRef("series"), night__gt=OuterRef("night")
     )
-    published = AuditEvent.objects.filter(tournament=run, action=VISIBILITY_CHANGED, at__gte=cutoff)
+    published = AuditEvent.objects.filter(
+        tournament=run, action=Action.VISIBILITY_CHANGED, at__gte=cutoff
+    )
     found = among.filter(
         SETTLED,
         Exists(prunable_jobs().filter(tournament=run)),

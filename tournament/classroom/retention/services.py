@@ -16,7 +16,8 @@ from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.plurals import counted
 from tournament.domain.files.references import release
-from tournament.domain.tournaments.audit import PRUNED, record
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.results.replays.models import Gif
 
@@ -109,7 +110,7 @@ def _prune_jobs(pk: int, cutoff: datetime, days: int) -> int:
     if not left.exists():
         # The event also invalidates the run's cached tables, which link to the GIFs.
         message = f"Removed the replays, logs and GIFs after {counted(days, 'day')}."
-        record(tournament=run, action=PRUNED, sentence=message)
+        record(tournament=run, action=Action.PRUNED, sentence=message)
     gifs.delete()
     # MySQL assigns from left to right, so the digest must be copied before it is cleared.
     return matches.update(pruned_replay_digest=F("replay_sha256"), replay_sha256="")

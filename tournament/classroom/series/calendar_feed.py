@@ -18,7 +18,7 @@ from django.utils import timezone
 
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.audit import START_FAILED
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.deadlines import minute_of, team_deadline
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -27,7 +27,15 @@ from .planned_deadlines import planned_deadlines
 
 _SALT = "tournament.series.feed"
 MAX_EVENT_AGE = timedelta(days=14)
-CALENDAR_ACTIONS = ("edit", "cancel", "extend", "wait", "recall", START_FAILED, "start")
+CALENDAR_ACTIONS = (
+    Action.EDIT,
+    Action.CANCEL,
+    Action.EXTEND,
+    Action.WAIT,
+    Action.REVERT_TO_DRAFT,
+    Action.START_FAILED,
+    Action.START,
+)
 """The audit actions that can change a calendar event. Each one increments the event's SEQUENCE."""
 
 

@@ -15,9 +15,9 @@ from django.db.models import F, Q, QuerySet
 from django.utils import timezone
 
 from tournament.domain.courses.enrolment import lock
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.models.tournament import WEEKLY_PUBLICATION
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 
@@ -54,7 +54,7 @@ def _cutoff(run: Tournament, wanted: datetime | None) -> datetime | None:
         return None
     if run.is_hidden:
         return wanted
-    was_published = run.events.filter(action=WEEKLY_PUBLICATION).exists()
+    was_published = run.events.filter(action=Action.WEEKLY_PUBLICATION).exists()
     if run.shown_until is None and (run.has_ended or was_published):
         return None
     return max(wanted, min(run.shown_until or now, now))
@@ -84,7 +84,7 @@ def publish_due_runs(series: Series) -> None:
             run = current.nights.select_for_update().get(pk=key)
             if _waiting_runs(current, until).filter(pk=key).exists():  # check again, now locked
                 sentence = "Published by the series' weekly rule."
-                record(tournament=run, action=WEEKLY_PUBLICATION, sentence=sentence)
+                record(tournament=run, action=Action.WEEKLY_PUBLICATION, sentence=sentence)
                 controls.set_visibility(tournament=run, actor=None)
 
 
@@ -101,7 +101,7 @@ def _waiting_runs(series: Series, until: datetime) -> QuerySet[Tournament]:
             finished_at__lte=until,
             shown_until__lt=F("finished_at"),
         )
-        .exclude(events__action=WEEKLY_PUBLICATION)
+        .exclude(events__action=Action.WEEKLY_PUBLICATION)
         .order_by("finished_at", "pk")
     )
 

@@ -16,6 +16,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import audit, deadlines
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.submissions.checks import queue
 from tournament.pipeline.submissions.uploads import display_filename
@@ -95,4 +96,4 @@ def _record_backdating(submissions: Sequence[StaffSubmission], by: User) -> None
             f"{number} submission{pluralize(number)} added by the staff after the deadline"
             f" count{pluralize(number, 's,')} as on time."
         )
-        audit.record(tournament=tournament, action="backdate", sentence=sentence, actor=by)
+        audit.record(tournament=tournament, action=Action.BACKDATE, sentence=sentence, actor=by)

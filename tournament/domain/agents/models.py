@@ -15,6 +15,9 @@ from tournament.core.background.mail import Mail
 from tournament.core.background.work import Work
 from tournament.core.database.fields import ExactField
 from tournament.core.http.arrival_time import arrival_time
+from tournament.core.sentences import (
+    StoredSentence,
+)
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.models import FIRST, MAX_TEXT, Course, Enrolment
 
@@ -325,7 +328,7 @@ class MergedAccount(models.Model):
         return [(name, value) for name, value in pairs if value]
 
 
-class CourseEvent(models.Model):
+class CourseEvent(StoredSentence):
     """An entry in a course's append-only activity log. Each tournament has a log of its own."""
 
     course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="events")

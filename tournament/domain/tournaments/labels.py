@@ -17,8 +17,6 @@ PROJECT_INTERFACE = "official"
 """The PyMW interface that sends jobs to an external BOINC project."""
 STILL_PRIVATE = Q(series__next_at__isnull=False) | Q(extensions__outcome="") | ~Q(shown_until=None)
 """Filter for tournaments whose code or results must stay private even after the deadline."""
-REASSIGNED = "reassign"
-"""The action that is logged when an instructor changes which machines compute a tournament."""
 COMPUTED_BY_DESCRIPTIONS = {
     ComputedBy.DEADLINE: "Trusted hosts until the deadline, then all volunteers. If the"
     " tournament has no deadline, only trusted hosts are used",

@@ -14,7 +14,7 @@ from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST, AnyCourse
-from tournament.domain.tournaments.audit import START_FAILED
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.entrants import awaited_agents, has_check_error
 from tournament.domain.tournaments.models import (
     AuditEvent,
@@ -36,8 +36,15 @@ IN_PROGRESS_STATES = (TournamentState.STARTING, TournamentState.RUNNING, Tournam
 # Number of a team's most recent tournaments that are searched for its latest jobs.
 RECENT_TOURNAMENTS = 5
 # Activity log actions that stop a tournament or get it going again, manually or automatically.
-AUTO_PAUSED = "hold"
-STOP_AND_RESUME_ACTIONS = ("pause", "resume", AUTO_PAUSED, "edit", "wait", "recall", START_FAILED)
+STOP_AND_RESUME_ACTIONS = (
+    Action.PAUSE,
+    Action.RESUME,
+    Action.AUTO_PAUSED,
+    Action.EDIT,
+    Action.WAIT,
+    Action.REVERT_TO_DRAFT,
+    Action.START_FAILED,
+)
 
 
 def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[Tournament]:
@@ -171,8 +178,8 @@ def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, s
         "last_action": Subquery(events.values("action")[:1]),
         "last_sentence": Subquery(events.values("sentence")[:1]),
     }
-    paused = Q(state=TournamentState.PAUSED, last_action=AUTO_PAUSED)
-    given_up = Q(state=TournamentState.DRAFT, last_action=START_FAILED)
+    paused = Q(state=TournamentState.PAUSED, last_action=Action.AUTO_PAUSED)
+    given_up = Q(state=TournamentState.DRAFT, last_action=Action.START_FAILED)
     return [(t, t.last_sentence) for t in found.annotate(**last).filter(paused | given_up)]
 
 

@@ -18,6 +18,7 @@ from django.utils import timezone
 from pacman_engine.replay import fingerprint
 from tournament.core.files import store
 from tournament.domain.tournaments import rulings
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Failure, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.previous_result import describe_change
@@ -95,7 +96,9 @@ def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[
         notify_repeated_errors(job, faults)
         message = describe_change(job)
         if message:
-            record(tournament=job.tournament, action="replayed", sentence=message, job=job)
+            record(
+                tournament=job.tournament, action=Action.RERUN_FINISHED, sentence=message, job=job
+            )
     return True
 
 
@@ -140,7 +143,7 @@ def record_failure(*, claim: Claim, reason: str, permanent: bool = False, host: 
             **UNOWNED_FIELDS,
         )
         message = f"Pairing {job.key} needs a decision. {reason}"
-        record(tournament=job.tournament, action="undecided", sentence=message, job=job)
+        record(tournament=job.tournament, action=Action.UNDECIDED, sentence=message, job=job)
     return True
 
 

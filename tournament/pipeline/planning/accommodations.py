@@ -15,11 +15,15 @@ from django.utils import timezone
 
 from tournament.core.database.locks import lock_rows
 from tournament.core.plurals import counted
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments import deadlines, extra_time
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import (
@@ -88,13 +92,13 @@ def apply(tournament: Tournament) -> None:
             extension.set_deadlines(one_off, until)
             extension.save()
             ends = deadlines.format_moment(extension.until, tournament.course.zone)
-            message = f"{extension.team} has an extension until {ends}."
+            message = mention(extension.team) + f" has an extension until {ends}."
         else:
             extension.delete()
-            message = f"The extension for {extension.team} no longer applies."
+            message = "The extension for " + mention(extension.team) + " no longer applies."
             # The common deadline applies to the team again, so a reminder may be due.
             Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
-        record(tournament=tournament, action="extend", sentence=message)
+        record(tournament=tournament, action=Action.EXTEND, sentence=message)
 
 
 def _changes(

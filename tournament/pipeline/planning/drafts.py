@@ -10,10 +10,14 @@ from django.conf import settings
 from django.db import transaction
 
 from pacman_engine.teams.limits import TimeLimits
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key, unique_slug
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import DeletedTournament
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import PlannedExtension, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -53,7 +57,9 @@ def create_tournament(
         tournament.full_clean()
         tournament.save()
         tournament.teams.set(teams)
-        record(tournament=tournament, actor=actor, action="create", sentence=f"Created {name}.")
+        record(
+            tournament=tournament, actor=actor, action=Action.CREATE, sentence=f"Created {name}."
+        )
         _adopt_planned_extensions(tournament, teams)
         accommodations.apply(tournament)
     return tournament
@@ -72,8 +78,8 @@ def _adopt_planned_extensions(tournament: Tournament, teams: list[Team]) -> None
             is_penalised=one.is_penalised,
             counts_for_all=one.counts_for_all or one.team.is_baseline,
         )
-        message = f"{one.team} has an extension that was granted in advance."
-        record(tournament=tournament, action="extend", sentence=message)
+        message = mention(one.team) + " has an extension that was granted in advance."
+        record(tournament=tournament, action=Action.EXTEND, sentence=message)
         one.delete()
 
 
@@ -96,7 +102,7 @@ def update_draft(
         draft.full_clean()
         draft.save()
         draft.teams.set(teams)
-        record(tournament=draft, actor=actor, action="edit", sentence="Edited the draft.")
+        record(tournament=draft, actor=actor, action=Action.EDIT, sentence="Edited the draft.")
         accommodations.apply(draft)
     return draft
 

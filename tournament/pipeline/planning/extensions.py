@@ -15,9 +15,14 @@ from django.utils import timezone
 
 from tournament.core.errors import Refusal
 from tournament.core.sandbox_backends import missing_numpy, request_numpy
+from tournament.core.sentences import (
+    mention,
+    private_reason,
+)
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH, record
 from tournament.domain.tournaments.entrants import agents_of, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.extra_time import accommodations_by_team
@@ -81,15 +86,15 @@ def extend(
         if extension.until > until:
             later = deadlines.format_moment(extension.until, row.course.zone)
             message = granted_message(team, later, reason, is_penalised=False)
-        _announce(extension, "extend", message, actor)
+        _announce(extension, Action.EXTEND, message, actor)
     is_over = row.started_at and extension.until <= now
     return (settle(extension) if is_over else None) or Outcome(message)
 
 
 def granted_message(team: Team, ends: str, reason: str, *, is_penalised: bool) -> str:
     penalty = " The late penalty applies." if is_penalised else ""
-    # `privacy.deletion` finds these log entries by their first words.
-    return f"{team} has an extension until {ends}.{penalty} Reason: {reason}"
+    granted = mention(team) + f" has an extension until {ends}.{penalty}"
+    return granted + private_reason(f" Reason: {reason}", team)
 
 
 @transaction.atomic
@@ -111,7 +116,7 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
         row.delete()
     # The common deadline may apply to the team again, so a reminder may be due.
     Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
-    _announce(row, "extend", f"The extension for {row.team} was revoked.", actor)
+    _announce(row, Action.EXTEND, "The extension for " + mention(row.team) + " was revoked.", actor)
 
 
 @transaction.atomic
@@ -121,8 +126,8 @@ def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
     row = tournament.extensions.filter(GRANTED, pk=extension.pk)
     if not row.update(is_penalised=applies):
         raise Refusal("This extension was revoked or comes from an accommodation.")
-    message = f"The late penalty {'applies' if applies else 'was waived'} for {extension.team}."
-    _announce(extension, "extend", message, actor)
+    message = f"The late penalty {'applies' if applies else 'was waived'} for "
+    _announce(extension, Action.EXTEND, message + mention(extension.team) + ".", actor)
 
 
 def _lock(tournament: Tournament) -> Tournament:
@@ -189,13 +194,13 @@ def settle(extension: Extension) -> Outcome | None:
                 counts_for_all=current.counts_for_all,
             )
         except Refusal as refusal:
-            outcome = f"{entrant.team} could not enter: {refusal}"[:MAX_MESSAGE_LENGTH]
+            outcome = mention(entrant.team) + f" could not enter: {refusal}"
             refused = True
-        same.update(outcome=outcome)
+        same.update(outcome=outcome[:MAX_MESSAGE_LENGTH])
         if is_unused and not current.one_off_until:
             # An accommodation applies to every run, so unused extra time is not worth a message.
             return Outcome(outcome, refused)
-        key = _announce(extension, "enter", outcome, None)
+        key = _announce(extension, Action.LATE_ENTRY, outcome, None)
         if refused:
             uploads_during_start.notify_instructors(row, key, outcome)
     if row.unpaired:
@@ -219,7 +224,7 @@ def _validate_extension(tournament: Tournament, team: Team, until: datetime) -> 
         raise Refusal(f"{team} is not in this tournament. Edit the draft to add the team first.")
 
 
-def _announce(extension: Extension, action: str, message: str, actor: Actor) -> str:
+def _announce(extension: Extension, action: Action, message: str, actor: Actor) -> str:
     """Add `message` to the tournament's activity log and send it to the extension's team.
 
     Return the key that identifies the team's notification.

@@ -14,6 +14,9 @@ from django.db.models import Q
 
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -38,7 +41,8 @@ def enter(
     existing = next((other for other in entries.values() if other.team_id == agent.team_id), None)
     if existing and existing.agent == agent:
         return (
-            f"{agent.team} keeps v{agent.version} in this tournament, so its results are unchanged."
+            mention(agent.team)
+            + f" keeps v{agent.version} in this tournament, so its results are unchanged."
         )
     if existing and not existing.is_active:
         raise Refusal("the team was removed from the tournament.")
@@ -57,7 +61,8 @@ def enter(
         entry.save()
         record_participants([entry])
         return (
-            f"{agent.team} joined the tournament with v{agent.version}. Only its own pairings will"
+            mention(agent.team)
+            + f" joined the tournament with v{agent.version}. Only its own pairings will"
             f" be played.{others_stand}"
         )
     if entry.one_sided:
@@ -81,7 +86,8 @@ def enter(
         )
     entry.save(update_fields=["agent", "secret", "image", "byes", "one_sided", "joined_late"])
     return (
-        f"{agent.team} entered v{agent.version}. The team's pairings will be played again."
+        mention(agent.team)
+        + f" entered v{agent.version}. The team's pairings will be played again."
         f"{others_stand}"
     )
 

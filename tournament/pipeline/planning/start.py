@@ -20,10 +20,14 @@ from django.utils import timezone
 from pymw_bridge.interpreter.errors import InterpreterError
 from tournament.core.http.arrival_time import arrival_time
 from tournament.core.plurals import counted
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Membership
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.audit import START_FAILED, record
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import Entrant, awaited_agents, has_check_error
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -123,7 +127,7 @@ def request_auto_start(tournament: Tournament) -> None:
     """
     for draft in drafts_due_to_start().select_for_update().filter(pk=tournament.pk):
         move(draft, TournamentState.STARTING, start_asked_at=timezone.now())
-        record(tournament=draft, action="wait", sentence="The submission deadline passed.")
+        record(tournament=draft, action=Action.WAIT, sentence="The submission deadline passed.")
 
 
 def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
@@ -136,8 +140,8 @@ def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> N
         if row.state != TournamentState.STARTING:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.DRAFT)
         move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False)
-        message = f"The tournament could not start. {why}" if why else "Reverted to draft."
-        action = START_FAILED if why else "recall"
+        message = "The tournament could not start. " + why if why else "Reverted to draft."
+        action = Action.START_FAILED if why else Action.REVERT_TO_DRAFT
         record(tournament=row, actor=actor, action=action, sentence=message)
 
 
@@ -229,9 +233,11 @@ def _wait_for_checks(tournament: Tournament, plan: Plan, actor: Actor) -> Tourna
     with transaction.atomic():
         draft = _lock_if_unchanged(tournament)
         move(draft, TournamentState.STARTING, start_asked_at=arrival_time())
-        names = ", ".join(str(entrant.other) for entrant in plan.awaited)
-        message = f"Asked to start the tournament. Waiting for the checks of {names}."
-        record(tournament=draft, actor=actor, action="wait", sentence=message)
+        message = "Asked to start the tournament. Waiting for the checks of "
+        for entrant in plan.awaited:
+            message += mention(entrant.team) + f" v{entrant.other and entrant.other.version}"
+            message += "." if entrant is plan.awaited[-1] else ", "
+        record(tournament=draft, actor=actor, action=Action.WAIT, sentence=message)
     return draft
 
 
@@ -251,10 +257,12 @@ def _commit_start(
         for entrant in plan.entrants:
             if entrant.other is not None:
                 record(
-                    tournament=draft, action="field", sentence=_skipped_submission_message(entrant)
+                    tournament=draft,
+                    action=Action.SKIPPED_SUBMISSION,
+                    sentence=_skipped_submission_message(entrant),
                 )
         message = f"Started with {len(plan.agents)} teams and {counted(plan.jobs, 'pairing')}."
-        record(tournament=draft, actor=actor, action="start", sentence=message)
+        record(tournament=draft, actor=actor, action=Action.START, sentence=message)
         record_participants(entries)
     return draft
 
@@ -283,7 +291,7 @@ def _lock_if_unchanged(tournament: Tournament) -> Tournament:
 
 def _skipped_submission_message(entrant: Entrant) -> str:
     plays = f"entered with v{entrant.agent.version}" if entrant.agent else "was left out"
-    return f"{entrant.team} {plays}: {entrant.explanation}."
+    return mention(entrant.team) + f" {plays}: {entrant.explanation}."
 
 
 def _create_entries(

@@ -7,7 +7,10 @@ from functools import cached_property
 
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.sandbox_backends import backend_status, missing_numpy, request_numpy
-from tournament.domain.agents.models import Agent
+from tournament.core.sentences import (
+    mention,
+)
+from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason, agents_of, entrants_of
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.models import Backend, Tournament
@@ -126,8 +129,8 @@ def _numpy_problem(tournament: Tournament, entrants: list[Entrant]) -> str:
         return ""
     playing = [entrant.agent.pk for entrant in entrants if entrant.agent]
     used = Agent.objects.filter(pk__in=playing, **{f"check_row__report__{HAD_NUMPY}": True})
-    team = used.order_by().values_list("team__name", flat=True).first()
+    team = Team.objects.filter(agents__in=used).first()
     if not team:
         return ""
     request_numpy()
-    return f"The submission of {team} needs numpy. {missing_numpy()}"
+    return "The submission of " + mention(team) + f" needs numpy. {missing_numpy()}"

@@ -20,9 +20,13 @@ from django.db import transaction
 from django.db.models import Q
 
 from tournament.core.http.arrival_time import MAX_REQUEST_AGE, arrival_time, uncapped_arrival_time
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.agents.models import Agent, Choice, Team
 from tournament.domain.courses.models import TEACHING, Enrolment
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import may_take_part
 from tournament.domain.tournaments.models import Extension, Tournament
@@ -106,13 +110,14 @@ def _handle_missed_start(
     if tournament.state == TournamentState.CANCELLED:
         if tournament.start_asked_at and not tournament.started_at:
             message = (
-                f"{team} submitted on time, but the tournament was cancelled while the server"
+                mention(team)
+                + " submitted on time, but the tournament was cancelled while the server"
                 " was still receiving the submission."
             )
             _announce(tournament, team, message)
     elif arrival > cutoff:
         message = (
-            f"{team} began an upload on time, but it took more than"
+            mention(team) + " began an upload on time, but it took more than"
             f" {MAX_REQUEST_AGE // deadlines.MINUTE} minutes and counts as late. An instructor "
             "can grant an extension."
         )
@@ -127,14 +132,15 @@ def _grant_extension(tournament: Tournament, team: Team, settled: Extension | No
     # A new row counts for all teams, because the submission was on time.
     tournament.extensions.update_or_create(team=team, defaults=fields)
     message = (
-        f"{team} submitted on time, but the tournament had already started. The submission"
+        mention(team) + " submitted on time, but the tournament had already started. The submission"
         " will be entered automatically if it passes its check."
     )
     _announce(tournament, team, message)
 
 
 def _announce(tournament: Tournament, team: Team, message: str) -> None:
-    key = f"event-{record(tournament=tournament, action='extend', sentence=message).pk}"
+    event = record(tournament=tournament, action=Action.EXTEND, sentence=message)
+    key = f"event-{event.pk}"
     notification = Notification(key, tournament.name, message, "my-team/", "My team")
     notify_teams(tournament.course_id, {team.pk: notification})
     notify_instructors(tournament, key, message)

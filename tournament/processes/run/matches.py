@@ -9,9 +9,9 @@ from django.conf import settings
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.core.plurals import counted
 from tournament.domain.tournaments import master_lease
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import MasterSeat, Tournament
 from tournament.domain.tournaments.progress import progress
-from tournament.domain.tournaments.selectors import AUTO_PAUSED
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline.controls import finish_if_complete
 from tournament.pipeline.dispatch.dispatcher import MasterStopped
@@ -38,7 +38,7 @@ def play(tournament: Tournament, workers: int) -> None:
         _run_master(tournament, workers)
     tournament.refresh_from_db()
     if tournament.state != TournamentState.FINISHED:
-        reason = tournament.events.filter(action=AUTO_PAUSED).order_by("pk").last()
+        reason = tournament.events.filter(action=Action.AUTO_PAUSED).order_by("pk").last()
         raise RunError(reason.sentence if reason else "The tournament did not finish.")
     played = _played(tournament) - done_before
     reused = tournament.jobs.filter(state=JobState.DONE).count() - played

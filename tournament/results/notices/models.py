@@ -9,13 +9,16 @@ from django.utils import timezone
 
 from tournament.core.background.mail import Mail
 from tournament.core.database.fields import ExactField
+from tournament.core.sentences import (
+    StoredSentence,
+)
 
 MAX_SENTENCE = 600
 MAX_SUBJECT = 120
 MAX_TEXT = 5000
 
 
-class Notice(models.Model):
+class Notice(StoredSentence):
     """A notification for one user.
 
     `key` identifies the event that the notice reports. A user receives at most one notice per key.

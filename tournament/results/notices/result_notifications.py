@@ -11,6 +11,9 @@ from typing import NamedTuple
 from django.db.models import QuerySet
 
 from pacman_engine.trial_text import ordinal
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.models import Fault, Job, Match, Participant, Tournament
@@ -109,7 +112,7 @@ def notify_job_change(job: Job, sentence: str, match: Match | None = None) -> No
         notifications[own.team_id] = Notification(
             key,
             tournament.name,
-            f"{which} {other.team}. {sentence}",
+            f"{which} " + mention(other.team) + f". {sentence}",
             f"jobs/{job.pk}/",
             "View pairing",
             tournament.pk,

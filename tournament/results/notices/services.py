@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
+from typing import Any
 
 from django.db import transaction
 from django.utils import timezone
@@ -15,7 +16,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
 
 from . import mail
-from .models import MAX_SENTENCE, Notice, NoticeMail
+from .models import Notice, NoticeMail
 
 BATCH_SIZE = 200
 _OLD_RANK_WORDING = re.compile(r"\d+(st|nd|rd|th) of \d+\. |Your team was taken out\.")
@@ -32,6 +33,9 @@ class Notification:
     link_words: str
     tournament_id: int | None = None
     finished_at: datetime | None = None
+
+    def columns(self) -> dict[str, Any]:
+        return vars(self) | Notice.columns(self.sentence)
 
 
 def notify_teams(course: int, notifications: Mapping[int, Notification]) -> None:
@@ -50,10 +54,6 @@ def notify_users(
     notification and no email. With `update_existing`, the text of that user's existing notification
     is updated.
     """
-    notifications = {
-        user: replace(one, sentence=one.sentence[:MAX_SENTENCE])
-        for user, one in notifications.items()
-    }
     people = User.objects.filter(
         pk__in=notifications, is_active=True, is_placeholder=False
     ).in_bulk()
@@ -66,7 +66,9 @@ def notify_users(
             people.pop(notice.user_id, None)
             if update_existing:
                 _update_notice(notice, new)
-    fresh = [Notice(user_id=user, course_id=course, **vars(notifications[user])) for user in people]
+    fresh = [
+        Notice(user_id=user, course_id=course, **notifications[user].columns()) for user in people
+    ]
     Notice.objects.bulk_create(fresh, batch_size=BATCH_SIZE, ignore_conflicts=True)
     wanted = {
         user: notifications[user].key
@@ -93,7 +95,8 @@ def _reports_a_change(stored: str, new: str) -> bool:
 
 def _update_notice(notice: Notice, notification: Notification) -> None:
     row = Notice.objects.filter(pk=notice.pk)
-    if _reports_a_change(notice.sentence, notification.sentence):
-        row.update(**vars(notification), is_read=False, told_at=timezone.now())
+    columns = notification.columns()
+    if _reports_a_change(notice.sentence, columns["sentence"]):
+        row.update(**columns, is_read=False, told_at=timezone.now())
     elif notice.path != notification.path:
         row.update(path=notification.path)

@@ -6,12 +6,16 @@ from django.conf import settings
 from django.db import models
 from django.utils import timezone
 
+from tournament.core.sentences import (
+    StoredSentence,
+)
+
 from .fields import MAX_PROBLEM
 from .hosts import Host
 from .workunits import Workunit
 
 
-class ProjectEvent(models.Model):
+class ProjectEvent(StoredSentence):
     """An entry in the append-only log of actions on volunteers, hosts and workunits.
 
     `actor` is None for automatic actions. Events that concern a single tournament are stored as

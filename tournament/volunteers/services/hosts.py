@@ -10,6 +10,9 @@ from pymw_bridge.boinc.rows import Workunit
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.plurals import counted
+from tournament.core.sentences import (
+    mention,
+)
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
@@ -42,7 +45,8 @@ def trust(*, host: Host, actor: Actor) -> None:
             raise CannotTrust(f"{row} is blocked. Restore it first.")
         if not row.trusted:
             _save(row, trusted=True)
-            record(action="trust", sentence=f"Marked {row} as trusted.", actor=actor, host=row)
+            message = "Marked " + mention(row) + " as trusted."
+            record(action="trust", sentence=message, actor=actor, host=row)
 
     atomically(change)
 
@@ -60,7 +64,7 @@ def untrust(*, host: Host, actor: Actor) -> None:
             # The host may no longer compute work restricted to trusted hosts, and it can no longer
             # provide a trusted confirmation.
             abandon_results(Q(reach=Reach.TRUSTED) | Q(for_trusted=True), host=row.pk)
-            message = f"Revoked trust in {row}."
+            message = "Revoked trust in " + mention(row) + "."
             record(action="untrust", sentence=message, actor=actor, host=row)
 
     atomically(change)
@@ -99,7 +103,8 @@ def after_distrust(
     abandon_results(host=host.pk)
     jobs = _jobs_for_tasks({workunit.key for workunit in unconfirmed})
     requeued = [job for job in jobs if _requeue_job(job, host, actor)]
-    message = f"Blocked {host}: {reason.rstrip('.')}. {describe_reruns(len(requeued))}"
+    message = "Blocked " + mention(host) + f": {reason.rstrip('.')}. "
+    message += describe_reruns(len(requeued))
     record(action="distrust", sentence=message, actor=actor, host=host)
     return len(requeued)
 
@@ -115,7 +120,9 @@ def restore(*, host: Host, actor: Actor) -> None:
         row = _locked(host)
         if row.distrusted:
             _save(row, distrusted="")
-            record(action="restore", sentence=f"Restored {row}.", actor=actor, host=row)
+            record(
+                action="restore", sentence="Restored " + mention(row) + ".", actor=actor, host=row
+            )
 
     atomically(change)
 
@@ -139,8 +146,7 @@ def _jobs_for_tasks(task_keys: set[str]) -> list[Job]:
 
 
 def _requeue_job(job: Job, host: Host, actor: Actor) -> bool:
-    # privacy.deletion finds the host's name in stored events by the words "had computed" after it.
-    why = f"{host} had computed this pairing and is now blocked."
+    why = mention(host) + " had computed this pairing and is now blocked."
     try:
         reset_job(job=job, actor=actor, why=why)
     except IllegalTransition:  # the tournament was cancelled, so its jobs are not played again

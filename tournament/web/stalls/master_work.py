@@ -19,15 +19,15 @@ from tournament.classroom.practice.selectors import running_tournaments
 from tournament.core.background.work import WorkState
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent
-from tournament.domain.tournaments.selectors import AUTO_PAUSED
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.start import AUTO_START_TIMEOUT as CHECK_TIMEOUT
 
 from .stall import latest
 from .tournaments import PROGRESS_TIMEOUT, SLOW_FACTOR, START_TIMEOUT, longest_match, queue_progress
 
-_STOPPING_ACTIONS = ("finish", "pause", "cancel", AUTO_PAUSED)
+_STOPPING_ACTIONS = (Action.FINISH, Action.PAUSE, Action.CANCEL, Action.AUTO_PAUSED)
 
 
 @dataclass(frozen=True)

@@ -15,8 +15,9 @@ from pacman_engine.teams.limits import TimeLimits
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Check
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.entrants import awaited_agents
-from tournament.domain.tournaments.labels import REASSIGNED, effective_computed_by, uses_volunteers
+from tournament.domain.tournaments.labels import effective_computed_by, uses_volunteers
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
 from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB
@@ -29,7 +30,13 @@ PROGRESS_TIMEOUT = timedelta(minutes=10)
 START_TIMEOUT = timedelta(minutes=5)
 SLOW_FACTOR = 3
 """Work may take this many times its expected duration before it counts as stalled."""
-QUEUEING_ACTIONS = ("resume", "requeue", "reinstate", "enter", REASSIGNED)
+QUEUEING_ACTIONS = (
+    Action.RESUME,
+    Action.REQUEUE,
+    Action.REINSTATE,
+    Action.LATE_ENTRY,
+    Action.REASSIGNED,
+)
 
 
 def longest_match(length: int, limits: dict[str, Any]) -> timedelta:

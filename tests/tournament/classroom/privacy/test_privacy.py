@@ -17,6 +17,7 @@ from tests.tournament.factories import enter_teams, finish_job, make_tournament,
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tests.tournament.volunteers.boinc_factories import make_host
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.core.sentences import mention
 from tournament.domain.accounts.models import Identity
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.tournaments.audit import record
@@ -39,7 +40,7 @@ def cup(ada, bob, eve, bobs_team, eves_team, client_of):
     bobs_team.agents.update(note="Tuned by Robert Quill")
     cup = make_tournament(state="finished")
     finish_job(*enter_teams(cup, [bobs_team, eves_team]))
-    record(tournament=cup, action="field", sentence="Night Owls plays with v1.")
+    record(tournament=cup, action="field", sentence=mention(bobs_team) + " plays with v1.")
     store_totals(cup)
     return cup
 

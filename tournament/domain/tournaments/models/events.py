@@ -6,11 +6,14 @@ from django.conf import settings
 from django.db import models
 from django.utils import timezone
 
+from tournament.core.sentences import (
+    StoredSentence,
+)
 from tournament.domain.tournaments.models.jobs import Job
 from tournament.domain.tournaments.models.tournament import Tournament
 
 
-class AuditEvent(models.Model):
+class AuditEvent(StoredSentence):
     """An entry in a tournament's append-only activity log. `actor` is None for
     automatic actions.
     """

@@ -15,6 +15,7 @@ from django.utils import timezone
 
 from tournament.core.database.fields import ExactField
 from tournament.domain.courses.models import FIRST, Course
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.states import (
     ENTRY_TRANSITIONS,
@@ -31,8 +32,6 @@ MIN_LENGTH, MAX_LENGTH = 4, 6000
 MAX_ROUNDS = 10
 MAX_NAME = 60
 MAX_REASON = 200
-WEEKLY_PUBLICATION = "weekly_rule"
-"""The action that is logged when a series' weekly rule publishes a tournament's results."""
 HIDDEN = datetime(2000, 1, 1, tzinfo=UTC)
 """A `shown_until` value so far in the past that it hides all results."""
 
@@ -212,7 +211,7 @@ class Tournament(models.Model):
             return False
         if self.public_at and (self.public_at != series.public_at or self.public_at <= due):
             return False
-        return not self.events.filter(action=WEEKLY_PUBLICATION).exists()
+        return not self.events.filter(action=Action.WEEKLY_PUBLICATION).exists()
 
     @property
     def cutoff(self) -> datetime | None:

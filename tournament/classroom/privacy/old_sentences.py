@@ -1,0 +1,52 @@
+"""Finding the personal parts of sentences that releases up to 0.2.0 stored without their parts.
+
+The patterns describe what those releases wrote, so they must not follow later rewordings.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from tournament.core.sentences import Part
+
+_NAME = r"(?P<name>.+?)"
+_WITH_REASON = [
+    re.compile(pattern, re.DOTALL)
+    for pattern in (
+        rf"{_NAME}(?P<summary> has an extension until [^.]+\.)(?P<reason> .*)",
+        rf"{_NAME}(?P<summary> (?:disputed|contests) match \d of \S+\.)(?P<reason> .*)",
+        rf"{_NAME}(?P<summary> was (?:disqualified|withdrawn))(?P<reason>: .*)",
+    )
+]
+
+
+class Reader:
+    """Splits old sentences into parts.
+
+    `names` maps every known name of one kind to its subject's key, not only the names to erase.
+    The longest name wins, so "Night" is not found in "Night Owls".
+    """
+
+    def __init__(self, names: Mapping[str, str]) -> None:
+        self._names = names
+        longest_first = sorted(filter(None, names), key=len, reverse=True)
+        self._pattern = re.compile(rf"(?<!\w)({'|'.join(map(re.escape, longest_first))})(?!\w)")
+
+    def parts(self, sentence: str, concerns: str | None = None) -> list[Part]:
+        """`concerns` is the key of the team whose reason the sentence gives, if that is known.
+
+        The team may have had another name when the sentence was written.
+        """
+        for pattern in _WITH_REASON:
+            if found := pattern.fullmatch(sentence):
+                name = found["name"]
+                key = self._names.get(name) or concerns
+                keys = (key,) if key else ()
+                reason = Part(found["reason"], keys, is_reason=True)
+                return [Part(name, keys), Part(found["summary"]), reason]
+        return list(self._split(sentence)) if any(self._names) else []
+
+    def _split(self, sentence: str) -> Iterator[Part]:
+        for index, text in enumerate(self._pattern.split(sentence)):
+            yield Part(text, (self._names[text],) if index % 2 else ())

@@ -1,0 +1,22 @@
+"""Stores the parts of sentences. Existing rows get None, and only new rows get the default."""
+
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("agents", "0014_upload_key"),
+    ]
+
+    operations = [
+        migrations.AddField(
+            model_name="courseevent",
+            name="parts",
+            field=models.JSONField(editable=False, null=True),
+        ),
+        migrations.AlterField(
+            model_name="courseevent",
+            name="parts",
+            field=models.JSONField(default=list, editable=False, null=True),
+        ),
+    ]

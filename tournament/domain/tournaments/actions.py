@@ -1,0 +1,40 @@
+"""The kinds of entry in a tournament's activity log. The values are stored."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+
+class Action(StrEnum):
+    CREATE = "create"
+    EDIT = "edit"
+    WAIT = "wait"
+    REVERT_TO_DRAFT = "recall"
+    START_FAILED = "no_start"
+    SKIPPED_SUBMISSION = "field"
+    START = "start"
+    PAUSE = "pause"
+    AUTO_PAUSED = "hold"
+    RESUME = "resume"
+    REASSIGNED = "reassign"
+    CANCEL = "cancel"
+    FINISH = "finish"
+    EXTEND = "extend"
+    LATE_ENTRY = "enter"
+    BACKDATE = "backdate"
+    WITHDRAW = "withdrawn"
+    DISQUALIFY = "disqualified"
+    REINSTATE = "reinstate"
+    PARTICIPANTS = "participants"
+    UNDECIDED = "undecided"
+    REQUEUE = "requeue"
+    RERUN_FINISHED = "replayed"
+    ANNUL = "drop"
+    RESTORE = "count"
+    DISPUTE = "contest"
+    RULING = "rule"
+    VISIBILITY_CHANGED = "show"
+    WEEKLY_PUBLICATION = "weekly_rule"
+    PUBLISH_CODE = "publish"
+    GRADES = "grade"
+    PRUNED = "prune"
