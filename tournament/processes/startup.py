@@ -20,7 +20,7 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Recalculation
 from tournament.classroom.teams import invitations as team_invitations
 from tournament.core.background import mail, work
-from tournament.core.database import json_columns
+from tournament.core.database import folding, json_columns
 from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
 from tournament.domain.courses import enrolment
@@ -102,6 +102,7 @@ def connect_signals() -> None:
     """
     pre_migrate.connect(json_columns.convert_to_text, sender=apps.get_app_config("courses"))
     connection_created.connect(guard.admit)
+    connection_created.connect(folding.add_sqlite_function)
     post_migrate.connect(_restore_first_course, sender=apps.get_app_config("courses"))
     post_migrate.connect(_store_missing_totals, sender=apps.get_app_config("standings"))
     post_save.connect(enrolment.enrol_in_only_course, sender=settings.AUTH_USER_MODEL)

@@ -12,6 +12,7 @@ from django.db.models import Q
 
 from pacman_engine.agents import good_team_names
 from pacman_engine.comparison import Setup
+from tournament.core.database.folding import Folded
 from tournament.core.files import store
 from tournament.domain.agents.active_version import active_versions
 from tournament.domain.agents.models import PLAYS, Agent, Team
@@ -61,10 +62,12 @@ def available_to(team: Team) -> dict[str, list[Opponent]]:
     ready = Agent.objects.filter(RUNS_IN_SANDBOX)
     willing = Q(is_baseline=True) | Q(allows_practice=True)
     teams = Team.objects.filter(PLAYS, willing, course=team.course_id).exclude(pk=team.pk)
-    present = list(active_versions(teams, ready).order_by("team__name_key"))
+    present = list(active_versions(teams, ready).order_by(Folded("team__name"), "team"))
     courses = Q(team__course=team.course_id) | Q(team__course__archived_at__isnull=False)
     published = ready.filter(courses, published=True).select_related("team")
-    latest = {one.team_id: one for one in published.order_by("team__name_key", "version")}
+    latest = {
+        one.team_id: one for one in published.order_by(Folded("team__name"), "team", "version")
+    }
     found: dict[str, list[Agent]] = {
         BASELINES: [one for one in present if one.team.is_baseline],
         PARTNERS: [one for one in present if not one.team.is_baseline and not one.published],

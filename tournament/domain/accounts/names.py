@@ -16,6 +16,8 @@ from itertools import count
 from django.core.exceptions import ValidationError
 from django.utils.text import slugify
 
+from tournament.core.database.folding import fold
+
 INVISIBLE = re.compile(
     "[\u00ad\u034f\u061c\u115f\u1160\u17b4\u17b5\u180b-\u180f\u200b-\u200f\u202a-\u202e\u2060-\u206f"
     "\u2800\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff0-\ufff8"
@@ -158,4 +160,4 @@ def unique_slug(name: str, taken: set[str], fallback: str, max_length: int = 50)
 
 def natural_sort_key(name: str) -> str:
     """Return a sort key that orders numbers by value, so that Team 2 precedes Team 10."""
-    return re.sub(r"\d+", lambda number: number[0].zfill(9), name.casefold())
+    return re.sub(r"\d+", lambda number: number[0].zfill(9), fold(name))

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, When
 
+from tournament.core.database import folding
+from tournament.core.database.folding import Folded
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership, MergedAccount, Team
 from tournament.domain.courses.models import AnyCourse, CourseRole, Enrolment, role_with_article
@@ -18,7 +20,7 @@ FILTERS = {
 }
 NOT_CLOSED = Q(user__is_active=True) | Q(user__is_placeholder=True)
 """Filter that excludes enrolments whose account has been closed."""
-_SEARCH_FIELDS = (
+SEARCH_FIELDS = (
     *("first_name", "last_name", "email", "login", "number"),
     *(f"user__{name}" for name in ("username", "shown_name", "email", "first_name", "last_name")),
 )
@@ -34,11 +36,11 @@ def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enro
     found = Enrolment.objects.filter(course=course).annotate(
         team_name=Subquery(own.values("team__name")), team_slug=Subquery(own.values("team__slug"))
     )
-    for word in search.split()[:5]:
-        anywhere = [(f"{name}__icontains", word) for name in _SEARCH_FIELDS]
-        found = found.filter(Q(*anywhere, _connector=Q.OR))
-    order = (Case(When(_STUDENT, then=1), default=0), "last_name", "first_name", "user__username")
-    return found.filter(FILTERS[show][1]).select_related("user", "mail").order_by(*order)
+    if search:
+        found = found.filter(pk__in=folding.search(found, SEARCH_FIELDS, search))
+    names = map(Folded, ("last_name", "first_name", "user__username"))
+    found = found.order_by(Case(When(_STUDENT, then=1), default=0), *names, "pk")
+    return found.filter(FILTERS[show][1]).select_related("user", "mail")
 
 
 def unclaimed_entries() -> QuerySet[Enrolment]:

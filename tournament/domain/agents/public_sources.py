@@ -14,6 +14,7 @@ from django.urls import reverse
 from pacman_engine.agents import team_names
 from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
+from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST, AnyCourse
@@ -60,4 +61,4 @@ def published(course: AnyCourse = FIRST) -> list[Agent]:
     agents = Agent.objects.filter(
         team__course=course, published=True, native_only=False
     ).select_related("team")
-    return list(agents.order_by("team__name_key", "-version"))
+    return list(agents.order_by(Folded("team__name"), "team", "-version"))

@@ -11,6 +11,8 @@ from django.db.models.functions import Concat, Trim
 from django.utils import timezone
 
 from tournament.core.background.work import WorkState
+from tournament.core.database import folding
+from tournament.core.database.folding import Folded
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import natural_sort_key
 from tournament.domain.agents.enrolled_people import people
@@ -31,7 +33,7 @@ def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
     """
     teams = Team.objects.filter(PLAYS, course=course).distinct()
     ready = Agent.objects.filter(state=AgentState.READY)
-    return active_versions(teams, ready).order_by("team__name")
+    return active_versions(teams, ready).order_by(Folded("team__name"), "team")
 
 
 def latest_agent(team: Team) -> AgentWithPriority | None:
@@ -160,11 +162,12 @@ def team_rows(teams: Iterable[Team]) -> list[TeamRow]:
 
 def teams_matching(search: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
     """Search a course's teams by team name or member name. An empty search returns all teams."""
-    teams = Team.objects.filter(course=course, is_baseline=False).order_by("name_key")
+    teams = Team.objects.filter(course=course, is_baseline=False).order_by(Folded("name"), "pk")
     if not search:
         return teams
-    found = Q(name__icontains=search) | Q(members__in=people(course, search=search).values("user"))
-    return teams.filter(found).distinct()
+    members = Membership.objects.filter(user__in=people(course, search=search).values("user"))
+    by_name = Q(pk__in=folding.search(teams, ["name"], search))
+    return teams.filter(by_name | Q(pk__in=members.values("team")))
 
 
 def in_natural_order(teams: Iterable[Team]) -> list[Team]:

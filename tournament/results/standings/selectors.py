@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 
 from django.db.models import QuerySet
 
+from tournament.core.database.folding import fold
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -161,7 +162,7 @@ def head_to_head(team: Team) -> list[Opponent]:
         table[opponent] = table.get(opponent, NO_TALLY) + tally
     opponents = Team.objects.in_bulk(table)
     lines = [Opponent(other, table[pk]) for pk, other in opponents.items()]
-    return sorted(lines, key=lambda line: line.team.name.casefold())
+    return sorted(lines, key=lambda line: fold(line.team.name))
 
 
 def _has_totals(entry: Entry) -> bool:

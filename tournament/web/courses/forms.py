@@ -12,6 +12,7 @@ from django.conf import settings
 from django.forms import model_to_dict
 from django.http import QueryDict
 
+from tournament.core.database.folding import Folded
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.models import MAX_TEAM_NAME, Team
 from tournament.domain.courses.models import (
@@ -187,6 +188,7 @@ class NewCourseForm(CourseForm):
 class RoleForm(forms.Form):
     role = forms.ChoiceField(
         choices=CourseRole.choices,
+        initial=CourseRole.STUDENT,
         help_text="Teaching assistants can see all source code and grades, and can change teams."
         " Instructors can also run tournaments and assign roles. Owners can also archive the"
         " course.",
@@ -203,7 +205,7 @@ class ChangeTeamForm(forms.Form):
 
     def __init__(self, *args: Any, course: Course, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        teams = Team.objects.filter(course=course, is_baseline=False)
+        teams = Team.objects.filter(course=course, is_baseline=False).order_by(Folded("name"))
         self.fields["team"] = forms.ModelChoiceField(teams, empty_label="No team", required=False)
         self.order_fields(["team"])
 

@@ -8,6 +8,7 @@ from django import forms
 from django.http import QueryDict
 
 from tournament.classroom.series.run_extensions import FutureRun, future_runs
+from tournament.core.database.folding import Folded, fold
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.models import MAX_EXTRA_HOURS, Tournament
@@ -38,7 +39,7 @@ class ExtensionForm(forms.Form):
     def __init__(self, *args: Any, course: Course, **options: Any) -> None:
         super().__init__(*args, **options)
         self.fields["team"] = forms.ModelChoiceField(
-            course.teams.only("name", "course", "is_baseline"),
+            course.teams.only("name", "course", "is_baseline").order_by(Folded("name")),
             empty_label="Select a team",
             help_text="A new extension replaces the team's current one.",
         )
@@ -94,11 +95,14 @@ class AccommodationForm(forms.Form):
         super().__init__(data, prefix="accommodation")
         students = course.enrolments.filter(role=CourseRole.STUDENT, has_left=False)
         people = {f"p{one.pk}": one for one in students.select_related("user")}
-        teams = {f"t{one.pk}": one for one in course.teams.filter(is_baseline=False)}
+        teams = {
+            f"t{one.pk}": one
+            for one in course.teams.filter(is_baseline=False).order_by(Folded("name"))
+        }
         self._holders: dict[str, Enrolment | Team] = {**people, **teams}
         names = sorted(
             ((key, _student_label(one)) for key, one in people.items()),
-            key=lambda choice: choice[1].casefold(),
+            key=lambda choice: fold(choice[1]),
         )
         self.fields["holder"] = forms.ChoiceField(
             label="Student or team",

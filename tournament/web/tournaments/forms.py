@@ -14,6 +14,7 @@ from django.utils import timezone
 from django.utils.functional import cached_property
 
 from pacman_engine.layout import Layout
+from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import BackendStatus, offered_backends
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import PLAYS, Agent, Team
@@ -83,7 +84,11 @@ class TournamentForm(TournamentFields):
         # Include teams whose first submission is still being checked. It may be ready by the start.
         has_submitted = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
         has_submitted |= Q(pk__in=self.initial.get("teams", ()))
-        teams = Team.objects.filter(has_submitted, course=self.course).distinct().order_by("name")
+        teams = (
+            Team.objects.filter(has_submitted, course=self.course)
+            .distinct()
+            .order_by(Folded("name"), "pk")
+        )
         self.fields["teams"].queryset = teams  # type: ignore[attr-defined]
         rows = list(teams.values_list("pk", "name", "is_baseline"))
         self.fields["teams"].widget.choices = [row[:2] for row in rows]
@@ -323,3 +328,4 @@ class RemoveEntryForm(forms.Form):
         widget=forms.HiddenInput,
     )
     reason = forms.CharField(max_length=200, required=False)
+    runs = forms.ChoiceField(choices=[("one", "This run"), ("all", "All runs")], required=False)

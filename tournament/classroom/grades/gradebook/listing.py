@@ -12,9 +12,11 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 
 from django.core.cache import cache
-from django.db.models import Count, F, FloatField, Max, Q, Sum
+from django.db.models import Count, F, FloatField, Max, Sum
 
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.core.database import folding
+from tournament.domain.agents.enrolled_people import SEARCH_FIELDS
 from tournament.domain.courses.models import Course
 
 from .table import Cell, Cells, Columns, Gradebook, load_cells, students
@@ -60,12 +62,11 @@ def summary_of(columns: Columns, enrolled: Sequence[int]) -> Summary:
 def find_students(course: Course, *, has_left: bool = False, search: str = "") -> list[int]:
     """Return the enrolment IDs of the students whose details or team match, ordered by name."""
     found = students(course, has_left=has_left)
-    if search:
-        by_details = students(course, has_left=has_left, search=search)
-        by_team = found.filter(Q(team_name__icontains=search))
-        matches = {*by_details.values_list("pk", flat=True), *by_team.values_list("pk", flat=True)}
-        return [pk for pk in found.values_list("pk", flat=True) if pk in matches]
-    return list(found.values_list("pk", flat=True))
+    keys = list(found.values_list("pk", flat=True))
+    if not search:
+        return keys
+    matches = set(folding.search(found, (*SEARCH_FIELDS, "team_name"), search))
+    return [pk for pk in keys if pk in matches]
 
 
 def with_missing_grades(people: Sequence[int], summary: Summary) -> list[int]:
