@@ -29,7 +29,7 @@ def test_make_instructor_exits_with_code_2_for_an_unknown_name() -> None:
 
 
 def test_an_instructor_can_promote_another_user(client_of: Any, ada: User, bob: User) -> None:
-    client_of(ada).post("/instructor/people/promote/", {"name": "bob"})
+    client_of(ada).post("/instructor/people/promote/", {"name": "bob", "role": "instructor"})
     bob.refresh_from_db()
     assert bob.is_instructor
 
@@ -82,3 +82,16 @@ def test_instructor_pages_use_a_bounded_number_of_queries(
     client = client_of(ada)
     with django_assert_max_num_queries(22 if path == "/instructor/" else 14):
         assert client.get(path).status_code == 200
+
+
+def test_an_added_user_is_a_student_by_default(client_of: Any, ada: User, bob: User) -> None:
+    staff = client_of(ada)
+    assert staff.get("/instructor/people/").context["add"]["role"].value() == "student"
+    for fields in ({}, {"role": ""}, {"role": "admin"}):
+        staff.post("/instructor/people/promote/", {"name": "bob", **fields})
+        assert bob.enrolments.get().role == "student"
+
+
+def test_adding_a_staff_member_again_does_not_demote_them(client_of: Any, ada: User) -> None:
+    client_of(ada).post("/instructor/people/promote/", {"name": "ada", "role": "student"})
+    assert ada.enrolments.get().role == "instructor"

@@ -38,7 +38,6 @@ class TokenForm(forms.Form):
     can_submit = forms.BooleanField(
         label="Submit",
         required=False,
-        initial=True,
         help_text="Submit code, choose the active submission and request practice.",
     )
     has_staff_rights = forms.BooleanField(

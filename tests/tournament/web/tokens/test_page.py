@@ -98,13 +98,13 @@ def test_the_student_view_creates_tokens_without_the_staff_scope(ada, client_of)
 @pytest.mark.parametrize(
     ("query", "expected"),
     [
-        ("", (None, ["can_submit"])),
+        ("", (None, [])),
         ("?name=&scopes=submit&consent=on", (None, ["can_submit"])),
         ("?name=CI&scopes=read", ("CI", [])),
         ("?scopes=Submit,+staff", (None, ["can_submit", "has_staff_rights"])),
         ("?scopes=read&scopes=staff", (None, ["has_staff_rights"])),
-        ("?scopes=unknown&name=test", ("test 2", ["can_submit"])),
-        (f"?name={'x' * 500}", ("x" * MAX_TOKEN_NAME, ["can_submit"])),
+        ("?scopes=unknown&name=test", ("test 2", [])),
+        (f"?name={'x' * 500}", ("x" * MAX_TOKEN_NAME, [])),
     ],
     ids=range(7),
 )

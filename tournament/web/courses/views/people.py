@@ -16,6 +16,7 @@ from tournament.classroom.accounts import find_person
 from tournament.classroom.courses import invitations, members
 from tournament.classroom.privacy.deletion import delete_student
 from tournament.classroom.teams import assignment
+from tournament.core.errors import Refusal
 from tournament.domain.agents import enrolled_people as people_queries
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import CourseRole, Enrolment, role_with_article
@@ -46,7 +47,7 @@ def index(request: HttpRequest) -> HttpResponse:
         "absent": counts["absent"],
         "sends_mail": bool(settings.EMAIL_HOST),
         "undelivered": undelivered_mail.todo_items(course),
-        "add": AddPersonForm(initial={"role": CourseRole.ASSISTANT}),
+        "add": AddPersonForm(),
     }
     return render(request, "courses/people.html", context)
 
@@ -101,12 +102,16 @@ def change_team(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def add_person(request: SignedInRequest) -> HttpResponse:
-    """Give any account on the site a role in this course. The default role is instructor."""
+    """Give any account on the site a role in this course."""
     with flash_result(request):
-        given = validated_data(
-            AddPersonForm({"role": CourseRole.INSTRUCTOR, **request.POST.dict()})
-        )
+        given = validated_data(AddPersonForm({"role": CourseRole.STUDENT, **request.POST.dict()}))
         user, role = find_person(given["name"]), given["role"]
+        staff = people_queries.people(course_of(request), "staff").filter(user=user).first()
+        if staff and role == CourseRole.STUDENT:
+            raise Refusal(
+                f"{user} is already {role_with_article(staff.role)}. To change that, select"
+                " their name in the list."
+            )
         enrolment.appoint(course=course_of(request), user=user, role=role, by=request.user)
         messages.success(request, f"{user} is now {role_with_article(role)}.")
     return redirect("agents:people")
