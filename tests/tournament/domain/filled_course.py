@@ -27,6 +27,7 @@ from tournament.classroom.practice.models import Practice, PracticeMatch
 from tournament.classroom.series.models import Series
 from tournament.classroom.teams.invitations import invite, revoke
 from tournament.core.files import store
+from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.agents.models import Agent, Check, Membership, Team, Trial
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
@@ -72,6 +73,7 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
     Tournament.objects.update(state="finished", finished_at=timezone.now())
     store_totals(cup)
     [running] = enter_teams(make_tournament("Autumn cup", state="running"), [team, other_team])
+    Tournament.objects.update(image=current_image_or_none().sha256)
     series = Series.objects.create(course=course, name="Spring cup", at="02:00")
     layout = CourseLayout.objects.create(course=course, name="own", name_key="own", text=LAYOUT)
     Course.objects.update(rules=RULES)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone
 
+from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.classroom.series.calendar_feed import feed_url
@@ -109,3 +110,12 @@ def test_the_team_and_the_staff_see_hidden_names(job, bobs_team, bob, eve, ada, 
 
 def _names_bob(client, path):
     return ">bob<" in client.get(path).text.partition("<main")[2]
+
+
+def test_the_runtime_page_names_only_tournaments_that_the_visitor_may_see(
+    course, bob, client_of, client, runtime_image
+):
+    make_tournament("Closed cup", state="finished", image=runtime_image.sha256)
+    Course.objects.update(is_private=True)
+    assert "Closed cup" not in client.get("/runtime/").text
+    assert "Closed cup" in client_of(bob).get("/runtime/").text

@@ -6,7 +6,7 @@ The number of queries does not depend on the number of jobs.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
@@ -220,21 +220,27 @@ def completed_tournaments() -> list[Tournament]:
     return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))
 
 
-def pinned_images(*, in_progress: bool = False) -> defaultdict[str, list[str]]:
+def pinned_images(
+    *, in_progress: bool = False, unnamed: Collection[int] = ()
+) -> defaultdict[str, list[str]]:
     """Map each runtime image's digest to the names of the tournaments pinned to it.
 
     If `in_progress` is true, include only tournaments in progress, which cannot continue without
-    their image.
+    their image. The tournaments of the courses in `unnamed` pin their images without a name.
     """
     found: defaultdict[str, list[str]] = defaultdict(list)
     rows = Tournament.objects.exclude(image="").order_by("-started_at")
     if in_progress:
         rows = rows.filter(state__in=IN_PROGRESS_STATES)
     late = Entry.objects.filter(tournament__in=rows).exclude(image="").order_by().distinct()
-    pins = (*rows.values_list("image", "name"), *late.values_list("image", "tournament__name"))
+    pins = [
+        *rows.values_list("image", "name", "course"),
+        *late.values_list("image", "tournament__name", "tournament__course"),
+    ]
     replaced = ReplacedSubmission.objects.filter(entry__tournament__in=rows).exclude(image="")
-    for image, name in (*pins, *replaced.values_list("image", "entry__tournament__name")):
-        found[image].append(name)
+    pins += replaced.values_list("image", "entry__tournament__name", "entry__tournament__course")
+    for image, name, course in pins:
+        found[image] += [] if course in unnamed else [name]
     return found
 
 

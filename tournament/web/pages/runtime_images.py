@@ -25,7 +25,7 @@ from pymw_bridge.interpreter.wasmtime_versions import RELEASE
 from tournament.core.files.downloads import download as send
 from tournament.core.files.runtime_images import store
 from tournament.core.sandbox_backends import BUILD_COMMAND, current_image_or_none, missing_numpy
-from tournament.domain.permissions import Resource
+from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.selectors import pinned_images
 from tournament.web.common.access import requires
 from tournament.web.replays.views import CACHE_IMMUTABLE
@@ -67,7 +67,7 @@ class ImageRow:
 def runtime(request: HttpRequest) -> HttpResponse:
     """Render the page that describes the current runtime image and older images still in use."""
     current = current_image_or_none()
-    pinned = pinned_images()
+    pinned = pinned_images(unnamed=hidden_courses(request.user))
     rows = [
         ImageRow(
             image, current is not None and image.sha256 == current.sha256, pinned[image.sha256]
