@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 from collections import Counter, defaultdict
 
@@ -51,7 +50,7 @@ class CourseState:
         return self.teams.get(self._team_ids.get(person.user_id, 0))
 
     def earlier(self, found: FoundTeam) -> ImportedSubmitter | None:
-        former = self._earlier.get(_digest(found.former_key))
+        former = self._earlier.get(ImportedSubmitter.digest(found.former_key))
         is_same = former and former.name == name_digest(found)
         return self._earlier.get(key_digest(found)) or (former if is_same else None)
 
@@ -71,11 +70,7 @@ class CourseState:
 
 
 def key_digest(found: FoundTeam) -> str:
-    return _digest(found.key)
-
-
-def _digest(key: str) -> str:
-    return hashlib.sha256(ascii(key).encode()).hexdigest()
+    return ImportedSubmitter.digest(found.key)
 
 
 def _moodle_key(name: str) -> str:
@@ -85,7 +80,7 @@ def _moodle_key(name: str) -> str:
 def name_digest(found: FoundTeam) -> str:
     """Return a digest of the submitters' names, to detect a key that someone else now has."""
     names = sorted(normalise(person.name) for person in found.people)
-    return hashlib.sha256(ascii(names).encode()).hexdigest()
+    return ImportedSubmitter.digest(names)
 
 
 def _name_keys(name: str) -> tuple[str, ...]:

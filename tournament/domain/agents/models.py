@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from datetime import timedelta
 from typing import Any
 
@@ -294,6 +295,11 @@ class ImportedSubmitter(models.Model):
 
     def __str__(self) -> str:
         return f"submitter {self.key[:8]}"
+
+    @staticmethod
+    def digest(value: str | list[str]) -> str:
+        """Return the stored form of a key, or of a list of names."""
+        return hashlib.sha256(ascii(value).encode()).hexdigest()
 
 
 class MergedAccount(models.Model):

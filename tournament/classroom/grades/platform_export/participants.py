@@ -6,7 +6,6 @@ with the assignment's download.
 
 from __future__ import annotations
 
-import hashlib
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -15,17 +14,12 @@ from tournament.classroom.grades.models import Grade
 from tournament.classroom.rosters.headings import Meaning, normalise
 from tournament.classroom.rosters.table_reader import cell_text
 from tournament.classroom.rosters.team_cells import is_placeholder
+from tournament.classroom.submission_downloads.formats.moodle import ANONYMOUS, cleaned_name
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import ImportedSubmitter, Membership, Team
 
 from . import moodle
 from .sheet import Sheet
-
-_ANONYMOUS = (
-    *("", "Participant", "Teilnehmer/in", "Deelnemer", "Participante", "Partecipante"),
-    *("Участник", "参加者", "参与人"),
-)
-"""Names in an anonymous download, whose language may differ from the worksheet's."""
 
 
 @dataclass(frozen=True)
@@ -80,11 +74,14 @@ class ParticipantIndex:
         found = moodle.PARTICIPANT.fullmatch(cell_text(cells, 0))
         if not found:
             return None
-        submitter = self._submitters.get(_digest(f"moodle:{found[2]}"))
+        submitter = self._submitters.get(ImportedSubmitter.digest(f"moodle:{found[2]}"))
         # A group's download has group IDs in the same place, so the name must fit too.
-        names = [found[1], *_ANONYMOUS]
+        names = [found[1], *ANONYMOUS]  # the download's language may differ from the worksheet's
         names += [] if self._name is None else [cell_text(cells, self._name)]
-        fitting = {_digest([]), *(_digest([normalise(name)]) for name in names)}
+        fitting = {
+            ImportedSubmitter.digest([]),
+            *(ImportedSubmitter.digest([normalise(name)]) for name in names),
+        }
         return submitter if submitter and submitter.name in fitting else None
 
     def _team_of_group(self, group: str) -> int | None:
@@ -92,7 +89,10 @@ class ParticipantIndex:
         found: set[int | None] = set()
         is_distinct = len(self._groups[_loose_key(group)]) == 1
         if is_distinct:
-            names = {_digest([normalise(one)]) for one in (group, group.replace("&", "amp;"))}
+            names = {
+                ImportedSubmitter.digest([normalise(one)])
+                for one in (group, group.replace("&", "amp;"))
+            }
             found = {one.team_id for one in self._submitters.values() if one.name in names}
         teams = self._teams.values()
         if len(found) != 1:
@@ -125,9 +125,4 @@ def graded_team(grade: Grade) -> int | None:
 
 def _loose_key(name: str) -> str:
     """Return a key that is the same for a group's name and its spelling in a download."""
-    return normalise(name.replace("amp;", "")) or name
-
-
-def _digest(value: object) -> str:
-    """Return the form in which `ImportedSubmitter` stores a key or a list of names."""
-    return hashlib.sha256(ascii(value).encode()).hexdigest()
+    return normalise(cleaned_name(name)) or name

@@ -27,9 +27,9 @@ _ENTRY = re.compile(
 )
 _WITHOUT_FILES = ("onlinetext", "comments")
 # Moodle's word for an anonymous participant, in common languages.
-_ANONYMOUS = frozenset(
+ANONYMOUS = frozenset(
     {"", "participant", "participante", "partecipante", "teilnehmer", "teilnehmerin", "deelnemer"}
-    | {"deltagare", "deltager", "deltaker", "uczestnik", "участник", "参加者", "参与者"}
+    | {"deltagare", "deltager", "deltaker", "uczestnik", "участник", "参加者", "参与者", "参与人"}
 )
 _PARTICIPANT_KEY = re.compile(r"moodle:\d+(?::.*)?")
 _GROUP_KEY = "moodle:group-id:"
@@ -83,7 +83,7 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
     has_groups = any(not number for _, number in firsts)
     submitted = []
     for (name, number), first in firsts.items():
-        is_hidden = number and (is_blind or name.lower() in _ANONYMOUS)
+        is_hidden = number and (is_blind or name.lower() in ANONYMOUS)
         key = f"moodle:{number}"
         former_key = key if number else teams.submission(first, ()).key
         submitted.append(
