@@ -106,3 +106,19 @@ def test_ranks_never_fall_and_points_never_rise_down_the_table(played):
         assert upper.rank <= lower.rank
         assert upper.tally.points >= lower.tally.points
     assert ordered[0].rank == 1
+
+
+def test_the_score_difference_counts_before_matches_won():
+    lines = [
+        RankedTeam(key=1, tally=Tally(jobs=1, won=1, score=2, matches_won=3)),
+        RankedTeam(key=2, tally=Tally(jobs=1, won=1, score=9, matches_won=2)),
+    ]
+    assert [line.key for line in rank(lines)] == [2, 1]
+
+
+def test_groups_of_different_sizes_are_compared_by_score_difference_per_pairing():
+    lines = [
+        RankedTeam(key=1, tally=Tally(jobs=4, won=4, score=20)),
+        RankedTeam(key=2, tally=Tally(jobs=3, won=3, score=18)),
+    ]
+    assert [line.key for line in rank(lines, by_average=True)] == [2, 1]
