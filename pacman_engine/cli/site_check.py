@@ -107,10 +107,16 @@ def _deadline_lines(submission: Mapping[str, Any], course: Mapping[str, Any]) ->
         for one in submission["missed_deadlines"]
     )
     coming = submission["next_tournament"]
+    penalties = submission.get("late_penalties", [])  # older sites do not send them
+    lines = [f"Late: {one['message']}" for one in penalties]
     if not missed:
-        return [f"It is in time for {coming['name']}."] if coming else []
+        is_in_time = coming and all(
+            one["tournament"]["slug"] != coming["slug"] for one in penalties
+        )
+        return [*lines, f"It is in time for {coming['name']}."] if is_in_time else lines
     instead = f" It can first play in {coming['name']}." if coming else ""
     return [
+        *lines,
         f"Late: v{submission['version']} arrived after the deadline of {missed}, so it will not "
-        f"play there.{instead} If you need an extension, ask your instructor."
+        f"play there.{instead} If you need an extension, ask your instructor.",
     ]

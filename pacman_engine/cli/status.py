@@ -75,5 +75,12 @@ def _deadline_rows(deadlines: Sequence[Document], course: Document) -> list[tupl
 
 def _describe_deadline(one: Document, course: Document) -> str:
     when = f"{format_time(one['deadline'], course)} ({time_left(one['deadline'])}"
-    when += ", with your extension)" if one["extension"] else ")"
+    if extension := one["extension"]:
+        when += ", with your extension"
+        if extension["is_penalised"]:
+            after = extension["penalty_after"]
+            when += " and a late penalty" + (
+                f" after {format_time(after, course)}" if after else ""
+            )
+    when += ")"
     return f"{one['name']}, {when}" + (f": {one['status']}" if one["status"] else "")

@@ -38,11 +38,16 @@ function countJobs(teams, baselines) {
   return [...sizes, final].reduce((sum, size) => sum + roundRobins(size), teams * baselines);
 }
 
-/** Suggest the number of rounds. A Swiss tournament needs enough rounds to leave only one team unbeaten. */
+/** Return enough rounds to leave only one team unbeaten (Swiss), or to play every layout (baselines). */
+function enoughRounds(system) {
+  if (system === "swiss") return Math.max(3, Math.ceil(Math.log2(countEntrants()[0])));
+  const layouts = checkedValues("layouts").length + (input("mazes").value.match(/\d+/g)?.length ?? 0);
+  return system === "baselines" ? Math.max(1, Math.ceil(layouts / 2)) : 1;
+}
+
 function suggestRounds({ target }) {
   if (target.name !== "system") return;
-  const enough = Math.max(3, Math.ceil(Math.log2(countEntrants()[0])));
-  input("rounds").value = target.value === "swiss" ? Math.min(input("rounds").dataset.max ?? input("rounds").max, enough) : 1;
+  input("rounds").value = Math.min(input("rounds").dataset.max ?? input("rounds").max, enoughRounds(target.value));
 }
 
 function formatHours(hours) {

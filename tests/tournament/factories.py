@@ -34,10 +34,11 @@ def make_teams(number, prefix="Team"):
     return teams
 
 
-def add_agent(team, *, state="ready", uploaded_at=None, sha256=SHA):
-    """Create the team's next submission and return it."""
+def add_agent(team, *, state="ready", uploaded_at=None, sha256=None):
+    """Create the team's next submission, by default with other code than the earlier ones."""
     agent = _agent(team, team.agents.count() + 1)
-    agent.state, agent.sha256 = state, sha256
+    agent.state = state
+    agent.sha256 = sha256 or (SHA if agent.version == 1 else f"{SHA[:56]}{agent.version:08x}")
     agent.uploaded_at = uploaded_at or agent.uploaded_at
     agent.save()
     return agent

@@ -320,7 +320,7 @@ def reinstate(*, entry: Entry, actor: Actor) -> None:
         reject_if_cancelled(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
         queued = _requeue_cancelled(locked)
-        move(locked, EntryState.ACTIVE, reason="")
+        move(locked, EntryState.ACTIVE, reason="", is_out_of_series=False)
         missed_rounds = row.system == System.SWISS
         if queued or missed_rounds:
             reopen(row, pair=missed_rounds)

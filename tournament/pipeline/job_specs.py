@@ -10,6 +10,7 @@ from pacman_engine.job import job_spec
 from pacman_engine.job_random import JobRandom
 from pacman_engine.layout import Layout, LayoutError
 from tournament.domain.layouts.selectors import layouts_named
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.errors import CannotStart
 
@@ -59,9 +60,34 @@ def spec_of(
         backend=tournament.backend,
         image=first.image or second.image or tournament.image,
     )
+    if tournament.system == System.BASELINES:
+        for match, shared in zip(
+            spec["matches"], _draw_of_round(tournament, layouts, round_number), strict=True
+        ):
+            match.update(shared)
     spec["runtime"]["wasmtime"] = tournament.wasmtime
     pinned = {name: getattr(tournament, name) for name in ("engine_version", "rules_version")}
     return spec | pinned | {"job": key}
+
+
+def _draw_of_round(
+    tournament: Tournament, layouts: list[Layout], number: int
+) -> list[dict[str, Any]]:
+    """Return the layouts, sides and first movers that all teams get in a round against baselines.
+
+    The rounds go through the layouts two at a time, in an order that the secret fixes.
+    """
+    order = JobRandom(tournament.secret, "", "layouts")
+    shuffled = sorted(layouts, key=lambda layout: order.number(2**64, layout.name))
+    rng = JobRandom(tournament.secret, "", f"round {number}")
+    first, other = (shuffled[at % len(shuffled)] for at in (2 * number - 2, 2 * number - 1))
+    if first == other:
+        first, other = rng.boards([first])
+    draw = [(0, first), (1, first), (rng.number(2, "sides"), other)]
+    return [
+        {"red": red, "layout_name": layout.name, "layout": layout.text, "starter": rng.starter(at)}
+        for at, (red, layout) in enumerate(draw, start=1)
+    ]
 
 
 def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> dict[str, Any]:

@@ -28,12 +28,12 @@ from tournament.domain.tournaments.models import AuditEvent, Participant, Tourna
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES
 
-from .calculation import calculate_grades, source_tournaments
+from .calculation import calculate_grades, graded_tournaments
 from .models import RULES, SOURCE, CalculatedGrade, Grade, Grading, Recalculation
 from .team_marks import rounded
 
 KIND = "grades"
-CALCULATION_VERSION = 1
+CALCULATION_VERSION = 2
 """Increase this when a release changes grades or explanations, so that they are recalculated."""
 RETRY_AFTER = timedelta(minutes=10)
 """Time after which a calculation that has failed is queued again."""
@@ -58,13 +58,28 @@ def load(grading: Grading) -> Calculation:
         _enqueue_once(grading.pk)
         if not (grading.series_id or grading.compares_with_baselines):
             return Calculation(calculate_grades(grading), is_pending=False)
+    return Calculation(_stored(grading), is_outdated)
+
+
+def read(grading: Grading) -> list[Grade]:
+    """Return a scheme's current grades without writing anything. This may fit ratings."""
+    return _stored(grading) if is_current(grading) else calculate_grades(grading)
+
+
+def _stored(grading: Grading) -> list[Grade]:
     rows = grading.calculated.select_related("person__user", "entry__team").order_by("pk")
     common = {"grading": grading, "most": rounded(grading.most)}
-    grades = [
-        Grade(person=row.person, entry=row.entry, value=row.value, reason=row.reason, **common)
+    return [
+        Grade(
+            person=row.person,
+            entry=row.entry,
+            value=row.value,
+            reason=row.reason,
+            sanctions=row.sanctions,
+            **common,
+        )
         for row in rows
     ]
-    return Calculation(grades, is_outdated)
 
 
 def is_current(grading: Grading) -> bool:
@@ -86,7 +101,7 @@ def pending_schemes(course_id: int) -> set[int]:
 def refresh(grading: Grading) -> list[Grade]:
     """Calculate a scheme's grades now, store them and return them. This may fit ratings."""
     lock(grading.course_id, even_archived=True)
-    lock_rows(Tournament.objects.filter(pk__in=[one.pk for one in source_tournaments(grading)]))
+    lock_rows(Tournament.objects.filter(pk__in=[one.pk for one in graded_tournaments(grading)]))
     current = Grading.objects.get(pk=grading.pk)
     grading.calculated_from = _digest(current)
     grades = calculate_grades(current)
@@ -131,7 +146,7 @@ def run(row: Recalculation) -> None:
     with transaction.atomic():
         if grading and grades is not None:
             lock(grading.course_id, even_archived=True)
-            lock_rows(Tournament.objects.filter(pk__in=[t.pk for t in source_tournaments(grading)]))
+            lock_rows(Tournament.objects.filter(pk__in=[t.pk for t in graded_tournaments(grading)]))
             # In the meantime, the scheme may have been deleted or have received newer grades.
             same = Grading.objects.filter(pk=grading.pk, calculated_from=grading.calculated_from)
             if same.exists():
@@ -152,7 +167,12 @@ def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
     enrolled = set(Enrolment.objects.filter(course=grading.course_id).values_list("pk", flat=True))
     rows = [
         CalculatedGrade(
-            grading=grading, person=one.person, entry=one.entry, value=one.value, reason=one.reason
+            grading=grading,
+            person=one.person,
+            entry=one.entry,
+            value=one.value,
+            reason=one.reason,
+            sanctions=one.sanctions,
         )
         for one in grades
         if one.person_id in enrolled
@@ -167,7 +187,7 @@ def _digest(grading: Grading) -> str:
 
     Every change to the results of a finished tournament logs an event, so the jobs are not read.
     """
-    sources, course = source_tournaments(grading), grading.course_id
+    sources, course = graded_tournaments(grading), grading.course_id
     graded = grading.tournament
     people = Enrolment.objects.filter(course=course).order_by("pk")
     events = AuditEvent.objects.filter(tournament__in=sources)

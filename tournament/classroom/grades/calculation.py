@@ -1,7 +1,4 @@
-"""Calculation of grades, each with an explanation, from a grading scheme and current results.
-
-`feedback.py` must recognise every sentence of an explanation.
-"""
+"""Calculation of grades, each with an explanation, from a grading scheme and current results."""
 
 from __future__ import annotations
 
@@ -23,8 +20,21 @@ ABSENT_FROM_SERIES = "Not a member of any team that played in these runs."
 MarksByUser = dict[int, TeamMarks]
 
 
+def graded_tournaments(grading: Grading) -> list[Tournament]:
+    """Return the `source_tournaments` that count now, newest first.
+
+    Runs with hidden results count once they are public, so that they do not hold back the grades
+    of the others. If nothing public is there to grade, all count, and only staff see the grades.
+    """
+    sources = source_tournaments(grading)
+    public = [run for run in sources if not run.withholds]
+    if grading.tournament:
+        return sources if grading.tournament.withholds else public
+    return public if any(run.state == TournamentState.FINISHED for run in public) else sources
+
+
 def source_tournaments(grading: Grading) -> list[Tournament]:
-    """Return the tournaments whose results a grading scheme uses, newest first.
+    """Return the tournaments whose results a grading scheme uses or will use, newest first.
 
     - For a tournament, the list starts with that tournament, even if it is a draft. If the scheme
       compares teams with baselines, up to `grading.nights - 1` earlier runs of its series follow.
@@ -54,7 +64,7 @@ def calculate_grades(grading: Grading) -> list[Grade]:
 
     This may fit ratings, so pages must use `calculated.load` instead.
     """
-    sources = source_tournaments(grading)
+    sources = graded_tournaments(grading)
     if not grading.tournament:
         sources = [run for run in sources if run.state == TournamentState.FINISHED]
     if not (sources and sources[0].started_at):
@@ -68,7 +78,14 @@ def calculate_grades(grading: Grading) -> list[Grade]:
         absent, found = ABSENT_FROM_SERIES, _best_runs_by_user(grading, sources, late)
     common = {"grading": grading, "most": rounded(grading.most)}
     grades = [
-        Grade(person=students[user], entry=one.entry, value=one.value, reason=one.reason, **common)
+        Grade(
+            person=students[user],
+            entry=one.entry,
+            value=one.value,
+            reason=one.reason,
+            sanctions=one.sanctions,
+            **common,
+        )
         for user, one in found.items()
         if user in students
     ]
@@ -141,4 +158,5 @@ def _average_of_best(
             lines.append(f"Run of {day} (counts): {score(Decimal(), grading.most)}. Missed.")
     if others:
         lines.append(f"Runs that do not count: {', '.join(others)}.")
-    return TeamMarks(next(iter(played.values())).entry, value, "\n".join(lines))
+    sanctions = {key: size for team in played.values() for key, size in team.sanctions.items()}
+    return TeamMarks(next(iter(played.values())).entry, value, "\n".join(lines), sanctions)

@@ -7,7 +7,7 @@ from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
-from .calculation import source_tournaments
+from .calculation import graded_tournaments
 from .models import Grading
 
 _LISTED_RUNS = 3
@@ -33,7 +33,7 @@ def warnings(grading: Grading) -> list[str]:
     """Return a sentence for each part of the grade that a missing baseline puts out of reach."""
     if not grading.compares_with_baselines:
         return []
-    sources = [grading.tournament] if grading.tournament else source_tournaments(grading)
+    sources = [grading.tournament] if grading.tournament else graded_tournaments(grading)
     graded = [one for one in reversed(sources) if one.state == TournamentState.FINISHED]
     playing, found = _playing(graded), []
     if grading.for_baselines and (

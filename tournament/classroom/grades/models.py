@@ -131,7 +131,10 @@ class Grade(models.Model):
     # grade comes from overrides alone, `base_value` is None and `base_reason` is empty.
     base_value = models.DecimalField(max_digits=7, decimal_places=2, null=True)
     base_reason = models.TextField(null=True)  # noqa: DJ001
-    published_at = models.DateTimeField(null=True)  # None for grades of earlier releases
+    # The next three fields are None for grades of earlier releases.
+    published_at = models.DateTimeField(null=True)
+    sanctions = models.JSONField(null=True)  # see `team_marks.Sanctions`
+    runs = models.JSONField(null=True)  # primary keys of the tournaments that the grade reveals
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["grading", "person"], name="graded_once")]
@@ -150,6 +153,7 @@ class CalculatedGrade(models.Model):
     )
     value = models.DecimalField(max_digits=7, decimal_places=2)
     reason = models.TextField()
+    sanctions = models.JSONField(null=True)
 
     class Meta:
         constraints = [

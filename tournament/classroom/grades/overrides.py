@@ -17,7 +17,7 @@ from .models import Grading, Override
 from .team_marks import rounded
 
 ZERO = Decimal("0.00")
-# `feedback.py` finds the end of a comment by its closing quotation mark.
+# A comment is shown in double quotation marks.
 _NESTED_QUOTES = str.maketrans(
     "“”", "\N{LEFT SINGLE QUOTATION MARK}\N{RIGHT SINGLE QUOTATION MARK}"
 )
@@ -111,7 +111,6 @@ def format_score(value: Decimal, maximum: Decimal) -> str:
 
 
 def _apply_one(override: Override, before: Decimal, maximum: Decimal) -> tuple[Decimal, str]:
-    # `feedback.py` must recognise every sentence of an explanation.
     value, text = scaled_value(override, maximum), describe(override, maximum)
     if override.kind == Override.Kind.ADJUST:
         exact = before + value

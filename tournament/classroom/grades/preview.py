@@ -1,7 +1,8 @@
 """Comparison of published grades with current ones, so that no grade is lowered by accident.
 
 A recalculation never lowers or removes a published grade by default. The rule applies to the grade
-before overrides, so adding, changing or removing an override always takes effect.
+before overrides, so adding, changing or removing an override always takes effect. So does a new
+disqualification or late penalty, because staff decided it.
 """
 
 from __future__ import annotations
@@ -14,12 +15,12 @@ from functools import cached_property
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.models import AuditEvent, Entry
+from tournament.domain.tournaments.models import AuditEvent
 from tournament.domain.tournaments.states import EntryState
 
 from .models import Grade, Grading
 from .overrides import Mark, SchemeOverrides, apply, apply_to_student, format_score
-from .team_marks import rounded
+from .team_marks import DISQUALIFIED, LATE, Sanctions, rounded
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
 NO_TEAM = "none"
@@ -75,8 +76,11 @@ class Change:
     def cause(self) -> str:
         """A label that says why the recalculated grade is lower."""
         old, new = self.old, self.recalculated
-        if new and new.entry and new.entry.state == EntryState.DISQUALIFIED:
-            return "Team disqualified"
+        if added := old and new and _new_sanctions(old, new.sanctions):
+            is_late = all(key.startswith(LATE) for key in added)
+            return "Late penalty" if is_late else "Team disqualified"
+        if not self.is_kept:
+            return "Override changed"
         if old and old.entry and old.entry.state == EntryState.WITHDRAWN:
             return "Team withdrawn"
         if not (old and new) or _team_of(old) != _team_of(new):
@@ -144,12 +148,14 @@ def compare(
     """
     maximum = rounded(grading.most)
     before = {one.person_id: one for one in published}
-    entries = {one.person_id: one.entry for one in calculated}
+    results = {one.person_id: one for one in calculated}
     bases = {one.person_id: Mark(one.value, _team_of(one), one.reason) for one in calculated}
     marks = apply(overrides, bases, maximum)
 
-    def build(person: int, entry: Entry | None, base: Mark | None, mark: Mark) -> Grade:
-        grade = Grade(grading=grading, person=people[person], entry=entry, most=maximum)
+    def build(person: int, result: Grade | None, base: Mark | None, mark: Mark) -> Grade:
+        grade = Grade(grading=grading, person=people[person], most=maximum, sanctions={})
+        if result:
+            grade.entry, grade.sanctions = result.entry, result.sanctions
         grade.team, grade.value, grade.reason = teams.get(mark.team or 0), mark.value, mark.reason
         if not base or base.reason != mark.reason:
             grade.base_value, grade.base_reason = (base.value, base.reason) if base else (None, "")
@@ -158,22 +164,40 @@ def compare(
     rows = []
     for pk in dict.fromkeys([*marks, *before]):
         old, mark, base = before.get(pk), marks.get(pk), bases.get(pk)
-        new = recalculated = build(pk, entries.get(pk), base, mark) if mark else None
+        new = recalculated = build(pk, results.get(pk), base, mark) if mark else None
         if old:
-            old_base, kept = _base_of(old, maximum), kept_mark(old, overrides, maximum)
+            old_base = _base_of(old, maximum)
+            kept = kept_mark(old, new.sanctions if new else None, overrides, maximum)
             if kept and _order(kept, old_base) > _order(mark, base):
-                new = build(pk, old.entry, old_base, kept)
+                new = build(pk, old, old_base, kept)
         graded_with = (_team_of(new) if new else None) or (_team_of(old) if old else None)
         team = teams.get(graded_with or current_teams.get(people[pk].user_id, 0))
         rows.append(Change(people[pk], team, old, new, recalculated))
     return rows
 
 
-def kept_mark(old: Grade, overrides: SchemeOverrides, maximum: Decimal) -> Mark | None:
-    """Return a published result with the current overrides. Publishing never goes below it."""
+def kept_mark(
+    old: Grade, sanctions: Sanctions | None, overrides: SchemeOverrides, maximum: Decimal
+) -> Mark | None:
+    """Return a published result with the current overrides. Publishing never goes below it.
+
+    `sanctions` are those of the recalculated grade. If one is new, nothing is kept.
+    """
+    if _new_sanctions(old, sanctions):
+        return None
     base = _base_of(old, maximum)
     noted = base._replace(reason=f"{base.reason}\n{KEPT}") if base else None
     return apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
+
+
+def _new_sanctions(old: Grade, sanctions: Sanctions | None) -> list[str]:
+    """Return the keys of the sanctions that the published grade lacks, or has only in part."""
+    now = sanctions or {}
+    if old.sanctions is None:  # releases up to 0.2.0 recorded them only in the explanation
+        wording = {LATE: "Late penalty: ", DISQUALIFIED: "The team was disqualified."}
+        known = tuple(prefix for prefix, text in wording.items() if text in old.reason)
+        return [key for key in now if not key.startswith(known)]
+    return [key for key, size in now.items() if size > old.sanctions.get(key, 0)]
 
 
 def _base_of(grade: Grade, maximum: Decimal) -> Mark | None:

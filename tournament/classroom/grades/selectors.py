@@ -6,11 +6,12 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import Any
 
-from django.db.models import Exists, OuterRef, Q, Value
+from django.db.models import Exists, F, OuterRef, Q, Value
 from django.db.models.functions import Coalesce
 from django.db.models.lookups import GreaterThan
 
 from tournament.classroom.disputes.selectors import open_disputes
+from tournament.core.database.folding import fold
 from tournament.core.plurals import counted
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.agents.models import Membership, Team
@@ -19,9 +20,10 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.domain.tournaments.visibility import SETTLED
 
 from . import calculated, missing_baselines, overrides
-from .calculation import calculate_grades, source_tournaments
+from .calculation import graded_tournaments, source_tournaments
 from .models import Grade, Grading
 from .preview import Change, Preview, compare
 
@@ -34,6 +36,7 @@ _GRADE_CHANGING_ACTIONS = (
     Action.REINSTATE,
     Action.PARTICIPANTS,
     Action.WITHDRAW,
+    Action.PENALTY,
     Action.DISQUALIFY,
 )
 
@@ -96,14 +99,14 @@ def preview_of(grading: Grading, grades: list[Grade] | None = None) -> Preview:
     events = AuditEvent.objects.filter(
         action__in=_GRADE_CHANGING_ACTIONS,
         at__gt=grading.published_at,
-        tournament__in=source_tournaments(grading),
+        tournament__in=graded_tournaments(grading),
     )
     return Preview(rows, list(events), current.is_pending)
 
 
 def publication_blocker(grading: Grading) -> str:
     """Return the reason why none of the grades can be published now, or "" if there is none."""
-    sources = source_tournaments(grading)
+    sources = graded_tournaments(grading)
     for tournament in sources:
         if tournament.state != TournamentState.FINISHED:
             return f"{tournament} has not finished."
@@ -113,9 +116,16 @@ def publication_blocker(grading: Grading) -> str:
     return missing_baselines.blocker(grading, sources)
 
 
+def hidden_runs_note(grading: Grading) -> str:
+    hidden = set(source_tournaments(grading)) - set(graded_tournaments(grading))
+    if not hidden:
+        return ""
+    return f"The grades leave out {counted(len(hidden), 'run')} whose results are not public yet."
+
+
 def team_issues(grading: Grading) -> list[TeamIssue]:
     """Return the teams' undecided pairings, open extensions and open disputes."""
-    sources = source_tournaments(grading)
+    sources = graded_tournaments(grading)
     graded = [grading.tournament] if grading.tournament else sources
     undecided = Job.objects.filter(tournament__in=sources, state=JobState.UNDECIDED)
     extended = Extension.objects.filter(tournament__in=graded, outcome="").select_related("team")
@@ -142,7 +152,7 @@ def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
             groups[row.group] = Group(row.group, row.team, own)
         groups[row.group].rows.append(row)
     return sorted(
-        groups.values(), key=lambda one: (not one.issues, not one.team, str(one.team).casefold())
+        groups.values(), key=lambda one: (not one.issues, not one.team, fold(str(one.team)))
     )
 
 
@@ -156,16 +166,13 @@ def grades_to_export(grading: Grading) -> list[Grade]:
     """Return the published grades, or the current ones with overrides if none are published."""
     if grading.published_at:
         return published(grading)
-    preview = preview_of(grading)
-    # A file must never contain outdated grades, even if that means fitting ratings.
-    return (
-        preview_of(grading, calculate_grades(grading)) if preview.is_pending else preview
-    ).grades
+    return preview_of(grading, calculated.read(grading)).grades
 
 
 def export_warning(grading: Grading) -> str:
     if not grading.published_at:
-        return f"These grades have not been published. {publication_blocker(grading)}"
+        note = publication_blocker(grading) or hidden_runs_note(grading)
+        return f"These grades have not been published. {note}"
     preview, sentences = preview_of(grading), []
     if left_out := len(preview.unpublished):
         sentences.append(f"The file leaves out {counted(left_out, 'unpublished grade')}.")
@@ -173,10 +180,15 @@ def export_warning(grading: Grading) -> str:
         sentences.append(
             "The file contains the grades as they were published. Later changes are not included."
         )
+    if kept := sum(1 for row in preview.kept if row.old):
+        sentences.append(f"It has {counted(kept, 'grade')} that a recalculation would lower.")
     return " ".join(sentences)
 
 
 def export_rows(grading: Grading) -> list[dict[str, Any]]:
+    """Writes nothing, because downloads are built from a read-only snapshot."""
+    preview = preview_of(grading, calculated.read(grading))
+    kept = {row.person.pk for row in preview.kept}
     return [
         {
             "full_name": str(one.person),
@@ -187,8 +199,9 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
             "grade": float(one.value),
             "out_of": float(one.most),
             "reason": one.reason.replace("\n", " "),
+            "kept": one.person_id in kept,
         }
-        for one in grades_to_export(grading)
+        for one in (published(grading) if grading.published_at else preview.grades)
     ]
 
 
@@ -207,7 +220,7 @@ def todo_items(course: Course) -> list[TodoItem]:
 
     Runs one query.
     """
-    same = Q(tournament=OuterRef("tournament")) | Q(
+    earlier = Q(
         GreaterThan(OuterRef("nights"), 1),
         tournament__series=OuterRef("tournament__series"),
         tournament__night__lt=OuterRef("tournament__night"),
@@ -217,13 +230,18 @@ def todo_items(course: Course) -> list[TodoItem]:
         Coalesce(OuterRef("last_day"), Value(date.max)),
     )
     in_series = Q(tournament__series=OuterRef("series"), tournament__night__range=days)
+    is_public = Q(tournament__shown_until=None)
+    is_public |= Q(tournament__finished_at__lte=F("tournament__shown_until"))
+    runs, changes = (earlier | in_series) & is_public, Q(action__in=_GRADE_CHANGING_ACTIONS)
+    made_public = Q(action=Action.VISIBILITY_CHANGED, tournament__state=TournamentState.FINISHED)
     events = AuditEvent.objects.filter(
-        same | in_series, action__in=_GRADE_CHANGING_ACTIONS, at__gt=OuterRef("published_at")
+        (Q(tournament=OuterRef("tournament")) | runs) & changes | runs & made_public,
+        at__gt=OuterRef("published_at"),
     )
     new_runs = Tournament.objects.filter(
+        SETTLED,
         series=OuterRef("series"),
         night__range=days,
-        state=TournamentState.FINISHED,
         finished_at__gt=OuterRef("published_at"),
     )
     outdated = Q(has_unpublished_changes=True) | Exists(events) | Exists(new_runs)
@@ -250,13 +268,14 @@ def _reveals_results(grade: Grade, hidden_runs: list[Tournament]) -> bool:
     used = (grading.tournament, grade.entry.tournament if grade.entry else None)
     if any(one.withholds for one in used if one):
         return True
-    at = grade.published_at or grading.published_at
-    # A run that started after the grade was published had no part in it.
-    earlier = {
-        run
-        for run in hidden_runs
-        if run.series_id == _series_used(grading)
-        and run.started_at
-        and (not at or run.started_at <= at)
-    }
-    return bool(earlier and earlier.intersection(source_tournaments(grading)))
+    hidden = {run.pk for run in hidden_runs if run.series_id == _series_used(grading)}
+    return bool(hidden and hidden.intersection(runs_revealed_by(grade, grading)))
+
+
+def runs_revealed_by(grade: Grade, grading: Grading) -> list[int]:
+    """Return the primary keys of the tournaments whose results are part of a published grade."""
+    if grade.runs is not None:
+        return list(grade.runs)
+    # Earlier releases used every run that had started.
+    at, runs = grade.published_at or grading.published_at, source_tournaments(grading)
+    return [run.pk for run in runs if run.started_at and (not at or run.started_at <= at)]

@@ -21,9 +21,10 @@ from tournament.domain.tournaments.audit import record
 from tournament.results.notices.services import Notification, notify_users
 
 from . import calculated
+from .calculation import graded_tournaments
 from .models import Grade, Grading
 from .preview import Change, Preview
-from .selectors import groups_of, preview_of, publication_blocker, team_issues
+from .selectors import groups_of, preview_of, publication_blocker, runs_revealed_by, team_issues
 
 ALL = "all"
 
@@ -83,8 +84,12 @@ def publish(
     )
     key = _log(grading, actor, f"Published the “{grading}” grades ({outcome}).")
     now, grades = timezone.now(), [row.new for row in rows if row.new]
-    for grade in grades:
-        grade.published_at = now
+    runs = [run.pk for run in graded_tournaments(grading)]
+    for row in rows:
+        if row.new:
+            kept = row.old if row.is_kept else None
+            row.new.published_at = now
+            row.new.runs = runs_revealed_by(kept, grading) if kept else runs
     grading.grades.filter(person__in=selected).delete()
     Grade.objects.bulk_create(grades, batch_size=200)
     grading.has_unpublished_changes = any(row.differs for row in others)

@@ -1,12 +1,9 @@
-"""The marks that each team earned in one tournament, with explanations.
-
-`feedback.py` must recognise every sentence of an explanation.
-"""
+"""The marks that each team earned in one tournament, with explanations."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal
 
 from django.template.defaultfilters import pluralize
@@ -20,7 +17,10 @@ from tournament.results.standings.selectors import StandingsLine, group_tallies,
 from .baseline_comparison import Comparison, comparisons
 from .models import Grading
 
+DISQUALIFIED, LATE = "disqualified-", "late-"  # prefixes of the keys in `Sanctions`
 Component = tuple[str, Decimal, Decimal, str]  # label, maximum, fraction earned, explanation
+Sanctions = dict[str, float]
+"""The disqualifications and late penalties in a grade, each with its size in percent."""
 
 
 @dataclass(frozen=True)
@@ -28,6 +28,7 @@ class TeamMarks:
     entry: Entry
     value: Decimal
     reason: str
+    sanctions: Sanctions = field(default_factory=dict)
 
     @property
     def is_withdrawn(self) -> bool:
@@ -70,6 +71,9 @@ def team_marks(
     for line in lines:
         entry = line.entry
         value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
+        sanctions = {}
+        if entry.state == EntryState.DISQUALIFIED:
+            sanctions[f"{DISQUALIFIED}{entry.pk}"] = 100.0
         if line.rank:
             parts = [*_components(grading, line, teams, _confidences(entry, baselines, ways))]
             in_group, has_walkovers = in_groups.get(entry.pk), entry.group in with_removals
@@ -79,7 +83,8 @@ def team_marks(
             if grading.late_penalty and (days := days_late.get(entry.pk)):
                 deducted, sentence = _late_penalty(grading, value, days)
                 value, reason = value - deducted, f"{reason}\n{sentence}"
-        found.append(TeamMarks(entry, value, reason))
+                sanctions[f"{LATE}{entry.pk}"] = float(grading.late_penalty * days)
+        found.append(TeamMarks(entry, value, reason, sanctions))
     return found
 
 

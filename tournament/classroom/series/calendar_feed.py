@@ -31,6 +31,7 @@ CALENDAR_ACTIONS = (
     Action.EDIT,
     Action.CANCEL,
     Action.EXTEND,
+    Action.PENALTY,
     Action.WAIT,
     Action.REVERT_TO_DRAFT,
     Action.START_FAILED,

@@ -20,6 +20,7 @@ class Action(StrEnum):
     CANCEL = "cancel"
     FINISH = "finish"
     EXTEND = "extend"
+    PENALTY = "penalty"
     LATE_ENTRY = "enter"
     BACKDATE = "backdate"
     WITHDRAW = "withdrawn"

@@ -17,11 +17,12 @@ from django.db.models import F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.core.background.work import WorkState
+from tournament.core.database.folding import fold
 from tournament.domain.agents import active_version
 from tournament.domain.agents.models import COMPETES, PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.deadlines import cutoff
-from tournament.domain.tournaments.models import Backend, Extension, Tournament
+from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
 
 if TYPE_CHECKING:
     from tournament.domain.agents.active_version import AgentWithPriority
@@ -111,7 +112,7 @@ def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entran
         teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
     parts = _by_deadline(tournament, teams, extensions)
     entrants = [entrant for part in parts for entrant in _entrants(*part)]
-    return sorted(entrants, key=lambda entrant: (entrant.team.name.casefold(), entrant.team.pk))
+    return sorted(entrants, key=lambda entrant: (fold(entrant.team.name), entrant.team.pk))
 
 
 def entrant_after_extension(extension: Extension) -> Entrant:
@@ -184,7 +185,7 @@ def awaited_agents(tournament: Tournament) -> list[Agent]:
     """Return the unchecked submissions that the tournament's start must wait for, one per team."""
     parts = _by_deadline(tournament, candidates(tournament), tournament.extensions.all())
     agents = [agent for part in parts for agent in _awaited(*part)]
-    return sorted(agents, key=lambda agent: (agent.team.name.casefold(), agent.team_id))
+    return sorted(agents, key=lambda agent: (fold(agent.team.name), agent.team_id))
 
 
 def _awaited(tournament: Tournament, teams: QuerySet[Team]) -> Iterable[Agent]:
@@ -257,7 +258,16 @@ def candidates(tournament: Tournament) -> QuerySet[Team]:
         teams = Team.objects.filter(plays, course=tournament.course_id).distinct()
     else:
         teams = tournament.teams.all()
+    if tournament.series_id:
+        teams = teams.exclude(pk__in=removals_from_series(tournament).values("team"))
     return teams.only("name", "slug", "is_baseline")
+
+
+def removals_from_series(run: Tournament) -> QuerySet[Entry]:
+    """Return the entries of the teams that staff have removed from all runs of this series."""
+    if run.series_id is None:
+        return Entry.objects.none()
+    return Entry.objects.filter(tournament__series=run.series_id, is_out_of_series=True)
 
 
 def _eligible(tournament: Tournament) -> QuerySet[Agent]:

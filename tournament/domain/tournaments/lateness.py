@@ -1,36 +1,59 @@
-"""How late the entered submissions were, for the late penalty of a grading scheme."""
+"""How late submissions are, for the late penalty of a grading scheme."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta, tzinfo
 
-from django.db.models import OuterRef, Subquery
+from django.db.models import OuterRef, QuerySet, Subquery
 
+from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 
-DAY = timedelta(days=1)
-
 
 def days_late(tournaments: Iterable[Tournament]) -> dict[int, int]:
-    """Return the started days by which each entry's submission was late, keyed by entry ID.
-
-    Only extensions with a late penalty count, and entries that were on time are left out. The days
-    are counted from the team's deadline without a penalty, which includes any accommodation. Takes
-    one query.
-    """
-    by_key = {one.pk: one for one in tournaments}
+    """Return the days by which each entry's code was late, keyed by entry ID, if it was late."""
     entry = Entry.objects.filter(tournament=OuterRef("tournament"), team=OuterRef("team"))
-    penalised = Extension.objects.filter(tournament__in=by_key, is_penalised=True).annotate(
-        entry=Subquery(entry.values("pk")[:1]),
-        uploaded_at=Subquery(entry.values("agent__uploaded_at")[:1]),
+    penalised = (
+        Extension.objects.filter(tournament__in=list(tournaments), is_penalised=True)
+        .select_related("tournament__course")
+        .annotate(entry=Subquery(entry.values("pk")[:1]))
+        .annotate(code=Subquery(entry.values("agent__sha256")[:1]))
+        .annotate(first_upload=Subquery(_uploads(OuterRef("team"), OuterRef("code"))[:1]))
     )
-    found = {}
-    for one in penalised:
-        excused = map(deadlines.end_of, filter(None, (one.accommodated_until, one.excused_until)))
-        common = deadlines.cutoff(by_key[one.tournament_id])
-        due = max(filter(None, (common, *excused)), default=None)
-        if due and one.entry and one.uploaded_at > due:
-            found[one.entry] = -((due - one.uploaded_at) // DAY)
-    return found
+    found = {one.entry: _days_late_at(one, one.first_upload) for one in penalised if one.entry}
+    return {entry: days for entry, days in found.items() if days}
+
+
+def days_late_with(extension: Extension, agent: Agent) -> int:
+    """Return the days by which a submission is late if it enters through this extension."""
+    return _days_late_at(extension, _uploads(agent.team_id, agent.sha256)[0][0])
+
+
+def _days_late_at(extension: Extension, moment: datetime) -> int:
+    tournament, excused = extension.tournament, extension.penalty_after
+    times = (deadlines.cutoff(tournament), excused and deadlines.end_of(excused))
+    due = max(filter(None, times), default=None)
+    return started_days(due, moment, tournament.course.zone) if due else 0
+
+
+def started_days(due: datetime, moment: datetime, zone: tzinfo) -> int:
+    """Count days by the clock in `zone`. A day has 23 or 25 hours when the clocks change."""
+    if moment <= due:
+        return 0
+    local = due.astimezone(zone)
+    days = max((moment - due).days, 1)
+    # A time of day that occurs twice, or not at all, has two readings. The later one counts.
+    while all(
+        (local + timedelta(days=days)).replace(fold=fold).astimezone(UTC) < moment
+        for fold in (0, 1)
+    ):
+        days += 1
+    return days
+
+
+def _uploads(team: int | OuterRef, code: str | OuterRef) -> QuerySet[Agent, tuple[datetime]]:
+    """Return the times at which a team uploaded this code. The first one decides its lateness."""
+    found = Agent.objects.filter(team=team, sha256=code)
+    return found.order_by("uploaded_at").values_list("uploaded_at")

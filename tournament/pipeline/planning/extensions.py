@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 
+from tournament.core.database.transactions import retried
 from tournament.core.errors import Refusal
 from tournament.core.sandbox_backends import missing_numpy, request_numpy
 from tournament.core.sentences import (
@@ -88,7 +90,7 @@ def extend(
             message = granted_message(team, later, reason, is_penalised=False)
         _announce(extension, Action.EXTEND, message, actor)
     is_over = row.started_at and extension.until <= now
-    return (settle(extension) if is_over else None) or Outcome(message)
+    return (retried(partial(settle, extension)) if is_over else None) or Outcome(message)
 
 
 def granted_message(team: Team, ends: str, reason: str, *, is_penalised: bool) -> str:
@@ -127,7 +129,7 @@ def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
     if not row.update(is_penalised=applies):
         raise Refusal("This extension was revoked or comes from an accommodation.")
     message = f"The late penalty {'applies' if applies else 'was waived'} for "
-    _announce(extension, Action.EXTEND, message + mention(extension.team) + ".", actor)
+    _announce(extension, Action.PENALTY, message + mention(extension.team) + ".", actor)
 
 
 def _lock(tournament: Tournament) -> Tournament:
@@ -181,7 +183,10 @@ def settle(extension: Extension) -> Outcome | None:
         if uploads_during_start.stored_count(*stored, team=extension.team_id) != seen:
             return None
         refused = False
-        is_unused = agent is None or row.entries.filter(agent=agent).exists()
+        is_unused = (
+            agent is None
+            or row.entries.filter(team=agent.team_id, agent__sha256=agent.sha256).exists()
+        )
         try:
             if agent is None:
                 raise Refusal(f"{entrant.explanation}.")
@@ -204,7 +209,7 @@ def settle(extension: Extension) -> Outcome | None:
         if refused:
             uploads_during_start.notify_instructors(row, key, outcome)
     if row.unpaired:
-        add_jobs(row)
+        retried(partial(add_jobs, row))
     return Outcome(outcome, refused)
 
 

@@ -18,6 +18,7 @@ from tournament.core.sentences import (
     mention,
 )
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.tournaments.entrants import removals_from_series
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline import controls
@@ -39,13 +40,16 @@ def enter(
     """
     entries = {other.pk: other for other in tournament.entries.select_related("team", "agent")}
     existing = next((other for other in entries.values() if other.team_id == agent.team_id), None)
-    if existing and existing.agent == agent:
-        return (
-            mention(agent.team)
-            + f" keeps v{agent.version} in this tournament, so its results are unchanged."
-        )
+    if existing and existing.agent.sha256 == agent.sha256:
+        # Playing the same code again would give it new seeds, and so a second chance.
+        if existing.agent != agent:
+            record_participants([existing], joined_after=tournament.started_at)
+        kept = f" keeps v{existing.agent.version} in this tournament, so its results are unchanged."
+        return mention(agent.team) + kept
     if existing and not existing.is_active:
         raise Refusal("the team was removed from the tournament.")
+    if not existing and removals_from_series(tournament).filter(team=agent.team_id).exists():
+        raise Refusal("the team was removed from all runs of the series.")
     entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
     before = {"agent_id": entry.agent_id, "secret": entry.secret, "image": entry.image}
     entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
@@ -81,10 +85,16 @@ def enter(
         controls.requeue_all(
             entry,
             lambda job: spec_of(
-                tournament, job.key, entries[job.first_id], entries[job.second_id], layouts
+                tournament,
+                job.key,
+                entries[job.first_id],
+                entries[job.second_id],
+                layouts,
+                job.round,
             ),
         )
     entry.save(update_fields=["agent", "secret", "image", "byes", "one_sided", "joined_late"])
+    record_participants([entry], joined_after=tournament.started_at)
     return (
         mention(agent.team)
         + f" entered v{agent.version}. The team's pairings will be played again."

@@ -10,7 +10,7 @@ import logging
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import asdict
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import partial
 
 from django.db import OperationalError, transaction
@@ -18,6 +18,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from pymw_bridge.interpreter.errors import InterpreterError
+from tournament.core.database.transactions import retried
 from tournament.core.http.arrival_time import arrival_time
 from tournament.core.plurals import counted
 from tournament.core.sentences import (
@@ -28,7 +29,12 @@ from tournament.domain.agents.models import Agent, Membership
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.entrants import Entrant, awaited_agents, has_check_error
+from tournament.domain.tournaments.entrants import (
+    Entrant,
+    awaited_agents,
+    has_check_error,
+    removals_from_series,
+)
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition, check_transition, move
@@ -78,7 +84,8 @@ def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True)
 class _OutdatedPlan(Exception):
     """The plan for starting a tournament is out of date and must be built again.
 
-    This happens when an on-time submission is stored after the plan has chosen the entrants.
+    This happens when an on-time submission is stored, or a team is removed from the series, after
+    the plan has chosen the entrants.
     """
 
 
@@ -108,7 +115,7 @@ def _try_to_start(
     if waits:
         return _wait_for_checks(tournament, plan, actor)
     started = _commit_start(tournament, plan, pins, actor, is_current=lambda: count() == seen)
-    add_jobs(started)
+    retried(partial(add_jobs, started))
     started.refresh_from_db()
     return started
 
@@ -247,7 +254,8 @@ def _commit_start(
     groups = assign_groups(tournament, [agent.team for agent in plan.agents])
     with transaction.atomic():
         draft = _lock_if_unchanged(tournament)
-        if not is_current():
+        removed = removals_from_series(draft).filter(team__in=[one.team for one in plan.agents])
+        if not is_current() or removed.exists():
             raise _OutdatedPlan
         accommodations.apply(draft)
         fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **asdict(pins)}
@@ -315,16 +323,19 @@ def _create_entries(
     return entries if has_keys else list(tournament.entries.order_by("number"))
 
 
-def record_participants(entries: Iterable[Entry]) -> None:
+def record_participants(entries: Iterable[Entry], joined_after: datetime | None = None) -> None:
     """Record the teams' current members as participants, unaffected by later membership changes.
 
     A user who is already a participant is skipped, so nobody can take part twice by moving to a
-    team that enters late.
+    team that enters late. `joined_after` leaves out earlier members, whom staff may have removed
+    from the participants.
     """
     by_team = {entry.team_id: entry for entry in entries}
     tournaments = {entry.tournament_id for entry in by_team.values()}
     entered = Participant.objects.filter(entry__tournament__in=tournaments).values("user")
     members = Membership.objects.filter(team__in=by_team).exclude(user__in=entered).order_by("user")
+    if joined_after:
+        members = members.filter(joined_at__gte=joined_after)
     Participant.objects.bulk_create(
         (
             Participant(

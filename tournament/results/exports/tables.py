@@ -61,7 +61,8 @@ def standings_row(line: StandingsLine) -> Row:
     }
 
 
-def jobs_rows(tournament: Tournament) -> Iterator[Row]:
+def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
+    """Only the staff's rows mark late submissions, which can reveal an accommodation."""
     entries = _entries(tournament)
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
     jobs = jobs.annotate(
@@ -84,9 +85,11 @@ def jobs_rows(tournament: Tournament) -> Iterator[Row]:
             "counts": first.is_active and second.is_active and not job.annulled,
             "seconds": None if job.seconds is None else round(job.seconds, 3),
             "reason": job.annulled or job.reason,
-            "one_sided": job.one_sided,
-            "first_replaced": vars(job)["first_version"],
-            "second_replaced": vars(job)["second_version"],
+            "one_sided": job.one_sided and (for_staff or not job.extra),
+            "first_replaced": vars(job)["first_version"] if for_staff else None,
+            "second_replaced": vars(job)["second_version"] if for_staff else None,
+            "counts_for_first": job.counts_for_first,
+            "counts_for_second": job.counts_for_second,
         }
 
 
@@ -162,7 +165,7 @@ def _fuel(match: Match) -> Row:
 
 
 FUEL_COLUMNS = {"": "total", "_largest": "largest", "_largest_move": "largest_move"}
-TABLES = {
+TABLES: dict[str, Callable[[Tournament], Iterable[Row]]] = {
     "standings": standings_rows,
     "jobs": jobs_rows,
     "matches": matches_rows,
@@ -175,7 +178,7 @@ CONTENT_TYPES = {"csv": "text/csv; charset=utf-8", "json": "application/json", "
 """The MIME type of each export format."""
 
 
-def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
+def write(tournament: Tournament, table: str, form: str, *, for_staff: bool = False) -> BinaryIO:
     """Export one of the `TABLES` of a tournament to a temporary file in the format `form`.
 
     The data comes from one database snapshot. The returned file is positioned at its start and is
@@ -185,7 +188,7 @@ def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
     def fill(file: BinaryIO) -> None:
         row = Tournament.objects.get(pk=tournament.pk)
         row = row.in_full() if tournament.shows_all else row
-        rows = TABLES[table](row)
+        rows = jobs_rows(row, for_staff=for_staff) if table == "jobs" else TABLES[table](row)
         if form == "json":
             file.writelines(chunk.encode() for chunk in as_json(row, table, rows))
         else:

@@ -79,6 +79,7 @@ def remind_of_extension(extension: Extension) -> None:
     if not people or removed.exists():
         return
     when = f"Your extension ends on {format_moment(extension.until, tournament.course.zone)}"
+    when += ", and it has a late penalty" if extension.is_penalised else ""
     notification = _reminder(tournament, key, when, entrant_after_extension(extension))
     with transaction.atomic():
         notify_users(tournament.course_id, {one.user_id: notification for one in people})

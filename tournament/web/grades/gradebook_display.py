@@ -14,6 +14,7 @@ from django.utils.safestring import SafeString
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.listing import NAME, TOTAL, Summary
 from tournament.classroom.grades.gradebook.table import (
+    KEPT,
     OUTDATED,
     OVERRIDDEN,
     UNPUBLISHED,
@@ -27,7 +28,12 @@ from tournament.core.number_parsing import format_number
 MISSING, LEFT = "missing", "left"
 _MARKS = {
     label: f'<span role="img" aria-label="{label}" class="mark-{name}"></span>'
-    for label, name in ((UNPUBLISHED, "draft"), (OVERRIDDEN, "override"), (OUTDATED, "old"))
+    for label, name in (
+        (UNPUBLISHED, "draft"),
+        (OVERRIDDEN, "override"),
+        (OUTDATED, "old"),
+        (KEPT, "kept"),
+    )
 }
 _ID_PLACEHOLDER = 987_654_321_987
 _BAR_HEIGHT, _BASELINE = 100, 120  # in pixels

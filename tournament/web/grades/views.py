@@ -43,6 +43,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
         "ungraded": selectors.ungraded(grading, preview.grades),
         "spread": values
         and {"lowest": min(values), "median": median(values), "highest": max(values)},
+        "hidden_runs": selectors.hidden_runs_note(grading),
         "page": page,
         "form": UploadForm(),
     }

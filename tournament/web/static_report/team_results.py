@@ -19,6 +19,7 @@ from tournament.results.standings.selectors import StandingsLine
 from tournament.web.common.templatetags.components import OUTCOME_MARKS
 from tournament.web.standings.cross_table import STATE_LABELS, cell_of, format_cell
 from tournament.web.static_report.contents import Contents, Pairing
+from tournament.web.tournaments.scoring_notes import scoring_note
 
 Row = dict[str, Any]
 AddLinks = Callable[[Row, Pairing, Entry], None]
@@ -59,14 +60,7 @@ def pairing_note(job: Job) -> str:
         return "Not counted: one of the teams was removed."
     if job.state != JobState.DONE:
         return f"No result: {STATE_LABELS[job.state]}."
-    if not job.counts_for_first and not job.counts_for_second:
-        return "Not counted: a submission was replaced after an extension."
-    if job.first_replaced_id or (job.second_replaced_id and not job.one_sided):
-        entry = job.first if job.counts_for_first else job.second
-        return f"Played against a replaced submission: it counts only for {entry.team.name}."
-    if job.one_sided:
-        return f"Catch-up pairing: it counts only for {job.first.team.name}."
-    return ""
+    return scoring_note(job)
 
 
 def match_result(match: Match, side: str) -> str:

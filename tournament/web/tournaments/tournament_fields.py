@@ -101,7 +101,8 @@ class TournamentFields(VisibilityForm):
     )
     layouts = forms.MultipleChoiceField(
         label="Layouts",
-        help_text="Each pairing uses two of these layouts, picked at random.",
+        help_text="Each pairing uses two of these layouts, picked at random. Against baselines"
+        " only, all teams get the same two in each round.",
         required=False,
         widget=FastCheckboxSelect,
     )

@@ -16,7 +16,7 @@ from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing
 from tournament.classroom.grades.gradebook.histogram import histogram_of
-from tournament.classroom.grades.gradebook.table import Columns, load_cells
+from tournament.classroom.grades.gradebook.table import KEPT, Columns, load_cells
 from tournament.classroom.grades.models import Grading, Override
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course, Enrolment
@@ -131,7 +131,7 @@ def test_a_cell_shows_the_published_grade_and_otherwise_the_current_one(staff, r
 def test_a_kept_grade_is_not_out_of_date_but_a_grade_that_would_rise_is(staff, rank, bob, eve):
     publish(staff, rank)
     rank.calculated.update(value=10)
-    assert (cell(rank, bob), cell(rank, eve)) == ((20,), (0, "out of date"))
+    assert (cell(rank, bob), cell(rank, eve)) == ((20, KEPT), (0, "out of date"))
 
 
 def test_a_teams_override_does_not_reach_a_member_who_joined_later(rank, eves_team, eve, vic):

@@ -1,9 +1,10 @@
 """Tests that publishing keeps published grades from going down, and works per team."""
 
 from datetime import timedelta
+from decimal import Decimal
 
 import pytest
-from django.db import connection
+from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
@@ -11,7 +12,11 @@ from tests.tournament.classroom.grades.publishing import override, page_of, prev
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to_completion
+from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated
+from tournament.classroom.grades.gradebook.exports import table_rows
+from tournament.classroom.grades.gradebook.table import KEPT as KEPT_LABEL
+from tournament.classroom.grades.gradebook.table import OUTDATED
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.preview import KEPT
 from tournament.classroom.grades.selectors import (
@@ -21,8 +26,10 @@ from tournament.classroom.grades.selectors import (
     todo_items,
 )
 from tournament.classroom.series.models import Series
+from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import HIDDEN, Extension, Participant, Tournament
 from tournament.pipeline import controls
+from tournament.pipeline.planning.extensions import set_penalty
 
 
 @pytest.fixture
@@ -42,9 +49,81 @@ def disqualify(team):
     controls.remove_entry(entry=team.entries.get(), state="disqualified", reason="", actor=None)
 
 
-def test_a_lower_result_is_published_only_on_request(grading, staff, rivals, eve):
+def lower_eves_result():
+    Grading.objects.update(for_playing=20, for_place=80)
+
+
+def gradebook_row(course, name):
+    return next(row for row in table_rows(course) if row["full_name"] == name)
+
+
+def test_a_disqualification_lowers_a_published_grade(grading, staff, rivals, course, eve):
     publish(staff, grading)
     disqualify(rivals[1])
+    assert [row.person.user for row in preview(staff, grading).lowered] == [eve]
+    assert OUTDATED in gradebook_row(course, "eve")["notes"]
+    assert publish(staff, grading) == {"bob": 100, "eve": 0}
+
+
+@pytest.mark.parametrize("is_from_an_earlier_release", [False, True])
+def test_a_late_penalty_lowers_a_published_grade_once(
+    grading, staff, rivals, ada, course, is_from_an_earlier_release
+):
+    cup = grading.tournament
+    Grading.objects.update(late_penalty=10)
+    rivals[1].agents.update(uploaded_at=cup.started_at + DAY / 2)
+    late = Extension.objects.create(
+        tournament=cup, team=rivals[1], until=cup.started_at, outcome="-"
+    )
+    assert publish(staff, grading)["eve"] == 80
+    set_penalty(extension=late, applies=True, actor=ada)
+    assert todo_items(course)
+    assert publish(staff, grading)["eve"] == 70
+    if is_from_an_earlier_release:
+        with transaction.atomic():
+            lock(course)
+            grading.grades.update(sanctions=None, runs=None)
+    lower_eves_result()
+    assert publish(staff, grading)["eve"] == 70
+
+
+def test_the_gradebook_and_the_exports_mark_a_kept_grade(grading, staff, course):
+    publish(staff, grading)
+    lower_eves_result()
+    publish(staff, grading)
+    grading.refresh_from_db()
+    assert KEPT_LABEL in gradebook_row(course, "eve")["notes"]
+    assert KEPT_LABEL not in gradebook_row(course, "bob")["notes"]
+    assert staff.get("/instructor/gradebook/").text.count(f'aria-label="{KEPT_LABEL}"') == 1
+    assert [row["full_name"] for row in export_rows(grading) if row["kept"]] == ["eve"]
+    assert export_warning(grading)
+
+
+def test_downloading_outdated_grades_writes_nothing_in_its_snapshot(grading, staff):
+    response = staff.get(f"/gradings/{grading.pk}/grades.csv")
+    assert b"eve" in response.getvalue()
+
+
+def test_a_student_who_left_the_course_gets_no_zero_for_being_absent(grading, staff, vic, ada):
+    Grading.objects.update(absent_get_zero=True)
+    members.remove(person=vic.enrolments.get(), by=ada)
+    assert publish(staff, grading) == {"bob": 100, "eve": 80}
+
+
+def test_added_marks_do_not_take_away_extra_credit(grading, staff, rivals, bob):
+    override(staff, grading, rivals[0], 110, is_extra_credit="on")
+    override(staff, grading, bob, 5, "adjust")
+    assert publish(staff, grading)["bob"] == 110
+
+
+def test_half_a_hundredth_of_a_mark_is_rounded_up(grading, staff):
+    Grading.objects.update(for_playing=0, for_place=Decimal("0.25"))
+    assert publish(staff, grading)["eve"] == 0.13  # rounding to even would give 0.12
+
+
+def test_a_lower_result_is_published_only_on_request(grading, staff, eve):
+    publish(staff, grading)
+    lower_eves_result()
     (kept,) = preview(staff, grading).kept
     assert f'name="lower" value="{kept.key}"' in staff.get(f"/gradings/{grading.pk}/publish/").text
     notifications = notifications_of(eve)
@@ -53,7 +132,7 @@ def test_a_lower_result_is_published_only_on_request(grading, staff, rivals, eve
         assert grading.grades.get(person__user=eve).reason.count(KEPT) == 1
     assert notifications_of(eve) == notifications
     assert not preview(staff, grading).differs
-    assert publish(staff, grading, lower=kept.key) == {"bob": 100, "eve": 0}
+    assert publish(staff, grading, lower=kept.key) == {"bob": 100, "eve": 60}
 
 
 def test_a_grade_disappears_only_on_request(grading, staff, eve, ada):
@@ -107,7 +186,7 @@ def test_an_undecided_pairing_blocks_only_its_teams(grading, staff, rivals):
 def test_an_incomplete_selection_publishes_nothing(grading, staff, rivals):
     assert publish(staff, grading, only="") == {}
     publish(staff, grading)
-    disqualify(rivals[1])
+    lower_eves_result()
     (kept,) = (shown := preview(staff, grading)).kept
     form = {"seen": shown.digest, "only": f"team-{rivals[0].pk}", "lower": kept.key}
     assert staff.post(f"/gradings/{grading.pk}/publish/", form).status_code == 422

@@ -158,7 +158,8 @@ def test_grades_follow_the_visibility_of_the_earlier_runs_that_they_use(
     )
     for run in (unused, earlier):
         controls.set_visibility(tournament=run, actor=None, shown_until=HIDDEN)
-    assert not publish(client_of(ada), grading)
+    assert publish(client_of(ada), grading)  # from the last run alone
+    assert own_grades(bob.pk, series.course)
     controls.set_visibility(tournament=earlier, actor=None, shown_until=None)
     assert publish(client_of(ada), grading)
     assert own_grades(bob.pk, series.course)

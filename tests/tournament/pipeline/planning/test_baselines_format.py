@@ -131,3 +131,26 @@ def test_the_size_limit_counts_teams_baselines_and_rounds():
     assert size_error(Schedule("baselines", 4), 1000, 5) == ""
     assert "at most 800" in size_error(Schedule("baselines", 5), 801, 5)
     assert "at most 1000" in size_error(Schedule("baselines"), 1001, 1)
+
+
+@pytest.mark.parametrize(
+    "layouts", [["meadow"], ["meadow", "citadel", "harbour", "keyhole", "glowworm"]]
+)
+def test_every_team_gets_the_same_layouts_and_sides_in_a_round(db, runtime_image, layouts):
+    teams, (late,) = [*make_teams(4), *make_baselines(2)], make_teams(1)
+    cup = started_tournament(teams, system="baselines", rounds=3, layouts=layouts)
+    extend(tournament=cup, team=late, until=None, reason="Joined late", actor=None)
+    draws, seeds = set(), set()
+    for job in cup.jobs.all():
+        matches = job.spec["matches"]
+        assert job.second.team.is_baseline
+        assert matches[0]["layout"] == matches[1]["layout"] != matches[2]["layout"]
+        draws.add(
+            (job.round, *((one["layout_name"], one["red"], one["starter"]) for one in matches))
+        )
+        seeds.add(matches[0]["seed"])
+    assert (len(draws), len(seeds)) == (3, 30)
+    assert {match[0] for _, *matches in draws for match in matches} >= set(layouts)
+    assert not cup.unplayed_layouts_note
+    cup.rounds = 2
+    assert bool(cup.unplayed_layouts_note) == (len(layouts) == 5)

@@ -147,13 +147,15 @@ def test_a_replaced_submission_keeps_its_pairings_but_not_its_forfeits(db, anony
     assert (rating.rated_version, rating.matches) == (2, 6)
     match = Match.objects.get(pk=match.pk)
     assert old in match.submissions
-    assert "with v1" in anonymous.get(match.job.get_absolute_url()).text
+    assert "counts only for" in anonymous.get(match.job.get_absolute_url()).text
     assert all(
         a.tally == b.tally for a, b in preview(match, "draw").changes if a.key == line.entry.pk
     )
     document = json.loads(anonymous.get(f"{cup.get_absolute_url()}jobs.json").getvalue())
-    replaced = [job["first_replaced"] or job["second_replaced"] for job in document["jobs"]]
-    assert (replaced.count(1), document["replaced_secrets"]) == (2, [[teams[0].name, 1, ""]])
+    replaced = [
+        job for job in document["jobs"] if job["counts_for_first"] != job["counts_for_second"]
+    ]
+    assert (len(replaced), document["replaced_secrets"]) == (4, [[teams[0].name, 1, ""]])
 
 
 @pytest.mark.parametrize("system", System.values)

@@ -170,6 +170,8 @@ def _total_warnings(book: Gradebook, rows: list[Row]) -> Iterator[str]:
         )
     if outdated := [scheme for scheme, cell in cells if cell.is_outdated]:
         yield f"The totals use published grades that are out of date: {_names(outdated)}."
+    if kept := [scheme for scheme, cell in cells if cell.is_kept]:
+        yield f"The totals use grades that are kept above the recalculated ones: {_names(kept)}."
 
 
 def _names(schemes: list[Grading]) -> str:

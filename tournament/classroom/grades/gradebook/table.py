@@ -9,7 +9,7 @@ from decimal import Decimal
 from functools import cached_property
 from typing import NamedTuple
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
@@ -22,6 +22,7 @@ from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from .totals import FULL_WEIGHT, Total, total_of, weight_sum
 
 UNPUBLISHED, OVERRIDDEN, OUTDATED = "not published", "overridden", "out of date"
+KEPT = "kept above the recalculated grade"
 
 
 class Cell(NamedTuple):
@@ -32,11 +33,12 @@ class Cell(NamedTuple):
     is_published: bool
     is_overridden: bool
     is_outdated: bool = False
+    is_kept: bool = False
 
     @property
     def labels(self) -> list[str]:
-        states = (not self.is_published, self.is_overridden, self.is_outdated)
-        labels = (UNPUBLISHED, OVERRIDDEN, OUTDATED)
+        states = (not self.is_published, self.is_overridden, self.is_outdated, self.is_kept)
+        labels = (UNPUBLISHED, OVERRIDDEN, OUTDATED, KEPT)
         return [label for label, applies in zip(labels, states, strict=True) if applies]
 
 
@@ -125,8 +127,8 @@ class Row:
     total: Total | None
 
 
-def students(course: Course, *, has_left: bool = False, search: str = "") -> QuerySet[Enrolment]:
-    found = people(course, "left" if has_left else "", search).filter(role=CourseRole.STUDENT)
+def students(course: Course, *, has_left: bool = False) -> QuerySet[Enrolment]:
+    found = people(course, "left" if has_left else "").filter(role=CourseRole.STUDENT)
     return found.select_related(None).select_related("user")
 
 
@@ -151,15 +153,22 @@ def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
         cells[person][pk] = Cell(value, most, True, now is not None and now.is_overridden)
         if is_calculated[pk] and (now is None or (now.value, now.most) != (value, most)):
             differing.append(key)
-    for grade in Grade.objects.filter(pk__in=differing).select_related("entry"):
+    recalculated = CalculatedGrade.objects.filter(
+        grading=OuterRef("grading"), person=OuterRef("person")
+    )
+    changed = Grade.objects.filter(pk__in=differing).select_related("entry")
+    for grade in changed.annotate(sanctions_now=Subquery(recalculated.values("sanctions"))):
         pk, person = grade.grading_id, grade.person_id
-        kept = kept_mark(grade, columns.overrides.get(pk) or SchemeOverrides(), maxima[pk])
-        candidates = [mark for mark in (current[pk].get(person), kept) if mark]
+        own, latest = columns.overrides.get(pk) or SchemeOverrides(), current[pk].get(person)
+        kept = kept_mark(grade, grade.sanctions_now, own, maxima[pk])
+        candidates = [mark for mark in (latest, kept) if mark]
         # Publishing again would give the higher of the current grade and the kept one.
         best = max(candidates, key=lambda mark: mark.value, default=None)
         is_outdated = best is None or (best.value, maxima[pk]) != (grade.value, grade.most)
         is_overridden = best is not None and best.is_overridden
-        cells[person][pk] = Cell(grade.value, grade.most, True, is_overridden, is_outdated)
+        cells[person][pk] = Cell(
+            grade.value, grade.most, True, is_overridden, is_outdated, best is not latest
+        )
     return dict(cells) if only is None else {person: cells[person] for person in only}
 
 

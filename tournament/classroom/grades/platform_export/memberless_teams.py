@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from tournament.classroom.grades import overrides
-from tournament.classroom.grades.calculation import source_tournaments
+from tournament.classroom.grades.calculation import graded_tournaments
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.team_marks import rounded, team_marks
 from tournament.domain.tournaments.lateness import days_late
@@ -24,7 +24,7 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
     memberless = set(entries.values_list("pk", flat=True))
     if not memberless:
         return {}
-    sources, most = source_tournaments(grading), rounded(grading.most)
+    sources, most = graded_tournaments(grading), rounded(grading.most)
     late = days_late(sources) if grading.late_penalty else {}
     changes, found = overrides.of_scheme(grading), {}
     for one in team_marks(grading, sources, late):

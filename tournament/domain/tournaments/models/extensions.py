@@ -55,6 +55,11 @@ class Extension(models.Model):
         """The end of the one-off extension, or None if the team has only an accommodation."""
         return self.granted_until if self.accommodated_until else self.until
 
+    @property
+    def penalty_after(self) -> datetime | None:
+        """The end of any extra time without a penalty, from an accommodation or an excuse."""
+        return max(filter(None, (self.accommodated_until, self.excused_until)), default=None)
+
     def set_deadlines(self, one_off: datetime | None, accommodated: datetime | None) -> None:
         """Set both deadlines without saving. At least one must be given."""
         self.until = max(filter(None, (one_off, accommodated)))

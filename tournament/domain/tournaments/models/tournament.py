@@ -187,6 +187,15 @@ class Tournament(models.Model):
         return Schedule(self.system, self.rounds, self.group_size, self.finalists)
 
     @property
+    def unplayed_layouts_note(self) -> str:
+        if self.system != System.BASELINES or len(self.layouts) <= 2 * self.rounds:
+            return ""
+        return (
+            f"Every team plays the same {2 * self.rounds} of the {len(self.layouts)} layouts."
+            f" Covering all of them takes {-(-len(self.layouts) // 2)} rounds."
+        )
+
+    @property
     def withholds(self) -> bool:
         """True while some or all of the results are hidden from the public.
 
@@ -250,6 +259,8 @@ class Entry(models.Model):
     number = models.PositiveSmallIntegerField()
     state = models.CharField(max_length=12, choices=EntryState.choices, default=EntryState.ACTIVE)
     reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
+    # Set if the team was removed from all runs of the series, so that it enters no further run.
+    is_out_of_series = models.BooleanField(default=False, db_default=False, editable=False)
     group = models.PositiveSmallIntegerField(default=0)
     # These two fields reveal results that may be hidden, so both record when they took effect.
     in_final_since = models.DateTimeField(null=True)

@@ -12,6 +12,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
+from tournament.classroom.grades.late_penalties import penalties_of
 from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
@@ -171,6 +172,7 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
     trial = trial_progress(latest) if latest else None
     deadlines = deadlines_for(team, latest)
     upcoming = [deadline for deadline in deadlines if deadline.is_open]
+    has_penalty = any(one.extension and one.extension.is_penalised for one in deadlines)
     header = TeamHeader(team, lines, playing, upcoming, has_unfinished_check(team))
     return {
         "team": team,
@@ -182,6 +184,7 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
         "errors": active_errors(team, playing) if playing else None,
         "cups": [deadline for deadline in deadlines if not deadline.is_open],
         "late": late_submission(deadlines, latest),
+        "penalties": penalties_of(latest) if latest and has_penalty else [],
         "coming_cups": upcoming,
         "whole": trial,
         "failing": failing_ids([latest] if latest else []),

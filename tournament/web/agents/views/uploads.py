@@ -10,6 +10,7 @@ from django.utils.http import content_disposition_header
 from django.views.decorators.http import require_POST, require_safe
 
 from pacman_engine.teams.upload.archive import ArchiveError
+from tournament.classroom.grades.late_penalties import penalties_of
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.agents import publishing, selectors
@@ -126,6 +127,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
         "steps": steps_of(check),
         "fault": None if fault and trial and trial.reports(fault) else fault,
         "whole": trial,
+        "penalties": penalties_of(agent),
         "queued": queue_position(check),
         "live": not check.is_over or (trial is not None and trial.live),
         "plot": time_plot(TimeUse.of_check(check.report.get("time"))),

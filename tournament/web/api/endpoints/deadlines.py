@@ -80,7 +80,7 @@ def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -
 
 def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
     extension = one.extension and _extension(
-        one.extension.reason, one.extension.is_penalised, one.extension.accommodated_until
+        one.extension.reason, one.extension.is_penalised, one.extension.penalty_after
     )
     return {
         "name": one.tournament.name,

@@ -67,6 +67,7 @@ class GradebookGrade(Marks):
     is_published: bool
     is_overridden: bool
     is_outdated: bool = Field(description="Whether publishing would change the published grade.")
+    is_kept: bool = Field(description="Whether the grade is kept above the recalculated one.")
 
 
 class GradebookRow(Schema):

@@ -92,7 +92,7 @@ class GradePublication(Schema):
 
     changed: int = Field(description="New or changed grades. These students were notified.")
     kept: int = Field(description="Published grades that a recalculation would have lowered.")
-    lowered: int = Field(description="Published grades that a changed override has lowered.")
+    lowered: int = Field(description="Published grades that an override or a sanction has lowered.")
     left_out: int = Field(description="New or changed grades of teams that were not selected.")
 
 

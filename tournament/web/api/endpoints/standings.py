@@ -23,6 +23,7 @@ from tournament.results.standings.selectors import stage_tables, standings
 from tournament.web.api.access import BearerToken
 from tournament.web.api.pagination import Page, PageQuery, paginate
 from tournament.web.api.schemas import TeamReference, TournamentReference
+from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
 from tournament.web.common.tournament_lookups import get_tournament_with_results
 
@@ -63,7 +64,9 @@ class StandingsRow(PairingTotals):
     team: TeamReference
     version: int = Field(description="The version of the submission that plays.")
     is_baseline: bool
-    is_late_entry: bool
+    is_late_entry: bool = Field(
+        description="Always false unless you are staff, because it can reveal an accommodation."
+    )
     state: EntryState = Field(description="A team's pairings count only while it is `active`.")
     reason: str = Field(description="The reason why the team was removed, or empty.")
     forfeits: int
@@ -118,6 +121,8 @@ def get_standings(request: HttpRequest, slug: str, query: Query[PageQuery]) -> d
     """
     tournament = get_tournament_with_results(request, slug)
     rows = cached_while_live(tournament, "api-standings", partial(_standings_rows, tournament))
+    if not may(request, Resource.STAFF):
+        rows = [row | {"is_late_entry": False} for row in rows]
     return {
         **paginate(request, query, rows),
         "tournament": tournament,

@@ -8,6 +8,7 @@ from enum import StrEnum
 
 from ninja import Field, Schema
 
+from tournament.classroom.grades.late_penalties import penalties_of
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.selectors import playing_agents_of
 from tournament.domain.agents.states import AgentState
@@ -63,6 +64,14 @@ class NextTournament(TournamentReference):
     deadline: datetime | None = Field(description="The team's deadline, including any extension.")
 
 
+class LatePenalty(Schema):
+    """A penalty that applies if the submission plays in this tournament."""
+
+    tournament: TournamentReference
+    days: int = Field(description="The started days by which the code was late.")
+    message: str
+
+
 class Submission(SubmissionSummary):
     """One upload of a team's code, with the tournaments that it affects."""
 
@@ -72,6 +81,7 @@ class Submission(SubmissionSummary):
     next_tournament: NextTournament | None = Field(
         description="The first tournament that this submission will play in, if it is accepted."
     )
+    late_penalties: list[LatePenalty]
 
 
 def status_of(agent: Agent) -> SubmissionStatus:
@@ -117,4 +127,7 @@ def describe(agent: Agent) -> Submission:
         tournament = first.tournament
         upcoming = NextTournament(slug=tournament.slug, name=tournament.name, deadline=first.closes)
     (summary,) = summarise_all([agent])
-    return Submission(**dict(summary), missed_deadlines=missed, next_tournament=upcoming)
+    penalties = [LatePenalty.from_orm(one) for one in penalties_of(agent)]
+    return Submission(
+        **dict(summary), missed_deadlines=missed, next_tournament=upcoming, late_penalties=penalties
+    )

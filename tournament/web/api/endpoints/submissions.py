@@ -8,6 +8,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Field, Header, Query, Router, Status
 
 from pacman_engine.teams.upload.archive import ArchiveError
+from tournament.core.database.transactions import retried
 from tournament.domain.accounts.models import TokenScope
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import MAX_NOTE, Agent, Team
@@ -117,7 +118,9 @@ def _store_upload(
 ) -> tuple[Agent, bool]:
     try:
         with form.upload_arguments() as arguments:
-            return uploads.upload_once(team=team, user=request.user, key=key, **arguments)
+            # The view cannot be repeated, because it has consumed the request's body.
+            given = {"team": team, "user": request.user, "key": key, **arguments}
+            return retried(lambda: uploads.upload_once(**given))
     except ArchiveError as error:
         raise Problem(422, "invalid-archive", error.sentence, choices=error.choices) from None
     except KeyReused as error:

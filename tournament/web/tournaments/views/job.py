@@ -29,6 +29,7 @@ from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import current_access
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
 from tournament.web.common.tournament_lookups import get_job
+from tournament.web.tournaments.scoring_notes import private_reasons, scoring_note
 from tournament.web.volunteers.queries.job_hosts import (
     HostDescription,
     Visitor,
@@ -112,6 +113,12 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "tournament": job.tournament,
         "title": f"{first} vs {second}",
         "verdict": verdict_of(job),
+        "scoring_note": scoring_note(job),
+        "scoring_reasons": [
+            reason
+            for team, reason in private_reasons(job)
+            if allowed(request.user, Resource.LOGS, team)
+        ],
         "matches_won": f"{job.first_wins}\N{EN DASH}{job.second_wins}",
         "matches_drawn": _draws_text(job),
         "score_words": f"total score for {first}",

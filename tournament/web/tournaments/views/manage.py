@@ -16,6 +16,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
+from tournament.classroom.series import removals
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournament
 from tournament.domain.tournaments.selectors import entry_of
@@ -186,14 +187,16 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
         messages.error(request, "Choose whether to withdraw or disqualify the team.")
         return redirect("tournaments:settings", slug)
     state = EntryState(form.cleaned_data["state"])
-    reason = form.cleaned_data["reason"]
+    in_all_runs = tournament.series_id and form.cleaned_data["runs"] == "all"
+    remove = removals.remove if in_all_runs else controls.remove_entry
+    where = "all runs of the series" if in_all_runs else "the tournament"
     return _run_action(
         request,
         tournament,
-        lambda: controls.remove_entry(
-            entry=entry, state=state, reason=reason, actor=_actor(request)
+        lambda: remove(
+            entry=entry, state=state, reason=form.cleaned_data["reason"], actor=_actor(request)
         ),
-        f"{entry.team.name} was removed from the tournament. The standings have been recalculated.",
+        f"{entry.team.name} was removed from {where}. The standings have been recalculated.",
     )
 
 
@@ -202,10 +205,11 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     tournament = get_tournament(request, slug)
     entry = _entry(tournament, number)
+    undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
     return _run_action(
         request,
         tournament,
-        lambda: controls.reinstate(entry=entry, actor=_actor(request)),
+        lambda: undo(entry=entry, actor=_actor(request)),
         f"{entry.team.name} was reinstated.",
     )
 

@@ -203,7 +203,7 @@ def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpRespon
     tournament = get_tournament_with_results(request, slug)
     response = download(
         request,
-        lambda: tables.write(tournament, table, form),
+        lambda: tables.write(tournament, table, form, for_staff=may(request, Resource.STAFF)),
         name=f"{tournament.slug}-{table}.{form}",
         kind=tables.CONTENT_TYPES[form],
     )

@@ -1,0 +1,54 @@
+"""The late penalties of a submission, for the pages and commands that show it to its team."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from django.db.models import Exists, OuterRef, Q
+
+from tournament.core.plurals import counted
+from tournament.domain.agents.models import Agent
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.lateness import days_late_with
+from tournament.domain.tournaments.models import Entry, Extension, Tournament
+from tournament.domain.tournaments.states import TournamentState
+
+from .models import Grading
+from .team_marks import plain
+
+
+class LatePenalty(NamedTuple):
+    tournament: Tournament
+    days: int
+    message: str
+
+
+def penalties_of(agent: Agent) -> list[LatePenalty]:
+    """Return the penalties of a submission that has entered late, or can still do so."""
+    if agent.state == AgentState.REJECTED:
+        return []
+    entered = Entry.objects.filter(
+        tournament=OuterRef("tournament"), team=agent.team_id, agent__sha256=agent.sha256
+    )
+    may_enter = Q(outcome="", until__gte=deadlines.minute_of(agent.uploaded_at))
+    extensions = (
+        Extension.objects.filter(may_enter | Exists(entered), team=agent.team_id, is_penalised=True)
+        .exclude(tournament__state=TournamentState.CANCELLED)
+        .select_related("tournament__course")
+    )
+    found = [(one, days_late_with(one, agent)) for one in extensions]
+    return [LatePenalty(one.tournament, days, _message(one, days)) for one, days in found if days]
+
+
+def _message(extension: Extension, days: int) -> str:
+    tournament = extension.tournament
+    late = f"This code is {counted(days, 'day')} late for {tournament}"
+    applies = "applies" if extension.outcome else "applies if it plays there"
+    graded = Q(tournament=tournament) | Q(series=tournament.series_id or 0)
+    # The rate is part of a scheme's rules, which staff may not have revealed yet.
+    is_known = Q(is_shown_to_students=True) | Q(published_at__isnull=False)
+    schemes = Grading.objects.filter(graded, is_known, late_penalty__gt=0)
+    rates = sorted(set(schemes.values_list("late_penalty", flat=True)))
+    rate = f" of {plain(rates[0])}% of the maximum per day" if len(rates) == 1 else ""
+    return f"{late}, so the late penalty{rate} {applies}."
