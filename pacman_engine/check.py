@@ -72,6 +72,7 @@ FULL_MATCH_SECONDS = 80.0
 MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
 LENGTH = 1200
+RULES = "modern"
 _MAX_DETAIL_LENGTH = 200
 Document = dict[str, Any]
 OnStep = Callable[[Report], None]
@@ -85,6 +86,8 @@ def check_agent(
     image: Image | None = None,
     native: bool = False,
     limits: TimeLimits | None = None,
+    length: int = LENGTH,
+    rules: str = RULES,
     layouts: Iterable[Layout] = (),
     on_step: OnStep | None = None,
 ) -> Report:
@@ -92,7 +95,7 @@ def check_agent(
 
     `layouts` are the layouts that the team is expected to play on. The team plays on the first
     layout and moves on to others only if it fails. It is rejected only if it fails on every layout
-    tried.
+    tried. `limits`, `length` and `rules` are those of the matches that it is expected to play.
 
     `image` is the WebAssembly build of Python that the sandbox runs. It defaults to the build for
     this version of the engine. If `native` is true, a team that imports a module missing from the
@@ -108,9 +111,8 @@ def check_agent(
     changes: SimpleQueue[Report | None] = SimpleQueue()
     reporter = Reporter(backend, changes.put, archive.main)
     teams = (archive, find_team(BASELINE))
-    check = _Check(
-        teams, backend, image, native, limits or TimeLimits(), layouts_to_try(layouts), reporter
-    )
+    limits, to_try = limits or TimeLimits(), layouts_to_try(layouts)
+    check = _Check(teams, backend, image, native, limits, to_try, reporter, length, rules)
     notify = on_step or (lambda report: None)
     report = Supervisor(check, reporter, changes).wait_for_verdict(notify)
     if check.locate_timeout:
@@ -159,12 +161,16 @@ class _Check:
         limits: TimeLimits,
         layouts: list[Layout],
         reporter: Reporter,
+        length: int = LENGTH,
+        rules: str = RULES,
     ) -> None:
         self.archive, self.baseline = teams
         self.backend = backend
         self.image = image
         self.native = native
         self.limits = limits
+        self.length = length
+        self.rules = Rules.named(rules)
         self.layouts = layouts
         self.report = reporter
         self.stopped = threading.Event()
@@ -315,7 +321,7 @@ class _Check:
         """
         candidate, opponent = contestants
         watched = RecordingOpener(candidate.open)
-        cut = self._cutoff(LENGTH, FULL_MATCH_SECONDS, watched)
+        cut = self._cutoff(self.length, FULL_MATCH_SECONDS, watched)
         record = self._play((replace(candidate, open=watched), opponent), layout, cut)
         fault = record.logs[Side.RED]["fault"]
         return record if fault is not None and fault["kind"] == FaultKind.FINAL else None
@@ -336,7 +342,7 @@ class _Check:
         self, contestants: Contestants, layout: Layout, cut: Callable[[int], bool]
     ) -> MatchRecord:
         seed = self.archive.sha256
-        spec = MatchSpec(layout, Rules.named("modern"), seed, 0, LENGTH, version_of(self.image))
+        spec = MatchSpec(layout, self.rules, seed, 0, self.length, version_of(self.image))
         return play_match(spec, *contestants, limits=self.limits, cut=cut)
 
     def _record_outcome(self, record: MatchRecord, step: str, seconds: float) -> bool:
@@ -365,7 +371,7 @@ class _Check:
             self.report.warn(slow_moves_warning(moves, step, self.limits))
 
     def _record_times(self, account: TimeUsage) -> None:
-        found = summarise_times(account, self.limits, LENGTH)
+        found = summarise_times(account, self.limits, self.length)
         if found is not None:
             self.report.write(time=found)
 

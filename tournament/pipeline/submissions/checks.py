@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import logging
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -15,6 +15,7 @@ from django.db import transaction
 from pacman_engine.check_report import Report
 from pacman_engine.layout import Layout
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
+from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from pacman_engine.worker_tasks import report_at
 from tournament import __version__
@@ -55,6 +56,8 @@ Its value is the current step of the numpy runtime image build that the check is
 """
 CONDITIONS = "conditions"
 """Key in the check's report. Its value is the result of `conditions_digest` when the check ran."""
+MATCH = "match"
+"""Key in the check's report. Its value is the `match` argument of `run_check`, if there was one."""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
 
 log = logging.getLogger(__name__)
@@ -65,14 +68,21 @@ def queue(check: Check) -> None:
     transaction.on_commit(lambda: work.wake(KIND, check.pk))
 
 
-def run_check(check: Check, *, layouts: Sequence[Layout] = (), gif: bool = True) -> None:
+def run_check(
+    check: Check,
+    *,
+    layouts: Sequence[Layout] = (),
+    match: Mapping[str, Any] | None = None,
+    gif: bool = True,
+) -> None:
     """Run a submission's check in a background worker, saving the report after each step.
 
     The student's code runs only in child processes. Raise `work.LeaseLost` if another worker has
     taken over the check. Server errors propagate, and the check is then retried.
 
-    `layouts` defaults to the layouts of the course's upcoming tournaments. Pass `gif=False` to skip
-    the GIF of the check's match.
+    `layouts` defaults to the layouts of the course's upcoming tournaments. `match` has the
+    `length`, `rules` and `limits` to use instead of the defaults. Pass `gif=False` to skip the GIF
+    of the check's match.
     """
     agent = check.agent
     archive = read_archive(store.path(agent.sha256))
@@ -88,12 +98,14 @@ def run_check(check: Check, *, layouts: Sequence[Layout] = (), gif: bool = True)
         "warnings": check.report.get("warnings", []),
         HAD_NUMPY: has_numpy,
         WITHOUT_NUMPY: not may_use(archive, "numpy"),
+        **({MATCH: match} if match else {}),
     }
     result = _run_engine_check(
         archive,
         agent,
         lambda report: _save_progress(check, _storable_report(report, notes)),
         layouts,
+        match,
     )
     gif_sha256 = _store_gif(result.get("replay"), check) if gif else ""
     with transaction.atomic():
@@ -116,15 +128,16 @@ def _run_engine_check(
     agent: Agent,
     on_step: Callable[[Report], None],
     layouts: Sequence[Layout] = (),
+    match: Mapping[str, Any] | None = None,
 ) -> Report:
     """Run the game engine's check of a submission and return the report.
 
     The check runs on a remote worker machine (see `lab_workers`) if one is free, and otherwise
-    locally.
+    locally. Those machines know only the default match settings.
     """
     image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
     layouts = layouts or upcoming_layouts(agent.team.course_id)
-    if image is not None and not offers_native():
+    if image is not None and not offers_native() and not match:
         with suppress(lab_workers.LabUnavailable):
             report: Report = lab_workers.run_in_lab(
                 lab_workers.CHECK,
@@ -138,6 +151,7 @@ def _run_engine_check(
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.check import check_agent
 
+    options = {**match, "limits": TimeLimits.parse(match["limits"])} if match else {}
     return check_agent(
         archive,
         backend=settings.SANDBOX,
@@ -145,6 +159,7 @@ def _run_engine_check(
         native=offers_native(),
         layouts=layouts,
         on_step=on_step,
+        **options,
     )
 
 

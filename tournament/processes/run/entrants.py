@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from typing import Any
 
 from django.conf import settings
 from django.core.management.base import CommandError
 from django.db import transaction
 
-from pacman_engine.layout import Layout
+from pacman_engine.check import LENGTH, RULES
 from pacman_engine.numpy_image import Phase, standing
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.native_only import imports
+from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import read_archive
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.classroom.teams.membership import create_empty_teams
@@ -24,6 +26,7 @@ from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
+from tournament.domain.layouts.selectors import layouts_named
 from tournament.pipeline.submissions import checks, uploads
 from tournament.processes.run import output
 from tournament.processes.run.background import run_tasks
@@ -46,17 +49,21 @@ class Entrants:
     unchecked: int
 
 
-def check_teams(found: Sequence[FoundTeam], layouts: Sequence[Layout], workers: int) -> Entrants:
+def check_teams(
+    found: Sequence[FoundTeam], tournament: Mapping[str, Any], workers: int
+) -> Entrants:
     """Store the submissions that have changed, check them, and return the outcome for all teams.
 
     The teams' archives must be in the file store. A team plays only with the submission in the
-    download, never with an earlier one.
+    download, never with an earlier one. `tournament` has the keyword arguments for
+    `create_tournament`, so that a check has the same conditions as a match.
     """
-    keys = _store_submissions(found)
+    layouts, match = layouts_named(tournament["layouts"]), _match_settings(tournament)
+    keys = _store_submissions(found, match)
     _prepare_numpy(Agent.objects.filter(pk__in=keys, state=AgentState.CHECKING))
     errors = run_tasks(
         Check.objects.filter(agent__in=keys),
-        partial(checks.run_check, layouts=layouts, gif=False),
+        partial(checks.run_check, layouts=layouts, match=match, gif=False),
         label="Checks",
         workers=workers,
     )
@@ -75,8 +82,15 @@ def check_teams(found: Sequence[FoundTeam], layouts: Sequence[Layout], workers: 
     return Entrants(ready, rejected, skipped, unchecked)
 
 
+def _match_settings(tournament: Mapping[str, Any]) -> dict[str, Any] | None:
+    """Return the settings that affect a check, or None if they are the check's defaults."""
+    defaults = {"length": LENGTH, "rules": RULES, "limits": TimeLimits().document()}
+    match = {name: tournament[name] for name in defaults}
+    return None if match == defaults else match
+
+
 @transaction.atomic
-def _store_submissions(found: Sequence[FoundTeam]) -> list[int]:
+def _store_submissions(found: Sequence[FoundTeam], match: dict[str, Any] | None) -> list[int]:
     """Return the primary key of each team's submission, creating the missing rows."""
     known = set(Team.objects.values_list("name_key", flat=True))
     create_empty_teams(
@@ -91,7 +105,7 @@ def _store_submissions(found: Sequence[FoundTeam]) -> list[int]:
             team.name, team.is_baseline = one.name, one.baseline
             team.save()
         agent = latest.get(team.pk)
-        if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent):
+        if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent, match):
             archive = replace(read_archive(store.path(one.sha256)), remarks=one.remarks)
             agent = uploads.add_version(
                 team=team, user=None, filename=one.path, archive=archive, quota=False
@@ -100,13 +114,14 @@ def _store_submissions(found: Sequence[FoundTeam]) -> list[int]:
     return keys
 
 
-def _is_check_outdated(agent: Agent) -> bool:
-    """Return True if the check ran in another sandbox, or failed only because numpy was missing."""
+def _is_check_outdated(agent: Agent, match: dict[str, Any] | None) -> bool:
+    """Return True if the check had other settings, or failed only because numpy was missing."""
     if agent.state == AgentState.CHECKING:
         return False
     report = agent.check_row.report
     lacked_numpy = "numpy" in report["lacks"] and settings.NUMPY
-    return bool(lacked_numpy or report["backend"] != settings.SANDBOX)
+    is_same = (report["backend"], report.get(checks.MATCH)) == (settings.SANDBOX, match)
+    return bool(lacked_numpy or not is_same)
 
 
 def _prepare_numpy(agents: Iterable[Agent]) -> None:

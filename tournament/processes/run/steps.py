@@ -12,7 +12,6 @@ from tournament.core.background.work import WorkState
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
-from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import JobState
@@ -51,7 +50,7 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
         raise RunError(problem)
     prepare_image(output.write)
 
-    entrants = check_teams(download.teams, layouts_named(settings["layouts"]), options.workers)
+    entrants = check_teams(download.teams, settings, options.workers)
     _list_skipped([*download.skipped, *entrants.skipped], folder)
     write_check_reports(settings["name"], folder.teams, [*entrants.ready, *entrants.rejected])
     problem = _size_problem(schedule, [agent.team.is_baseline for agent in entrants.ready])

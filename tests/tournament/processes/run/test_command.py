@@ -120,6 +120,14 @@ def test_check_reports_are_written_even_if_too_few_teams_pass(workspace):
     assert len(list(workspace.private.glob("teams/*/index.html"))) == 2
 
 
+def test_the_check_has_the_length_of_the_tournament(workspace):
+    needs_long_match = "1 / (state.data.timeleft > 1000) and"
+    code = CRASHES_IN_MATCHES.replace("1 / 0 if self.moves > 40 else", needs_long_match)
+    workspace.write("teams/Owls/myTeam.py", code)
+    assert "ZeroDivisionError" not in workspace.run("--check-only", "--length", "1200").stdout
+    assert "ZeroDivisionError" in workspace.run("--check-only", "--length", "40").stdout
+
+
 def test_check_only_plays_nothing_and_keeps_earlier_results(three_teams):
     assert "3 pairings" in three_teams.run("--check-only").stdout
     assert (three_teams.played(), three_teams.out.exists()) == (0, False)
