@@ -176,3 +176,8 @@ def test_all_layouts_are_preselected_for_a_new_tournament(client_of, ada):
     boxes = re.findall(r'name="layouts" value="([^"]+)"[^>]* checked', page)
     assert boxes == ["Old yard", *layout_names()]
     assert not Tournament.objects.exists()
+
+
+def test_a_whole_folder_of_files_can_be_chosen(client_of, ada):
+    files = [layout_file(YARD.encode(), f"{number}.lay") for number in range(40)]
+    assert client_of(ada).post(ADD, {"file": files}).url == "/layouts/"
