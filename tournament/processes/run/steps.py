@@ -65,6 +65,8 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
         raise RunError(problem)
 
     tournament = history.tournament_for(entrants.ready, settings, options.seed, folder)
+    if note := tournament.unplayed_layouts_note:
+        output.write(f"Note: {note}")
     matches.play(tournament, options.workers)
     ranks = history.previous_ranks(tournament)
     output.write("", *format_standings(tournament, ranks).splitlines(), "")
