@@ -17,7 +17,7 @@ from pacman_engine.practice import play_without_updates
 from pacman_engine.runtime import Image
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pymw_bridge.cpus import usable_cpus
+from pymw_bridge.interpreter.cpus import usable_cpus
 
 _QUEUED_PER_PROCESS = (
     3  # matches queued per process, so that one long match does not idle the others

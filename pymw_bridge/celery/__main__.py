@@ -13,8 +13,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from pymw_bridge.boinc.functions.image import user_images_folder
-from pymw_bridge.cpus import usable_cpus
 from pymw_bridge.errors import InterfaceException
+from pymw_bridge.interpreter.cpus import usable_cpus
 
 __all__ = ["main"]
 

@@ -17,7 +17,7 @@ from django.conf import settings
 from django.db import OperationalError
 
 from pymw_bridge import InterfaceException, Master, get_interface
-from pymw_bridge.cpus import usable_cpus
+from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.classroom.disputes.rerun import DisputeRunner
 from tournament.classroom.practice.runner import PracticeRunner
 from tournament.core.lab_workers import LAB_INTERFACE

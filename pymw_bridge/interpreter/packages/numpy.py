@@ -14,8 +14,8 @@ import tarfile
 from functools import cache
 from pathlib import Path
 
-from pymw_bridge.cpus import usable_cpus
 from pymw_bridge.interpreter.build import Progress
+from pymw_bridge.interpreter.cpus import usable_cpus
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.packages import compiler, headers, libraries
 from pymw_bridge.interpreter.packages.build_helpers import atomic_folder, run

@@ -15,7 +15,7 @@ from typing import Any
 from django.conf import settings
 from django.db.models import Avg, Count, StdDev
 
-from pymw_bridge.cpus import usable_cpus
+from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.core.cache import cached
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import JobState

@@ -16,7 +16,7 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
 from pymw_bridge import InterfaceException
-from pymw_bridge.cpus import usable_cpus
+from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament import celery_app
 from tournament.core.background import work
 from tournament.processes import pool_watchdog, subprocesses

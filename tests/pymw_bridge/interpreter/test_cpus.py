@@ -2,7 +2,7 @@
 
 import pytest
 
-from pymw_bridge import cpus
+from pymw_bridge.interpreter import cpus
 
 V1_PERIOD = {"cpu,cpuacct/cpu.cfs_period_us": "100000\n"}
 
