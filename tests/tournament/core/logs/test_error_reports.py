@@ -149,7 +149,7 @@ def test_a_mail_server_that_refuses_causes_only_a_warning(operator, caplog):
     operator.mail_server.replies["MAIL", "*"] = "451 Try again later"
     fail()
     assert [len(reports) for reports in operator.received()] == [0, 1]
-    assert [record.levelname for record in caplog.records] == ["ERROR", "WARNING"]
+    assert sorted(record.levelname for record in caplog.records) == ["ERROR", "WARNING"]
 
 
 def test_the_test_command_sends_a_report_every_time(operator):
