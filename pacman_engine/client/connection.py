@@ -14,6 +14,7 @@ from pacman_engine.client.site_urls import is_same_site, is_secure, parse_url
 from pacman_engine.client.transport import OnProgress, Response
 
 API_ROOT = "/api/v1"
+_CREATE_PAGE = "/accounts/tokens/?scopes=submit"
 MAX_JSON_BYTES = 20_000_000
 MAX_DOWNLOAD_BYTES = 500_000_000
 MAX_PAGE_SIZE = 200
@@ -145,12 +146,12 @@ def _check_destination(token: str, site_url: str) -> None:
             else f"That is not a token. Tokens start with {token_format.PREFIX}."
         )
         raise ClientError(
-            f"{problem} Copy the whole token again, or create one at {site_url}/accounts/tokens/",
+            f"{problem} Copy the whole token again, or create one at {site_url}{_CREATE_PAGE}",
             "token-malformed",
         )
     if not token_format.was_issued_by(token, site_url):
         raise ClientError(
             f"The token was not issued by {site_url}, so it was not sent. Use the URL of the site "
-            f"on which you created it, or create a token at {site_url}/accounts/tokens/",
+            f"on which you created it, or create a token at {site_url}{_CREATE_PAGE}",
             "token-for-other-site",
         )
