@@ -180,13 +180,15 @@ class Term(RuleBasedStateMachine):
             play_to_completion(play_quickly)
         self.model.end_extensions(self.now)
 
-    @initialize(is_hidden=st.booleans())
-    def begin(self, is_hidden):
+    @initialize(is_hidden=st.booleans(), late_team=teams, code=codes, is_open=st.booleans())
+    def begin(self, is_hidden, late_team, code, is_open):
+        """Start with a run and a late upload, which random steps alone would rarely reach."""
         for team in TEAMS:
             self.add_member(STUDENTS[team], team)
         for team in (0, 2, 3):
             self.upload(team, "a", 0)
         self.start_run(is_hidden)
+        self.extend(late_team, True, code, wait=not is_open)
 
     def add_member(self, who, team):
         Membership.objects.create(team=self.teams[team], user=self.person(who).user)
@@ -304,7 +306,7 @@ class Term(RuleBasedStateMachine):
         assert found == {who: value for who, (value, _) in self.model.results().items()}
 
 
-@pytest.mark.parametrize("examples", [4, pytest.param(30, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("examples", [10, pytest.param(30, marks=pytest.mark.slow)])
 def test_every_grade_of_a_random_term_follows_the_rules(
     examples, clock, ada, make_user, runtime_image
 ):
