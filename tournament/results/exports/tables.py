@@ -62,7 +62,7 @@ def standings_row(line: StandingsLine) -> Row:
 
 
 def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
-    """Only the staff's rows mark late submissions, which can reveal an accommodation."""
+    """Everyone sees for whom a pairing counts. Only the staff see who replaced a submission."""
     entries = _entries(tournament)
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
     jobs = jobs.annotate(
@@ -85,7 +85,7 @@ def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Ro
             "counts": first.is_active and second.is_active and not job.annulled,
             "seconds": None if job.seconds is None else round(job.seconds, 3),
             "reason": job.annulled or job.reason,
-            "one_sided": job.one_sided and (for_staff or not job.extra),
+            "one_sided": job.one_sided,
             "first_replaced": vars(job)["first_version"] if for_staff else None,
             "second_replaced": vars(job)["second_version"] if for_staff else None,
             "counts_for_first": job.counts_for_first,

@@ -122,6 +122,5 @@ def test_only_the_staff_and_the_team_learn_why_a_pairing_was_added(
         assert ("replaced" in client.get(replaced.get_absolute_url()).text) == (user != eve)
         text = client.get(f"/tournaments/{cup.slug}/jobs.csv").getvalue().decode("utf-8-sig")
         old, new = csv.DictReader(io.StringIO(text))
-        marks = (old["first_replaced"] + old["second_replaced"], new["one_sided"].lower())
-        assert marks == (("1", "true") if user == ada else ("", "false"))
-        assert new["counts_for_second"].lower() == "false"
+        assert old["first_replaced"] + old["second_replaced"] == ("1" if user == ada else "")
+        assert (new["one_sided"], new["counts_for_second"]) == ("True", "False")
