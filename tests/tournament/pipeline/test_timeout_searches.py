@@ -137,7 +137,9 @@ def test_a_public_match_never_refers_to_a_hidden_one(tournament, monkeypatch, fi
     Tournament.objects.update(shown_until=public.finished_at)
     locate = timeout_searches._locate
     monkeypatch.setattr(
-        timeout_searches, "_locate", lambda one: None if one.match.job == public else locate(one)
+        timeout_searches,
+        "_locate",
+        lambda one, watch: None if one.match.job == public else locate(one, watch),
     )
     finish_searches(finish_work)
     for fault in Fault.objects.all():
