@@ -34,6 +34,8 @@ TEAMS = (
     ("lee", "Moon Rats", "greedy"),
 )
 JOBS = 6
+# The client takes a second or two to suspend a task, so a job must last well beyond that.
+MATCH_LENGTH = 800
 ONE_JOB_ONLY = {"fetch_minimal_work": "1"}
 VALID = (Outcome.SUCCESS, ValidateState.VALID)
 
@@ -91,7 +93,7 @@ def scene(run_site: Callable[..., ProjectSite], tmp_path: Path) -> Iterator[Scen
         # Give each host a valid result. Otherwise the server double-checks results on which only
         # new hosts agree, and those hosts may finish before it does.
         site.execute("UPDATE volunteers_host SET valid = 1")
-        site.start_tournament(200, "volunteers")
+        site.start_tournament(MATCH_LENGTH, "volunteers")
         attach(liar, site.project, keys["liar"], image)
         program, _ = WorkerFolder.read(tmp_path / "native").files[LINUX]
         name = public_name(APP_NAME, program.sha256)
