@@ -12,6 +12,8 @@ from tournament.core.database import json_columns
 _MYSQL_EQUIVALENTS = {
     rb"longtext [\w ]+ (\w+ NULL) CHECK \(json_valid\(`\w+`\)\)": rb"json \1",
     rb"COLLATE=utf8mb4_general_ci": rb"COLLATE=utf8mb4_0900_ai_ci",
+    rb"` uuid ": rb"` char(32) ",
+    rb"'(\w{8})-(\w{4})-(\w{4})-(\w{4})-(\w{12})'": rb"'\1\2\3\4\5'",
 }
 """Substitutions that give the tables as the release would have created them on MySQL."""
 
