@@ -102,6 +102,9 @@ def assert_no_side_effects(canary):
     variables and the working directory must all stay the same.
     """
     gc.collect()  # otherwise garbage from earlier tests could close descriptors in the block
+    for thread in threading.enumerate():
+        if isinstance(thread, threading.Timer):  # an earlier request's time is about to be saved
+            thread.join(120)
     before = _snapshot(canary)
     yield
     after = _snapshot(canary)

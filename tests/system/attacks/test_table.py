@@ -6,6 +6,7 @@ import gc
 import re
 import select
 import textwrap
+import threading
 from functools import cache
 
 import pytest
@@ -87,3 +88,10 @@ def test_garbage_from_earlier_tests_does_not_count_as_a_side_effect(canary):
     del cycle
     with assert_no_side_effects(canary):
         gc.collect()
+
+
+def test_a_timer_from_an_earlier_test_does_not_count_as_a_side_effect(canary):
+    timer = threading.Timer(1, (canary / "late").touch)
+    timer.start()
+    with assert_no_side_effects(canary):
+        timer.join()
