@@ -24,7 +24,7 @@ def set_up_django(options: Options, folder: PrivateFolder) -> None:
     A site's environment variables, such as `DATABASE_URL`, are ignored. Only the runtime images are
     shared, because they are slow to build.
     """
-    backend = options.form["backend"]
+    backend = options.settings["backend"]
     variables = {
         "VAR_DIR": str(folder.data),
         "DATABASE_URL": f"sqlite:///{quote(str(folder.data / 'site.sqlite3'))}",

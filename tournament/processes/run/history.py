@@ -24,7 +24,7 @@ from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.pinned_versions import pins_for
 from tournament.pipeline.planning.start import start_tournament
 from tournament.processes.run import output
-from tournament.processes.run.options import FORM_FIELDS, flag
+from tournament.processes.run.options import SETTING_OPTIONS, flag
 from tournament.processes.run.private_folder import PrivateFolder
 from tournament.results.standings.selectors import standings
 
@@ -111,5 +111,5 @@ def _changes(last: Tournament, current: Tournament) -> list[str]:
 
 def _option_values(tournament: Tournament) -> dict[str, Any]:
     values = {**vars(tournament), **tournament.limits}
-    fields = {**FORM_FIELDS, "layouts": "layouts", "seed": "secret"}
+    fields = {option: one.name for option, one in SETTING_OPTIONS.items()} | {"seed": "secret"}
     return {flag(option): values.get(field) for option, field in fields.items()}

@@ -8,12 +8,12 @@ import os
 import tomllib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, fields
+from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
 
 from pacman_engine.agents import team_names
-from pacman_engine.teams.limits import TimeLimits
-from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.settings_table import SETTINGS, Flag, Kind, Section, Setting
 from tournament.processes.run.errors import RunError
 from tournament.processes.subprocesses import MAX_WORKERS
 
@@ -24,30 +24,17 @@ DESCRIPTION = (
 DEFAULT_NAME = "Pacman tournament"
 INTERFACES = ("multicore", "generic", "inline", "celery")
 MAX_CONFIG_BYTES = 100_000
-FORM_FIELDS = {
-    "name": "name",
-    "format": "system",
-    "rounds": "rounds",
-    "group_size": "group_size",
-    "finalists": "finalists",
-    "rules": "rules",
-    "mazes": "mazes",
-    "length": "length",
-    "sandbox": "backend",
-    "startup_limit": "startup",
-    "move_limit": "move",
-    "warning_threshold": "warning",
-    "warning_limit": "warnings",
-    "total_limit": "total",
-}
-"""Maps each option that the site's tournament form validates to the name of its form field."""
+SETTING_OPTIONS = {one.flag.option: one for one in SETTINGS.values() if one.flag}
+"""The tournament's settings that have an option, by the name of the option."""
+_DEFAULTS = {"name": DEFAULT_NAME, "backend": "wasm"}
+_HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
 _LIST_KEYS = ("submissions", "baselines", "layouts", "exclude", "main", "mazes")
 _PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts")
 
 
 @dataclass(frozen=True)
 class Options:
-    """The parsed options. `form` has those in `FORM_FIELDS`, as text, keyed by form field.
+    """The parsed options. `settings` has those in `SETTING_OPTIONS`, not yet validated.
 
     `saved_exclude` is the part of `exclude` that comes from the TOML file.
     """
@@ -60,7 +47,6 @@ class Options:
     saved_exclude: Sequence[str] = field(default=(), compare=False)
     main: Sequence[tuple[str, str]] = ()
     skip_late: bool = False
-    layouts: Sequence[str] = ()
     seed: str = ""
     workers: int = field(default_factory=lambda: os.cpu_count() or 1)
     interface: str = INTERFACES[0]
@@ -70,7 +56,7 @@ class Options:
     check_only: bool = False
     json: bool = False
     traceback: bool = False
-    form: dict[str, str] = field(default_factory=dict)
+    settings: dict[str, Any] = field(default_factory=dict)
 
     @property
     def private_folder(self) -> Path:
@@ -93,8 +79,11 @@ def build_parser(program: str) -> argparse.ArgumentParser:
         argument_default=argparse.SUPPRESS,
     )
     _add_file_options(parser)
-    _add_tournament_options(parser.add_argument_group("tournament"))
-    _add_limit_options(parser.add_argument_group("time limits per agent"))
+    tournament = parser.add_argument_group("tournament")
+    _add_setting_options(tournament, Section.FORMAT)
+    tournament.add_argument("--seed", metavar="TEXT",
+        help="the same seed gives the same results (default: random, then remembered)")  # fmt: skip
+    _add_setting_options(parser.add_argument_group("time limits per agent"), Section.LIMITS)
     _add_machine_options(parser.add_argument_group("where matches run"))
     return parser
 
@@ -123,39 +112,26 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
     add("--traceback", action="store_true", help="show the traceback of an error")
 
 
-def _add_tournament_options(group: argparse._ArgumentGroup) -> None:
-    add = group.add_argument
-    formats = ",".join(value.replace("_", "-") for value in System.values)
-    add("--name", help=f"title of the report (default: {DEFAULT_NAME})")
-    add("--format", type=_format, metavar=f"{{{formats}}}",
-        help="`baselines`: teams play only against baselines (default: round-robin)")  # fmt: skip
-    add("--rounds", metavar="N", help="meetings per pair of teams, or Swiss rounds (default: 1)")
-    add("--group-size", metavar="N", help=f"teams per group (default: {Schedule.group_size})")
-    add("--finalists", metavar="N", help=f"finalists per group (default: {Schedule.finalists})")
-    add(
-        "--rules",
-        type=str.lower,
-        choices=("modern", "classic"),
-        help="game rules (default: modern)",
-    )
-    add("--layouts", action="append", metavar="LIST",
-        help="built-in layouts, .lay files, folders or zips (default: all built-in)")  # fmt: skip
-    add("--mazes", metavar="SEEDS", help="seeds of additional random mazes, such as 7,42")
-    add("--length", metavar="MOVES", help="moves per match, of all four agents (default: 1200)")
-    add("--seed", metavar="TEXT",
-        help="the same seed gives the same results (default: random, then remembered)")  # fmt: skip
+def _add_setting_options(group: argparse._ArgumentGroup, section: Section) -> None:
+    for setting in SETTINGS.values():
+        # The few settings of the form's other sections are listed with the format.
+        own = setting.section if setting.section in _HEADED_SECTIONS else Section.FORMAT
+        if setting.flag and own is section:
+            group.add_argument(flag(setting.flag.option), **_argument(setting, setting.flag))
 
 
-def _add_limit_options(group: argparse._ArgumentGroup) -> None:
-    for option, unit, text in (
-        ("startup_limit", "SECONDS", "time to load and initialise"),
-        ("move_limit", "SECONDS", "a longer move forfeits the match"),
-        ("warning_threshold", "SECONDS", "a longer move gets a warning"),
-        ("warning_limit", "N", "this many warnings forfeit the match"),
-        ("total_limit", "SECONDS", "time for all moves of a match"),
-    ):
-        default = getattr(TimeLimits(), FORM_FIELDS[option])
-        group.add_argument(flag(option), metavar=unit, help=f"{text} (default: {default:g})")
+def _argument(setting: Setting, option: Flag) -> dict[str, Any]:
+    default = _DEFAULTS.get(setting.name) or (setting.default is not None and setting.default_text)
+    argument: dict[str, Any] = {"metavar": option.metavar}
+    if choices := [str(one) for one in option.choices or setting.choices]:
+        default = default and default.replace("_", "-")
+        metavar = f"{{{','.join(choices)}}}".replace("_", "-")
+        argument = {"type": partial(_choice, choices), "metavar": metavar}
+    elif setting.kind is Kind.SWITCH:
+        argument = {"action": argparse.BooleanOptionalAction}
+    elif setting.kind is Kind.LAYOUT_NAMES:
+        default, argument["action"] = "all built-in", "append"
+    return argument | {"help": f"{option.help} (default: {default})" if default else option.help}
 
 
 def _add_machine_options(group: argparse._ArgumentGroup) -> None:
@@ -164,8 +140,7 @@ def _add_machine_options(group: argparse._ArgumentGroup) -> None:
     add("--interface", type=str.lower, choices=INTERFACES,
         help="the PyMW interface; `celery` plays on lab machines (default: multicore)")  # fmt: skip
     add("--broker", metavar="URL", help="the lab's message broker (default: $CELERY_BROKER_URL)")
-    add("--sandbox", type=str.lower, choices=("wasm", "native"),
-        help="`native` is for agents that need packages such as torch (default: wasm)")  # fmt: skip
+    _add_setting_options(group, Section.COMPUTING)
 
 
 def flag(option: str) -> str:
@@ -186,11 +161,10 @@ def _main(text: str) -> tuple[str, str]:
     return team, file
 
 
-def _format(text: str) -> str:
+def _choice(choices: list[str], text: str) -> str:
     value = text.lower().replace("-", "_").replace(" ", "_").removesuffix("_only")
-    if value not in System.values:
-        choices = ", ".join(one.replace("_", "-") for one in System.values)
-        raise argparse.ArgumentTypeError(f"choose one of {choices}")
+    if value not in choices:
+        raise argparse.ArgumentTypeError(f"choose one of {', '.join(choices)}".replace("_", "-"))
     return value
 
 
@@ -203,13 +177,13 @@ def _workers(text: str) -> int:
 def parse_options(arguments: Sequence[str], program: str) -> Options:
     """Parse the command line, whose options add to or override those in its `--config` file.
 
-    Raises RunError if an option is invalid. The values in `Options.form` are validated later.
+    Raises RunError if an option is invalid. `Options.settings` is validated later.
     """
     given = _parse(arguments, program)
     if config := given.pop("config", None):
         given = _combined(_read_config(config, program), given)
-    form = {FORM_FIELDS[name]: given.pop(name) for name in FORM_FIELDS if name in given}
-    options = Options(**given, form={"name": DEFAULT_NAME, "backend": "wasm", **form})
+    settings = {one.name: given.pop(key) for key, one in SETTING_OPTIONS.items() if key in given}
+    options = Options(**given, settings=_DEFAULTS | settings)
     if not options.submissions:
         raise RunError(
             f"Give the download or folder that contains the submissions, for example: {program} "
@@ -274,7 +248,7 @@ def _as_arguments(key: str, value: Any, folder: Path) -> Iterator[str]:
     _check_key(key, value)
     values = value if isinstance(value, list) else [value]
     if isinstance(value, bool):
-        if value or key in ("gifs", "skip_late"):
+        if value or key in ("gifs", "skip_late") or _is_switch_setting(key):
             yield flag(key if value else f"no_{key}")
     elif key in _PATH_KEYS:
         for text in map(str, values):
@@ -288,8 +262,13 @@ def _as_arguments(key: str, value: Any, folder: Path) -> Iterator[str]:
         yield from (f"{flag(key)}={one}" for one in values)
 
 
+def _is_switch_setting(key: str) -> bool:
+    return key in SETTING_OPTIONS and SETTING_OPTIONS[key].kind is Kind.SWITCH
+
+
 def _check_key(key: str, value: Any) -> None:
-    known = {*FORM_FIELDS, *(one.name for one in fields(Options))} - {"form", "saved_exclude"}
+    own = {one.name for one in fields(Options)} - {"settings", "saved_exclude"}
+    known = own | SETTING_OPTIONS.keys()
     if isinstance(value, dict):
         raise RunError(f"Remove the heading [{key}]. All options belong at the top level.")
     if key not in known:
@@ -297,7 +276,7 @@ def _check_key(key: str, value: Any) -> None:
             f" Did you mean {one}?" for one in difflib.get_close_matches(key, known, 1)
         )
         raise RunError(f"There is no option named {key}.{similar}")
-    is_switch = isinstance(getattr(Options(), key, None), bool)
+    is_switch = _is_switch_setting(key) or isinstance(getattr(Options(), key, None), bool)
     if is_switch != isinstance(value, bool):
         raise RunError(f"{key} must {'' if is_switch else 'not '}be true or false.")
     if isinstance(value, list) and key not in _LIST_KEYS:

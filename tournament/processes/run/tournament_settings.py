@@ -1,4 +1,4 @@
-"""Validation of the tournament's options with the site's own forms."""
+"""Reading the options of `run` that are tournament settings."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+from django.core.exceptions import ValidationError
 from django.db import transaction
 
 from pacman_engine.layout import RANDOM_PREFIX, layout_names
@@ -16,14 +17,15 @@ from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
 from tournament.domain.layouts.batches import add_layouts, is_layout_file, is_zip
 from tournament.domain.layouts.models import CourseLayout
+from tournament.domain.tournaments.settings_table import SETTINGS
+from tournament.pipeline.planning.setting_choices import SettingChoices
+from tournament.pipeline.planning.setting_validation import validate
 from tournament.processes.run import output
 from tournament.processes.run.errors import RunError
-from tournament.processes.run.options import FORM_FIELDS, Options, flag
-from tournament.web.tournaments.forms import TournamentForm
+from tournament.processes.run.options import SETTING_OPTIONS, Options, flag
+from tournament.web.tournaments.setting_fields import form_field
 
-_SETTINGS = ("name", "rules", "backend", "layouts", "length", "limits",
-             "system", "rounds", "group_size", "finalists")  # fmt: skip
-_FLAGS = {"layouts": "--layouts"} | {field: flag(option) for option, field in FORM_FIELDS.items()}
+_FLAGS = {setting.name: flag(option) for option, setting in SETTING_OPTIONS.items()}
 
 
 @transaction.atomic
@@ -32,34 +34,35 @@ def tournament_settings(options: Options) -> dict[str, Any]:
 
     Raises RunError, naming the option, if a value is invalid.
     """
-    backend = options.form["backend"]
+    backend = options.settings["backend"]
     if backend != "wasm" and (missing := backend_status(backend).missing):
         raise RunError(f"--sandbox: {missing}")
     # Earlier runs no longer need their layouts, because each job's spec contains the text.
     CourseLayout.objects.filter(course=lock(FIRST)).delete()
-    blank = TournamentForm()
-    data = {field.name: field.value() for field in blank} | options.form
-    if options.layouts:
-        names = list(dict.fromkeys(_layout_names(options.layouts)))
+    texts = dict(options.settings)
+    given: dict[str, Any] = {}
+    if "layouts" in texts:
+        names = list(dict.fromkeys(_layout_names(texts.pop("layouts"))))
         seeds = [name.removeprefix(RANDOM_PREFIX) for name in names if _is_maze(name)]
-        data["layouts"] = sorted(name for name in names if not _is_maze(name))
-        data["mazes"] = ",".join([options.form.get("mazes", ""), *seeds])
-    if "warning" not in options.form:
-        data["warning"] = _default_warning(data)
-    form = TournamentForm(data)
-    # The teams are not known yet, so errors about their number are left to the start.
-    for name, errors in form.errors.items():
-        if name not in ("system", "teams", "baselines"):
-            raise RunError(f"{_FLAGS.get(name, name)}: {errors[0]}")
-    form.cleaned_data["system"] = data["system"]
-    return {name: value for name, value in form.values().items() if name in _SETTINGS}
+        given["layouts"] = sorted(name for name in names if not _is_maze(name))
+        texts["mazes"] = ",".join([texts.get("mazes", ""), *seeds])
+    given |= {name: _read(name, text) for name, text in texts.items()}
+    if "move" in given:
+        given.setdefault("warning", min(given["move"], SETTINGS["warning"].default))
+    try:
+        fields = validate(given, SettingChoices(FIRST))
+    except ValidationError as error:
+        name, messages = next(iter(error.message_dict.items()))
+        raise RunError(f"{_FLAGS.get(name, name)}: {messages[0]}") from error
+    return {name: value for name, value in fields.items() if name in (*_FLAGS, "limits")}
 
 
-def _default_warning(data: dict[str, Any]) -> str:
-    """Return the default warning threshold, lowered to the move limit if that limit is shorter."""
-    move = TournamentForm(data)
-    move.is_valid()
-    return f"{min(float(data['warning']), move.cleaned_data.get('move', float('inf'))):g}"
+def _read(name: str, text: Any) -> Any:
+    """Read a value as the site's form does, so that `2,5` and `1,200` mean the same in both."""
+    try:
+        return form_field(SETTINGS[name]).clean(text)
+    except ValidationError as error:
+        raise RunError(f"{_FLAGS[name]}: {error.messages[0]}") from error
 
 
 def _is_maze(name: str) -> bool:

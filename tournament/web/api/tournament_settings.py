@@ -1,58 +1,67 @@
-"""The body of a request for a new tournament, and its conversion to the page's form."""
+"""The body of a request for a new tournament, derived from the table of settings."""
 
 from __future__ import annotations
 
 from typing import Annotated, Any, Literal
 
-from pydantic import Field
+from django.core.exceptions import ValidationError
+from pydantic import Field, create_model
 
 from tournament.domain.courses.models import Course
-from tournament.web.tournaments.forms import LIMITS, MAX_MAZES, MAX_SEED, TournamentForm
-from tournament.web.tournaments.tournament_fields import CHOSEN, WITH_BASELINES
-
-from .error_handlers import cleaned_data, invalid
-from .form_input import (
-    DeadlineText,
-    Slug,
-    StrictBody,
-    TimeText,
-    form_values,
-    initial_values,
-    team_keys,
+from tournament.domain.tournaments.settings_table import (
+    MAX_MAZES,
+    MAX_SEED,
+    SETTINGS,
+    Kind,
+    Setting,
 )
+from tournament.pipeline.planning.setting_choices import SettingChoices
+from tournament.pipeline.planning.setting_validation import validate
+from tournament.web.tournaments.setting_fields import form_field
 
-_NAMES = {
-    "submissions_close_at": "deadline",
-    "starts_itself": "starts_automatically",
-    "system": "format",
-    "mazes": "maze_seeds",
-    "counts": "is_rated",
-    **{name: f"limits.{name}" for name in LIMITS},
+from .error_handlers import invalid
+from .form_input import DeadlineText, Slug, StrictBody, TimeText, team_keys
+
+_TYPES: dict[Kind, Any] = {
+    Kind.TEXT: str,
+    Kind.INTEGER: int,
+    Kind.SECONDS: float,
+    Kind.SWITCH: bool,
+    Kind.TIME: TimeText,
+    Kind.DEADLINE: DeadlineText,
+    Kind.TEAM_KEYS: list[Slug],
+    Kind.LAYOUT_NAMES: list[Slug],
+    Kind.SEEDS: list[Annotated[int, Field(ge=0, lt=MAX_SEED)]],
 }
-"""Maps the form's field names to the API's, where they differ."""
 
 
-def _setting(form_field: str, description: str) -> Any:
-    """Return an optional field whose description states the form's default and range."""
-    field = TournamentForm.base_fields[form_field]
-    if maximum := getattr(field, "max_value", None):
-        description += f" From {vars(field)['min_value']} to {maximum}."
-    if field.initial is not None:
-        description += f" The default is `{str(field.initial).lower()}`."
-    return Field(None, description=description)
+def _schema_field(setting: Setting) -> tuple[Any, Any]:
+    description = setting.api.description
+    if setting.name == "name":
+        return str, Field(description=description)
+    if setting.range:
+        description += f" From {setting.range[0]} to {setting.range[1]}."
+    if setting.default is not None:
+        description += f" The default is `{setting.default_text}`."
+    choices = tuple(map(str, setting.choices))
+    annotation = Literal[choices] if choices else _TYPES[setting.kind]
+    max_length = MAX_MAZES if setting.kind is Kind.SEEDS else None
+    return annotation | None, Field(None, description=description, max_length=max_length)
 
 
-class NewTournamentLimits(StrictBody):
-    """An agent's time limits, in seconds."""
+def _body_fields() -> dict[str, Any]:
+    limits: dict[str, Any] = {
+        one.api.name: _schema_field(one) for one in SETTINGS.values() if one.is_limit
+    }
+    description = "An agent's time limits, in seconds."
+    nested = create_model("NewTournamentLimits", __base__=StrictBody, __doc__=description, **limits)
+    return dict(
+        ("limits", (nested | None, None)) if one.is_limit else (one.api.name, _schema_field(one))
+        for one in SETTINGS.values()
+    )
 
-    startup: float | None = _setting("startup", "The time for loading and initialising.")
-    move: float | None = _setting("move", "A slower move forfeits the match.")
-    warning: float | None = _setting("warning", "A slower move gets a warning.")
-    warnings: int | None = _setting("warnings", "This many warnings forfeit the match.")
-    total: float | None = _setting("total", "The time for all moves of a match.")
 
-
-class NewTournament(StrictBody):
+class NewTournament(create_model("Settings", __base__=StrictBody, **_body_fields())):  # type: ignore[misc]
     """The settings of a tournament. An omitted or null setting gets the default of the page."""
 
     model_config = {
@@ -61,89 +70,43 @@ class NewTournament(StrictBody):
         }
     }
 
-    name: str = Field(description="Must be unique in the course.")
-    deadline: DeadlineText | None = Field(
-        None,
-        description="The submission deadline, which includes its whole minute. A time without an"
-        " offset is in the course's time zone. By default, teams can submit until the start.",
-    )
-    starts_automatically: bool | None = Field(
-        None, description="Start at the deadline. The default is `false`."
-    )
-    teams: list[Slug] | None = Field(
-        None,
-        description="The slugs of all teams and baselines that take part. By default, every team"
-        " with an active submission does.",
-    )
-    baselines: list[Slug] | None = Field(
-        None,
-        description="The slugs of the baselines that take part, if you omit `teams`. By default,"
-        " all baselines do.",
-    )
-    format: Literal["round_robin", "swiss", "groups", "baselines"] | None = _setting(
-        "system", "Who plays whom."
-    )
-    rounds: int | None = _setting(
-        "rounds", "How often two teams meet. In the Swiss format, the number of opponents."
-    )
-    group_size: int | None = _setting("group_size", "Teams per group, in the format `groups`.")
-    finalists: int | None = _setting("finalists", "Finalists per group, in the format `groups`.")
-    rules: Literal["modern", "classic"] | None = _setting("rules", "The rules of the game.")
-    layouts: list[Slug] | None = Field(
-        None, description="Names of layouts. The default is all layouts that the course offers."
-    )
-    maze_seeds: list[Annotated[int, Field(ge=0, lt=MAX_SEED)]] | None = Field(
-        None, max_length=MAX_MAZES, description="Each seed generates one extra layout."
-    )
-    length: int | None = _setting("length", "Moves per match, counting all four agents.")
-    limits: NewTournamentLimits | None = None
-    results: Literal["public", "frozen", "hidden"] | None = _setting(
-        "results", "Only staff see hidden results, and frozen ones from after `frozen_at`."
-    )
-    frozen_at: TimeText | None = Field(
-        None, description="When frozen results stop being updated. The default is now."
-    )
-    public_at: TimeText | None = Field(
-        None, description="When hidden or frozen results become public automatically."
-    )
-    is_rated: bool | None = _setting("counts", "Whether the results count for the leaderboard.")
-    backend: Literal["wasm", "native", "process"] | None = Field(
-        None, description="Where agents run. The default is the backend that checks submissions."
-    )
-    computed_by: Literal["server", "trusted", "volunteers", "deadline", "project"] | None = Field(
-        None,
-        description="The computers that may play the matches. `deadline` means trusted hosts until"
-        " the deadline, and then all volunteers. It is the default on a site with its own"
-        " volunteers, and `server` is the default elsewhere.",
-    )
-
 
 def validated_settings(body: NewTournament, course: Course) -> dict[str, Any]:
     """Return the keyword arguments for `create_tournament`, or raise a Problem."""
-    blank = TournamentForm(course=course)
-    _reject_ignored_settings(body, blank)
-    given = body.model_dump(exclude_none=True)
-    given |= given.pop("limits", {})
-    given["maze_seeds"] = " ".join(map(str, body.maze_seeds or ()))
-    for name, participants in (("teams", CHOSEN), ("baselines", WITH_BASELINES)):
-        if name in given:
-            given |= {"field": participants, name: team_keys(course, name, given[name])}
-    form = TournamentForm(initial_values(blank) | form_values(given, _NAMES), course=course)
-    # A page offers only valid choices, so the form's own messages do not explain these errors.
-    for name, message in (
-        ("teams", "Each team must have a submission that is accepted or being checked."),
-        ("baselines", "Each of these teams must be a baseline with a submission."),
-        ("layouts", "This course has no layout with the name %(value)a."),
-        ("computed_by", "This option is not available on this site."),
-    ):
-        if field := form.fields.get(name):
-            field.error_messages["invalid_choice"] = message
-    cleaned_data(form, _NAMES)
-    return form.values()
+    choices = SettingChoices(course)
+    _reject_ignored_settings(body, choices)
+    given: dict[str, Any] = {}
+    errors: dict[str, list[str]] = {}
+    for name, setting in SETTINGS.items():
+        value = getattr(body.limits if setting.is_limit else body, setting.api.name, None)
+        try:
+            given[name] = None if value is None else _read(setting, value, course)
+        except ValidationError as error:
+            errors[name] = error.messages
+    try:
+        fields = validate(given, choices, skip=errors.keys())
+    except ValidationError as error:
+        errors |= error.message_dict
+    if errors:
+        raise invalid(*((_path(name), text) for name in errors for text in errors[name]))
+    return fields
 
 
-def _reject_ignored_settings(body: NewTournament, form: TournamentForm) -> None:
-    """Raise a Problem for settings that the page would hide, and that the form would ignore."""
+def _read(setting: Setting, value: Any, course: Course) -> Any:
+    if setting.kind is Kind.TEAM_KEYS:
+        return team_keys(course, setting.api.name, value)
+    if setting.kind in (Kind.TIME, Kind.DEADLINE):
+        return form_field(setting).clean(value)
+    return value
+
+
+def _path(name: str) -> str:
+    setting = SETTINGS[name]
+    return f"limits.{setting.api.name}" if setting.is_limit else setting.api.name
+
+
+def _reject_ignored_settings(body: NewTournament, choices: SettingChoices) -> None:
+    """Raise a Problem for settings that the page would hide, and that `validate` would ignore."""
     errors = []
     if body.teams is not None and body.baselines is not None:
         errors.append(("baselines", "Omit this setting, and list the baselines in `teams`."))
@@ -151,7 +114,7 @@ def _reject_ignored_settings(body: NewTournament, form: TournamentForm) -> None:
         errors.append(("frozen_at", "This setting needs frozen `results`."))
     if body.public_at and body.results in (None, "public"):
         errors.append(("public_at", "This setting needs hidden or frozen `results`."))
-    if "computed_by" not in form.fields and body.computed_by not in (None, "server"):
+    if "computed_by" in choices.unavailable and body.computed_by not in (None, "server"):
         errors.append(("computed_by", "This site plays all matches on its own server."))
     if errors:
         raise invalid(*errors)

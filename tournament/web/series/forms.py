@@ -7,7 +7,6 @@ from datetime import date, time
 from typing import Any
 
 from django import forms
-from django.conf import settings
 from django.utils import timezone
 from django.utils.functional import cached_property
 
@@ -18,16 +17,16 @@ from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.settings_table import SETTINGS, Section
+from tournament.pipeline.planning.setting_choices import stored_settings
 from tournament.web.common.form_fields import FastCheckboxSelect
-from tournament.web.tournaments.forms import LIMITS, SCHEDULE, TournamentForm, initial_data
+from tournament.web.tournaments.forms import TournamentForm
 
 SCHEDULE_FIELDS = ("at", "first_day", "last_day", "weekdays", "also", "without")
 RULE_FIELDS = ("publish_weekday", "publish_time")
-_FOLDED_SECTIONS = {
-    "exceptions": ("without", "also"),
-    "format": (*SCHEDULE, "rules", "length", "layouts", "mazes"),
-    "computing": ("backend", "computed_by"),
-    "limits": LIMITS,
+_FOLDED_SECTIONS = {"exceptions": ["without", "also"]} | {
+    section: [name for name, one in SETTINGS.items() if one.section == section]
+    for section in (Section.FORMAT, Section.COMPUTING, Section.LIMITS)
 }
 
 
@@ -47,6 +46,7 @@ def _is_too_far_from_today(day: date) -> bool:
 class SeriesForm(TournamentForm):
     """The tournament form, with a schedule of dates instead of a single deadline."""
 
+    own_settings = {"name": None, "submissions_close_at": None, "starts_itself": True}
     name = forms.CharField(
         max_length=MAX_NAME,
         help_text="Each scheduled tournament gets this name, followed by its date.",
@@ -97,7 +97,6 @@ class SeriesForm(TournamentForm):
         if series is not None:
             kwargs["initial"] = _initial(series)
         super().__init__(*args, course=course, **kwargs)
-        del self.fields["submissions_close_at"], self.fields["starts_itself"]
         self.fields["at"].help_text = f"The deadline for each tournament. Time zone: {course.zone}."
         self.fields["publish_time"].help_text = f"Time zone: {course.zone}."
         public_at = self.fields["public_at"]
@@ -132,13 +131,9 @@ class SeriesForm(TournamentForm):
         field, value = self.fields[name], self[name].value()
         if self[name].errors:
             return False
-        offered = [key for key, _ in getattr(field, "choices", ())]
-        default = {"backend": settings.SANDBOX, "layouts": offered}.get(name, field.initial)
-        if name == "computed_by" and default not in offered:
-            default = offered[0]
         if name != "layouts" and value in field.empty_values:
             return True
-        return not field.has_changed(field.to_python(default), value)
+        return not field.has_changed(field.to_python(field.prepare_value(field.initial)), value)
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
@@ -208,14 +203,16 @@ class SeriesForm(TournamentForm):
         return ""
 
     def _has_weekly_rule(self) -> bool:
-        data = self.cleaned_data
-        return bool(data["shown"]["shown_until"]) and data.get("publish_weekday") is not None
+        return self._withholds() and self.cleaned_data.get("publish_weekday") is not None
+
+    def _withholds(self) -> bool:
+        return self.cleaned_data.get("results") in ("frozen", "hidden")
 
     def _rule_values(self) -> dict[str, Any]:
         if self._has_weekly_rule():
             return {name: self.cleaned_data[name] for name in RULE_FIELDS}
         # An earlier release's form has no fields for the rule, and must not remove it.
-        is_kept = self.cleaned_data["shown"]["shown_until"] and "publish_weekday" not in self.data
+        is_kept = self._withholds() and "publish_weekday" not in self.data
         return {} if is_kept else dict.fromkeys(RULE_FIELDS)
 
     def _date_values(self) -> dict[str, Any]:
@@ -223,9 +220,11 @@ class SeriesForm(TournamentForm):
 
     def values(self) -> dict[str, Any]:
         pattern = super().values()
-        own = {name: pattern.pop(name) for name in ("name", "shown_until", "public_at")}
+        del pattern["starts_itself"]
+        own = {name: pattern.pop(name) for name in ("shown_until", "public_at")}
         teams = [team.pk for team in pattern.pop("teams")]
         return {
+            "name": self.cleaned_data["name"],
             **own,
             **self._date_values(),
             **self._rule_values(),
@@ -235,11 +234,12 @@ class SeriesForm(TournamentForm):
 
 
 def _initial(series: Series) -> dict[str, Any]:
-    template = Tournament(name=series.name, all_ready=not series.teams, **series.pattern)
+    template = Tournament(name=series.name, **series.pattern)
     template.shown_until, template.public_at = series.shown_until, series.public_at
     return {
-        **initial_data(template),
-        **{name: getattr(series, name) for name in (*SCHEDULE_FIELDS, "teams")},
+        **stored_settings(template),
+        "teams": series.teams or None,
+        **{name: getattr(series, name) for name in SCHEDULE_FIELDS},
         **{name: write_dates(getattr(series, name)) for name in ("also", "without")},
         **{name: getattr(series, name) for name in RULE_FIELDS if series.publish_time is not None},
     }

@@ -43,7 +43,7 @@ def test_the_private_folder_is_beside_the_report(tmp_path):
 def test_paths_and_options_can_be_mixed():
     options = parse("a.zip", "--workers", "3", "b.zip", "--format", "Round-Robin")
     assert options.submissions == [Path("a.zip"), Path("b.zip")]
-    assert (options.workers, options.form["system"]) == (3, "round_robin")
+    assert (options.workers, options.settings["system"]) == (3, "round_robin")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
@@ -70,8 +70,12 @@ def test_lists_on_the_command_line_add_to_those_in_the_file(tmp_path):
         *("--config", tmp_path / "run.toml", "--exclude", "Bats", "--baselines", "x"),
         *("--layouts", "meadow", "--mazes", "9", "--main", "Foxes=b.py"),
     )
-    assert (options.exclude, options.form["mazes"]) == (["Moles", "Bats"], "7,42,9")
-    assert (len(options.baselines), len(options.layouts), len(options.main)) == (3, 3, 2)
+    assert (options.exclude, options.settings["mazes"]) == (["Moles", "Bats"], "7,42,9")
+    assert (len(options.baselines), len(options.settings["layouts"]), len(options.main)) == (
+        3,
+        3,
+        2,
+    )
 
 
 @pytest.mark.parametrize(

@@ -21,18 +21,20 @@ from tournament.domain.tournaments.models.queue_sweep import QueueSweep
 from tournament.domain.tournaments.models.timeout_searches import TimeoutSearch
 from tournament.domain.tournaments.models.tournament import (
     HIDDEN,
+    MAX_REASON,
+    Entry,
+    Participant,
+    ReplacedSubmission,
+    Tournament,
+)
+from tournament.domain.tournaments.settings_table import (
     MAX_LENGTH,
     MAX_NAME,
-    MAX_REASON,
     MAX_ROUNDS,
     MIN_LENGTH,
     Backend,
     ComputedBy,
-    Entry,
-    Participant,
-    ReplacedSubmission,
     RulesName,
-    Tournament,
 )
 
 __all__ = [

@@ -17,6 +17,16 @@ from tournament.core.database.fields import ExactField
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.settings_table import (
+    DEFAULT_LENGTH,
+    MAX_LENGTH,
+    MAX_NAME,
+    MAX_ROUNDS,
+    MIN_LENGTH,
+    Backend,
+    ComputedBy,
+    RulesName,
+)
 from tournament.domain.tournaments.states import (
     ENTRY_TRANSITIONS,
     LIVE_STATES,
@@ -28,37 +38,9 @@ from tournament.domain.tournaments.states import (
 if TYPE_CHECKING:
     from tournament.domain.agents.models import Team
 
-MIN_LENGTH, MAX_LENGTH = 4, 6000
-MAX_ROUNDS = 10
-MAX_NAME = 60
 MAX_REASON = 200
 HIDDEN = datetime(2000, 1, 1, tzinfo=UTC)
 """A `shown_until` value so far in the past that it hides all results."""
-
-
-class Backend(models.TextChoices):
-    """The environment in which agents run. All results of a tournament come from the
-    same backend.
-    """
-
-    WASM = "wasm", "Sandbox"
-    NATIVE = "native", "Native"
-    PROCESS = "process", "Light isolation"
-
-
-class ComputedBy(models.TextChoices):
-    """The machines that are allowed to compute a tournament's jobs."""
-
-    SERVER = "server", "This server only"
-    TRUSTED = "trusted", "Trusted hosts"
-    VOLUNTEERS = "volunteers", "All volunteers"
-    DEADLINE = "deadline", "Trusted hosts until the deadline, then all volunteers"
-    PROJECT = "project", "Hosts of an official BOINC project"
-
-
-class RulesName(models.TextChoices):
-    MODERN = "modern", "Modern"
-    CLASSIC = "classic", "Classic"
 
 
 class Tournament(models.Model):
@@ -99,7 +81,8 @@ class Tournament(models.Model):
     rules_version = models.CharField(max_length=20, blank=True, default="", editable=False)
     layouts = models.JSONField(default=list)
     length = models.PositiveIntegerField(
-        default=1200, validators=[MinValueValidator(MIN_LENGTH), MaxValueValidator(MAX_LENGTH)]
+        default=DEFAULT_LENGTH,
+        validators=[MinValueValidator(MIN_LENGTH), MaxValueValidator(MAX_LENGTH)],
     )
     rounds = models.PositiveSmallIntegerField(
         default=1, validators=[MinValueValidator(1), MaxValueValidator(MAX_ROUNDS)]

@@ -22,9 +22,11 @@ from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournam
 from tournament.domain.tournaments.selectors import entry_of
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
+from tournament.domain.tournaments.visibility_settings import visibility_settings
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart, NotADraft
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
+from tournament.pipeline.planning.setting_choices import stored_settings
 from tournament.pipeline.planning.start import revert_to_draft, start_tournament
 from tournament.pipeline.reassignment import CannotReassign, reassign
 from tournament.results.exports.people import enrolled, participants
@@ -32,9 +34,9 @@ from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.common.tournament_lookups import get_tournament
-from tournament.web.tournaments.forms import RemoveEntryForm, TournamentForm, initial_data
+from tournament.web.tournaments.forms import RemoveEntryForm, TournamentForm
 from tournament.web.tournaments.views.pages import PER_PAGE, render_tab
-from tournament.web.tournaments.visibility_form import VisibilityForm, initial_visibility
+from tournament.web.tournaments.visibility_form import VisibilityForm
 
 ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
 
@@ -92,7 +94,7 @@ def settings(request: HttpRequest, slug: str) -> HttpResponse:
         entries.filter(team__is_baseline=False).values_list("agent__published", flat=True)
     )
     context = {
-        "form": VisibilityForm(initial=initial_visibility(tournament)),
+        "form": VisibilityForm(initial=visibility_settings(tournament)),
         "page": shown,
         "lines": [
             (entry, [known.get(one.user_id, one.user) for one in people.get(entry.pk, [])])
@@ -123,27 +125,24 @@ def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
 def set_visibility(request: HttpRequest, slug: str) -> HttpResponse:
     """Hide, freeze or publish the tournament's results."""
     tournament = get_tournament(request, slug)
-    form = VisibilityForm(request.POST, initial=initial_visibility(tournament))
+    form = VisibilityForm(request.POST, initial=visibility_settings(tournament))
     form.fields["results"].required = True
     with flash_result(
         request, "Visibility saved. The setting applies wherever this tournament's results appear."
     ):
         controls.set_visibility(
-            tournament=tournament, actor=_actor(request), **validated_data(form)["shown"]
+            tournament=tournament, actor=_actor(request), **validated_data(form)
         )
     return redirect(tournament)
 
 
 def copied_settings(request: HttpRequest) -> dict[str, Any]:
-    """Return initial form data copied from the tournament named by `?like=SLUG`.
-
-    The name, the dates and the automatic start are not copied. Without the parameter, the defaults
-    are returned.
-    """
+    """Return the settings that a new tournament copies from the one named by `?like=SLUG`."""
     slug = request.GET.get("like")
     like = course_of(request).tournaments.filter(slug=slug).first() if slug else None
     not_copied = ("name", "submissions_close_at", "starts_itself", "frozen_at", "public_at")
-    return {name: value for name, value in initial_data(like).items() if name not in not_copied}
+    copied = stored_settings(like) if like else {}
+    return {name: value for name, value in copied.items() if name not in not_copied}
 
 
 def _start_message(tournament: Tournament) -> str:

@@ -1,0 +1,118 @@
+"""The values that a course and its site offer for a tournament's settings."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from functools import cached_property
+from typing import Any
+
+from django.conf import settings
+from django.db.models import Count, Exists, OuterRef, Q
+
+from pacman_engine.layout import RANDOM_PREFIX, Layout
+from tournament.core.database.folding import Folded
+from tournament.core.sandbox_backends import BackendStatus, offered_backends
+from tournament.domain.agents.models import PLAYS, Agent, Team
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.models import AnyCourse
+from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.tournaments.labels import computed_by_choices
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.settings_table import SETTINGS, Backend
+from tournament.domain.tournaments.visibility_settings import visibility_settings
+
+
+class SettingChoices:
+    """Choices and defaults that depend on a course.
+
+    `earlier` has the settings that are being edited or copied. Their teams and layouts stay on
+    offer, even if a new tournament could not choose them.
+    """
+
+    def __init__(self, course: AnyCourse, earlier: Mapping[str, Any] | None = None) -> None:
+        self.course, self.earlier = course, earlier or {}
+
+    @cached_property
+    def offered(self) -> dict[str, Mapping[Any, str]]:
+        """The label of each choice, by the name of the setting."""
+        backends = SETTINGS["backend"].choices
+        return {
+            **{name: one.choices for name, one in SETTINGS.items() if one.choices},
+            "teams": {key: name for key, name, _ in self._teams},
+            "baselines": {key: name for key, name, is_baseline in self._teams if is_baseline},
+            "layouts": {layout.name: _layout_label(layout) for layout in self._layouts},
+            "backend": {one.name: backends[one.name] for one in self.backends if _is_usable(one)},
+            "computed_by": computed_by_choices(),
+        }
+
+    @property
+    def unavailable(self) -> set[str]:
+        """The names of the settings that this site does not have."""
+        return set() if self.offered["computed_by"] else {"computed_by"}
+
+    @property
+    def defaults(self) -> dict[str, Any]:
+        return {name: one.default for name, one in SETTINGS.items()} | {
+            "layouts": list(self.offered["layouts"]),
+            "mazes": [],
+            "backend": settings.SANDBOX,
+            "computed_by": next(iter(self.offered["computed_by"]), None),
+        }
+
+    @cached_property
+    def backends(self) -> list[BackendStatus]:
+        return offered_backends()
+
+    @cached_property
+    def ready_teams(self) -> tuple[int, int]:
+        """The numbers of student teams and of baselines that can play in the sandbox now."""
+        ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
+        has_one = Exists(ready.filter(team=OuterRef("pk")))
+        teams = Team.objects.filter(PLAYS, has_one, course=self.course).order_by()
+        counts = dict(teams.values_list("is_baseline").annotate(Count("pk", distinct=True)))
+        return counts.get(False, 0), counts.get(True, 0)
+
+    def count_teams(
+        self, teams: Collection[int] | None, baselines: Collection[int] | None
+    ) -> tuple[int, int]:
+        """Return the numbers of student teams and of baselines that these two settings select."""
+        if teams is not None:
+            chosen = set(teams) & self.offered["baselines"].keys()
+            return len(set(teams) - chosen), len(chosen)
+        if baselines is not None:
+            return self.ready_teams[0], len(baselines)
+        return self.ready_teams
+
+    @cached_property
+    def _teams(self) -> list[tuple[int, str, bool]]:
+        # A first submission that is still being checked may be ready by the start.
+        has_submitted = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
+        has_submitted |= Q(pk__in=self.earlier.get("teams") or ())
+        teams = Team.objects.filter(has_submitted, course=self.course).distinct()
+        return list(teams.order_by(Folded("name"), "pk").values_list("pk", "name", "is_baseline"))
+
+    @cached_property
+    def _layouts(self) -> list[Layout]:
+        return offered_layouts(keep=self.earlier.get("layouts", ()), course=self.course)
+
+
+def stored_settings(tournament: Tournament) -> dict[str, Any]:
+    """Return a tournament's settings in the form that `validate` accepts."""
+    stored = vars(tournament) | tournament.limits
+    mazes = [name for name in tournament.layouts if name.startswith(RANDOM_PREFIX)]
+    teams = list(tournament.teams.values_list("pk", flat=True)) if tournament.pk else []
+    return {name: stored[name] for name in SETTINGS if name in stored} | {
+        "teams": None if tournament.all_ready else teams,
+        "layouts": [name for name in tournament.layouts if name not in mazes],
+        "mazes": [int(name.removeprefix(RANDOM_PREFIX)) for name in mazes],
+        **visibility_settings(tournament),
+    }
+
+
+def _is_usable(status: BackendStatus) -> bool:
+    # The sandbox can be chosen before its image is built. The image is needed only at the start.
+    return status.complete or status.name == Backend.WASM
+
+
+def _layout_label(layout: Layout) -> str:
+    return f"{layout.name} ({layout.width}\N{MULTIPLICATION SIGN}{layout.height})"

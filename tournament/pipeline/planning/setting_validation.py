@@ -1,0 +1,210 @@
+"""Validation of a tournament's settings, whether they come from the form, the API or `run`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import Any
+
+from django.core.exceptions import ValidationError
+from django.core.validators import MaxValueValidator, MinValueValidator
+from django.utils import timezone
+
+from pacman_engine.layout import RANDOM_PREFIX
+from pacman_engine.teams.limits import TimeLimits
+from tournament.domain.accounts.names import clean_title, same_name_key
+from tournament.domain.agents.models import PLAYS, Team
+from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.models import GRANTED, Tournament
+from tournament.domain.tournaments.settings_table import (
+    LIMITS,
+    MAX_MAZES,
+    MAX_NAME,
+    MAX_SEED,
+    SETTINGS,
+    Setting,
+)
+from tournament.domain.tournaments.visibility_settings import VISIBILITY, visibility_fields
+from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
+from tournament.pipeline.planning.setting_choices import SettingChoices
+
+# A deadline further in the past than this is rejected as a typo if the start is automatic.
+MAX_DEADLINE_AGE = timedelta(days=30)
+SCHEDULE = tuple(vars(Schedule()))
+INVALID_SEEDS = f"Enter whole numbers below {MAX_SEED:,}, such as 7, 42."
+_NOT_OFFERED = {
+    "teams": "Each team must have a submission that is accepted or being checked.",
+    "baselines": "Each of these teams must be a baseline with a submission.",
+    "layouts": "This course has no layout with the name {!a}.",
+}
+
+Errors = Iterator[tuple[str, str]]
+
+
+def validate(
+    given: Mapping[str, Any],
+    choices: SettingChoices,
+    *,
+    draft: Tournament | None = None,
+    skip: Collection[str] = (),
+) -> dict[str, Any]:
+    """Return the keyword arguments for `create_tournament` or `update_draft`.
+
+    A setting that is missing or None gets its default. `skip` names the settings that the caller
+    could not read or handles itself: no rule about them applies, and the result leaves them out.
+    Raises ValidationError, keyed by the names of the settings.
+    """
+    proposal = _Proposal({}, choices, draft)
+    errors: dict[str, list[str]] = {}
+    for name, default in choices.defaults.items():
+        if name not in skip and name not in choices.unavailable:
+            value = default if given.get(name) is None else given[name]
+            try:
+                proposal.values[name] = proposal.clean(SETTINGS[name], value)
+            except ValidationError as error:
+                errors[name] = error.messages
+    for rule, needs in _RULES:
+        if proposal.values.keys() >= set(needs):
+            for name, message in rule(proposal):
+                errors.setdefault(name, []).append(message)
+    if errors:
+        raise ValidationError(errors)
+    return proposal.fields()
+
+
+@dataclass(frozen=True)
+class _Proposal:
+    """The settings that are valid on their own, and the rules that combine them."""
+
+    values: dict[str, Any]
+    choices: SettingChoices
+    draft: Tournament | None
+
+    def clean(self, setting: Setting, value: Any) -> Any:
+        if setting.name == "name":
+            return self._clean_name(value or "")
+        if setting.name == "mazes":
+            return _clean_seeds(value)
+        if setting.range:
+            MinValueValidator(setting.range[0])(value)
+            MaxValueValidator(setting.range[1])(value)
+        if value is not None and (offered := self.choices.offered.get(setting.name)) is not None:
+            message = _NOT_OFFERED.get(setting.name, "This option is not available on this site.")
+            for one in value if isinstance(value, list) else [value]:
+                if one not in offered:
+                    raise ValidationError(message.format(one))
+        return value
+
+    def _clean_name(self, text: str) -> str:
+        name = clean_title(text, max_length=MAX_NAME)
+        same = Tournament.objects.filter(course=self.choices.course, name_key=same_name_key(name))
+        if (same.exclude(pk=self.draft.pk) if self.draft else same).exists():
+            raise ValidationError("A tournament with this name already exists.")
+        return name
+
+    def fields(self) -> dict[str, Any]:
+        fields = dict(self.values)
+        limits = {name: fields.pop(name) for name in LIMITS if name in fields}
+        fields["limits"] = TimeLimits().document() | limits
+        mazes = [f"{RANDOM_PREFIX}{seed}" for seed in fields.pop("mazes", ())]
+        fields["layouts"] = [*fields.get("layouts", ()), *mazes]
+        fields["teams"] = list(Team.objects.filter(pk__in=fields.get("teams") or ()))
+        visibility = {name: fields.pop(name) for name in VISIBILITY if name in fields}
+        if len(visibility) == len(VISIBILITY):
+            fields |= visibility_fields(visibility, self.choices.earlier)
+        return fields
+
+    def check_visibility(self) -> Errors:
+        try:
+            visibility_fields(self.values, self.choices.earlier)
+        except ValidationError as error:
+            yield from ((name, messages[0]) for name, messages in error.message_dict.items())
+
+    def check_teams(self) -> Errors:
+        teams = self.values["teams"]
+        if teams is not None and len(set(teams)) < 2:
+            yield "teams", "Select at least two teams."
+        elif teams is not None and self.draft is not None:
+            left_out = self.draft.extensions.filter(GRANTED, outcome="").exclude(team__in=teams)
+            if names := ", ".join(left_out.values_list("team__name", flat=True)):
+                yield (
+                    "teams",
+                    f"A team with an extension plays even if it is not selected. Select {names},"
+                    " or first revoke the extension on the Extensions tab.",
+                )
+
+    def check_layouts(self) -> Errors:
+        if len({*self.values["layouts"], *self.values["mazes"]}) < 2:
+            yield "layouts", "Select at least two layouts or random mazes."
+
+    def check_warning(self) -> Errors:
+        if self.values["warning"] > self.values["move"]:
+            yield "warning", "The warning threshold cannot be higher than the move limit."
+
+    def check_groups(self) -> Errors:
+        schedule = self._schedule()
+        if schedule.system == System.GROUPS and schedule.finalists >= schedule.group_size:
+            yield "finalists", "A group must have more teams than finalists."
+
+    def check_baselines(self) -> Errors:
+        """A draft for everyone that starts manually needs no baseline yet: one can be added."""
+        if self.values["system"] != System.BASELINES:
+            return
+        chosen = self.values["teams"]
+        teams, baselines = self._count_teams()
+        if chosen is None and self.values["baselines"] is None:
+            playing = Team.objects.filter(PLAYS, pk__in=self.choices.offered["baselines"])
+            if self.values["starts_itself"] and not playing.exists():
+                yield "system", NO_BASELINE
+        elif not baselines:
+            yield "system", NO_BASELINE
+        elif chosen is not None and not teams and baselines > 1:
+            yield "teams", "Select at least one student team."
+
+    def check_deadline(self) -> Errors:
+        closes = self.values["submissions_close_at"]
+        if not self.values["starts_itself"]:
+            return
+        if closes is None:
+            yield "submissions_close_at", "An automatic start needs a deadline."
+        elif closes < timezone.now() - MAX_DEADLINE_AGE:
+            yield (
+                "submissions_close_at",
+                f"{closes:%-d %B %Y} has passed, so the tournament would start at once. Check the"
+                " date, or turn off the automatic start.",
+            )
+
+    def check_size(self) -> Errors:
+        """Nobody reviews a tournament before an automatic start, so its size is checked now."""
+        if self.values["starts_itself"]:
+            problem = size_error(self._schedule(), *self._count_teams())
+            if problem not in ("", NO_BASELINE, *AWAITING_TEAMS):
+                yield "system", problem
+
+    def _schedule(self) -> Schedule:
+        return Schedule(*(self.values[name] for name in SCHEDULE))
+
+    def _count_teams(self) -> tuple[int, int]:
+        return self.choices.count_teams(self.values["teams"], self.values["baselines"])
+
+
+_RULES: tuple[tuple[Callable[[_Proposal], Errors], tuple[str, ...]], ...] = (
+    (_Proposal.check_visibility, VISIBILITY),
+    (_Proposal.check_teams, ("teams",)),
+    (_Proposal.check_layouts, ("layouts", "mazes")),
+    (_Proposal.check_warning, ("warning", "move")),
+    (_Proposal.check_groups, SCHEDULE),
+    (_Proposal.check_baselines, ("system", "teams", "baselines", "starts_itself")),
+    (_Proposal.check_deadline, ("submissions_close_at", "starts_itself")),
+    (_Proposal.check_size, (*SCHEDULE, "teams", "baselines", "starts_itself")),
+)
+"""Each rule, with the settings that it reads."""
+
+
+def _clean_seeds(seeds: list[int]) -> list[int]:
+    if len(seeds) > MAX_MAZES:
+        raise ValidationError(f"Enter at most {MAX_MAZES} seeds.")
+    if not all(0 <= seed < MAX_SEED for seed in seeds):
+        raise ValidationError(INVALID_SEEDS)
+    return list(dict.fromkeys(seeds))
