@@ -102,7 +102,7 @@ CALLS = [
         "generateSuccessor, inspected state, agents read",
         (MOVE,),
         _api_calls.move_used_look_agents,
-        0.8,  # no faster than the original; docs/benchmarks.md says why
+        0.8,  # no faster than the original; docs/architecture.md says why
         2000,
         _api_calls.look_agents,
     ),

@@ -4,7 +4,7 @@
 
 Start with `master.PyMW_Master`. Several bugs of the original are fixed: results can be retrieved
 repeatedly and arrive in order of completion, errors identify their task, lists are accepted as well
-as tuples, and only None means "no input". See `docs/pymw-migration.md`.
+as tuples, and only None means "no input". See `docs/pymw.md`.
 """
 
 from __future__ import annotations

@@ -32,7 +32,7 @@ def test_every_internal_link_has_a_target(page: Path) -> None:
 
 
 def test_every_stored_format_is_documented() -> None:
-    table = (ROOT / "docs" / "formats.md").read_text("utf-8")
+    table = (ROOT / "docs" / "developers.md").read_text("utf-8")
     sources = [
         p
         for top in ("pacman_engine", "pymw_bridge", "tournament")

@@ -64,18 +64,7 @@ PAGES = {
         "upgrading",
     ),
     Reader.VOLUNTEER: ("volunteers",),
-    Reader.DEVELOPER: (
-        "architecture",
-        "developers",
-        "testing",
-        "releasing",
-        "formats",
-        "internals",
-        "sandbox",
-        "benchmarks",
-        "pymw",
-        "pymw-migration",
-    ),
+    Reader.DEVELOPER: ("architecture", "developers", "sandbox", "benchmarks", "pymw"),
 }
 """The names of each audience's pages, in reading order."""
 NAMES = tuple(name for names in PAGES.values() for name in names)

@@ -10,6 +10,7 @@ from tournament.web.guide.search.index import locations
 RELEASED_PAGES = (
     *("students", "recipes", "api", "agents", "ratings", "instructors", "term", "operators"),
     *("machines", "volunteers", "pymw", "sandbox", "figures", "developers"),
+    *("internals", "testing", "releasing", "formats", "pymw-migration"),
 )
 
 
