@@ -27,7 +27,9 @@ TEAMS = os.environ.get("TERM_TEAMS", "60")
 NIGHTS = os.environ.get("TERM_NIGHTS", "61")
 STUDENTS = os.environ.get("TERM_STUDENTS", "500")
 MAX_STAFF_COST = 10.0
-"""Maximum cost of the dashboard and the gradebook in a large course, in guide pages."""
+"""Maximum cost of the dashboard in a large course, in guide pages."""
+MAX_GRADEBOOK_COST = 15.0
+"""The gradebook's limit is higher, because it reads every grade in the course."""
 MAX_GROWTH = 2.0
 """Maximum factor by which a page may get slower between one tournament and a whole term.
 
@@ -57,7 +59,8 @@ def large_course() -> Iterator[dict[str, Any]]:
         costs = json.loads(python("-m", "benchmarks.load.page_costs", "staff"))
     for name, ratio in costs.items():
         figure = {"name": f"{name}, {STUDENTS} students", "value": ratio, "unit": "guide pages"}
-        yield {**figure, "at_most": MAX_STAFF_COST}
+        limit = MAX_GRADEBOOK_COST if name.startswith("gradebook") else MAX_STAFF_COST
+        yield {**figure, "at_most": limit}
 
 
 def _cost(nights: str) -> dict[str, float]:

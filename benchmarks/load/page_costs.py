@@ -12,7 +12,6 @@ import json
 import logging
 import os
 import sys
-from collections.abc import Callable
 from statistics import median
 from time import process_time
 
@@ -53,9 +52,7 @@ def main(what: str, *numbers: str) -> None:
     update_ratings()
     if what == "staff":
         staff = tournament_history.STAFF
-        costs = {name: ratio(staff, url) for name, url in STAFF_PAGES.items()}
-        uncached = ratio(staff, STAFF_PAGES["gradebook"], prepare=_change_a_grade)
-        print(json.dumps({**costs, "gradebook, first request after a change": uncached}))
+        print(json.dumps({name: ratio(staff, url) for name, url in STAFF_PAGES.items()}))
         return
     found = {
         name: ratio(who, url)
@@ -100,19 +97,8 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
     }
 
 
-def _change_a_grade() -> None:
-    from tournament.classroom.grades.models import Grade
-
-    grade = Grade.objects.earliest("pk")
-    grade.value += 1
-    grade.save()
-
-
-def ratio(username: str, url: str, prepare: Callable[[], None] = lambda: None) -> float:
-    """Return the median CPU time of `url` divided by that of `/guide/`, requested alternately.
-
-    `prepare` is called before each round, and is not timed.
-    """
+def ratio(username: str, url: str) -> float:
+    """Return the median CPU time of `url` divided by that of `/guide/`, requested alternately."""
     from django.conf import settings
     from django.test import Client
 
@@ -123,7 +109,6 @@ def ratio(username: str, url: str, prepare: Callable[[], None] = lambda: None) -
         client.force_login(User.objects.get(username=username))
     times: dict[str, list[float]] = {url: [], GUIDE: []}
     for _ in range(ROUNDS):
-        prepare()
         for path, found in times.items():
             begun = process_time()
             response = client.get(path)

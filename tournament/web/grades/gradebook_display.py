@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlencode
@@ -98,9 +98,7 @@ class Options:
         ]
 
 
-def columns(
-    book: Gradebook, summary: Summary, options: Options, recalculating: set[int]
-) -> list[dict[str, Any]]:
+def columns(summary: Summary, options: Options, recalculating: set[int]) -> list[dict[str, Any]]:
     detail, export = _url_pattern("grades:detail"), _url_pattern("grades:fill")
     return [
         {
@@ -108,14 +106,22 @@ def columns(
             "key": str(scheme.pk),
             "most": format_number(scheme.most),
             "weight": format_number(scheme.weight) if scheme.weight else "",
-            "numbers": summary.columns[str(scheme.pk)],
+            "counts": _counts(summary.cells(scheme).values()),
             "is_recalculating": scheme.pk in recalculating,
             "detail_url": detail.format(scheme.pk),
             "export_url": export.format(scheme.pk),
             **options.heading(str(scheme.pk)),
         }
-        for scheme in book.schemes
+        for scheme in summary.book.schemes
     ]
+
+
+def _counts(cells: Collection[Cell]) -> dict[str, int]:
+    return {
+        "grades": len(cells),
+        "unpublished": sum(not cell.is_published for cell in cells),
+        "outdated": sum(cell.is_outdated for cell in cells),
+    }
 
 
 def rows(book: Gradebook, found: Sequence[Row]) -> list[dict[str, Any]]:
@@ -137,19 +143,18 @@ def rows(book: Gradebook, found: Sequence[Row]) -> list[dict[str, Any]]:
     ]
 
 
-def chart(
-    book: Gradebook, summary: Summary, options: Options, people: Sequence[int]
-) -> dict[str, Any] | None:
+def chart(summary: Summary, options: Options, people: Sequence[int]) -> dict[str, Any] | None:
     """Return the histogram of the chosen column, or None if nothing has been graded.
 
     The default column is the total, or else the newest graded scheme.
     """
+    book = summary.book
     if not book.graded:
         return None
     key = options.chart or (str(max(book.graded)) if book.total_obstacle else TOTAL)
     scheme = next((one for one in book.schemes if str(one.pk) == key), None)
     most = scheme.most if scheme else book.counted_weight
-    known = summary.columns[key].values
+    known = summary.values(key)
     values = [known[pk] for pk in people if pk in known]
     histogram = histogram_of(values, most)
     bins = histogram.bins if histogram else []

@@ -38,25 +38,26 @@ def index(request: HttpRequest) -> HttpResponse:
     if options.q or has_left:
         people = listing.find_students(course, has_left=has_left, search=options.q)
     if options.show == display.MISSING:
-        people = listing.with_missing_grades(people, summary)
-    if column := summary.columns.get(options.sort_key):
-        people = listing.sort(people, column.values, descending=options.is_descending)
+        people = listing.with_missing_grades(people, book)
+    if options.sort_key != listing.NAME:
+        values = summary.values(options.sort_key)
+        people = listing.sort(people, values, descending=options.is_descending)
     elif options.is_descending:
         people = people[::-1]
     per_page = max(MIN_ROWS, min(MAX_ROWS, CELLS_PER_PAGE // len(schemes)))
     page = Paginator(people, per_page).get_page(request.GET.get("page"))
-    missing = listing.with_missing_grades(everyone, summary)
+    missing = listing.with_missing_grades(everyone, book)
     context = {
         "book": book,
         "options": options,
         "filters": options.filters(everyone=len(everyone), missing=len(missing)),
         "name_heading": options.heading(listing.NAME),
         "total_heading": options.heading(listing.TOTAL),
-        "columns": display.columns(book, summary, options, calculated.pending_schemes(course.pk)),
+        "columns": display.columns(summary, options, calculated.pending_schemes(course.pk)),
         "rows": display.rows(book, load_rows(columns, book, list(page), has_left=has_left)),
         "page": page,
         "query": options.query(),
-        "chart": display.chart(book, summary, options, everyone),
+        "chart": display.chart(summary, options, everyone),
     }
     return render(request, "grades/gradebook.html", context)
 

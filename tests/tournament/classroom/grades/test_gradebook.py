@@ -14,7 +14,6 @@ from python_calamine import CalamineWorkbook
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
-from tournament.classroom.grades.gradebook import listing
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.table import KEPT, Columns, load_cells
 from tournament.classroom.grades.models import Grading, Override
@@ -73,9 +72,7 @@ def override(scheme, value, user=None, team=None):
 
 def cell(scheme, user):
     person = user.enrolments.get().pk
-    columns = Columns.of(Course.objects.get())
-    found = load_cells(columns, [person])[person].get(scheme.pk)
-    assert found == load_cells(columns).get(person, {}).get(scheme.pk)
+    found = load_cells(Columns.of(Course.objects.get())).get(person, {}).get(scheme.pk)
     return found and (found.value, *found.labels)
 
 
@@ -226,20 +223,13 @@ def test_half_a_hundredth_is_rounded_up(staff, cup, bob):
 
 
 @pytest.mark.database
-def test_only_the_changed_column_is_reloaded(staff, rank, entry, eve, vic, monkeypatch):
-    def load(columns):
-        loaded.append(columns.schemes)
-        return load_cells(columns)
-
-    loaded = []
+def test_sorting_follows_changed_grades_and_overrides(staff, rank, entry, eve, vic):
     publish(staff, rank)
     assert sorting_totals(staff) == [40, 100]
-    monkeypatch.setattr(listing, "load_cells", load)
     rank.grades.filter(person__user=eve).update(value=10)
     assert sorting_totals(staff) == [70, 100]
     override(entry, 0, eve)
-    assert sorting_totals(staff) == sorting_totals(staff) == [30, 100]
-    assert loaded == [[rank], [entry]]
+    assert sorting_totals(staff) == [30, 100]
 
 
 def test_sorting_notices_that_a_grade_of_zero_moved_to_another_student(staff, rank, eve, vic):

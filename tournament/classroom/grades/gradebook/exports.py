@@ -13,7 +13,7 @@ from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import Course
 
-from .table import Columns, Gradebook, Row, load_cells, rows_of, students
+from .table import Columns, Gradebook, Row, rows_of, students
 
 TOTAL_TITLE = "Term grade"  # Canvas and Moodle treat some titles with "total" as calculated columns
 _NAMES_LISTED = 10
@@ -92,13 +92,10 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
 
 
 def _load(course: Course) -> tuple[Gradebook, list[Row]]:
-    columns = Columns.of(course)
-    cells = load_cells(columns)
     current = list(students(course))
-    enrolled = [one.pk for one in current]
-    book = Gradebook.of(columns, enrolled, lambda pk, person: pk in cells.get(person, {}))
-    former = [one for one in students(course, has_left=True) if one.pk in cells]
-    return book, rows_of(book, [*current, *former], cells)
+    book = Gradebook.of(Columns.of(course), [one.pk for one in current])
+    former = [one for one in students(course, has_left=True) if one.pk in book.cells]
+    return book, rows_of(book, [*current, *former])
 
 
 def _stale_schemes(book: Gradebook, rows: list[Row]) -> list[Grading]:

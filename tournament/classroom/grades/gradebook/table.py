@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
@@ -48,7 +48,7 @@ Cells = Mapping[int, Mapping[int, Cell]]
 
 @dataclass(frozen=True)
 class Columns:
-    """A course's grading schemes, or some of them, with their overrides."""
+    """A course's grading schemes with their overrides."""
 
     course: Course
     schemes: list[Grading]
@@ -61,28 +61,27 @@ class Columns:
 
 @dataclass(frozen=True)
 class Gradebook:
-    """A course's schemes, and which of them count towards the total so far."""
+    """A course's schemes and grades, and which schemes count towards the total so far."""
 
     schemes: Sequence[Grading]
+    cells: Cells
     graded: frozenset[int]  # IDs of the schemes in which every student is expected to have a grade
 
     @classmethod
-    def of(
-        cls, columns: Columns, enrolled: Sequence[int], has_grade: Callable[[int, int], bool]
-    ) -> Gradebook:
-        """Find the graded schemes. `has_grade` takes a scheme's ID and an enrolment ID.
+    def of(cls, columns: Columns, enrolled: Sequence[int]) -> Gradebook:
+        """Load all grades. `enrolled` has the current students' enrolment IDs.
 
         A scheme is graded if it has grades from results. A scheme that has only overrides is graded
         once more than half of the `enrolled` students have a grade in it. An early override thus
         leaves the other students' totals alone, and a scheme that staff fill in by hand counts.
         """
-        graded = _schemes_with_results(columns.course)
+        cells, graded = load_cells(columns), _schemes_with_results(columns.course)
         for one in columns.schemes:
             if one.pk not in graded:
-                with_grade = sum(has_grade(one.pk, person) for person in enrolled)
+                with_grade = sum(one.pk in cells.get(person, {}) for person in enrolled)
                 if 2 * with_grade > len(enrolled):
                     graded.add(one.pk)
-        return cls(columns.schemes, frozenset(one.pk for one in columns.schemes) & graded)
+        return cls(columns.schemes, cells, frozenset(one.pk for one in columns.schemes) & graded)
 
     @cached_property
     def counted(self) -> list[Grading]:
@@ -132,10 +131,9 @@ def students(course: Course, *, has_left: bool = False) -> QuerySet[Enrolment]:
     return found.select_related(None).select_related("user")
 
 
-def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
-    """Return the cells of everyone, or of the enrolments in `only`. Runs up to three queries."""
+def load_cells(columns: Columns) -> Cells:
     maxima = {one.pk: one.most for one in columns.schemes}
-    current = _current_marks(columns, only)
+    current = _current_marks(columns)
     cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
     for pk, marks in current.items():
         for person, mark in marks.items():
@@ -143,8 +141,6 @@ def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
     # Without calculated grades, nothing is known about whether the published ones are current.
     is_calculated = {one.pk: bool(one.calculated_from) for one in columns.schemes}
     published = Grade.objects.filter(grading__in=maxima)
-    if only is not None:
-        published = published.filter(person__in=only)
     differing = []
     for key, pk, person, value, most in published.values_list(
         "pk", "grading", "person", "value", "most"
@@ -169,14 +165,14 @@ def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
         cells[person][pk] = Cell(
             grade.value, grade.most, True, is_overridden, is_outdated, best is not latest
         )
-    return dict(cells) if only is None else {person: cells[person] for person in only}
+    return dict(cells)
 
 
-def rows_of(book: Gradebook, enrolments: Iterable[Enrolment], cells: Cells) -> list[Row]:
+def rows_of(book: Gradebook, enrolments: Iterable[Enrolment]) -> list[Row]:
     """Return the rows of people who were loaded with `students`."""
     rows = []
     for person in enrolments:
-        own = cells.get(person.pk, {})
+        own = book.cells.get(person.pk, {})
         rows.append(Row(person, vars(person)["team_name"] or "", own, book.total(own)))
     return rows
 
@@ -186,7 +182,7 @@ def load_rows(
 ) -> list[Row]:
     """Return the rows of the enrolments in `keys`, in that order."""
     found = students(columns.course, has_left=has_left).order_by().in_bulk(keys)
-    return rows_of(book, (found[pk] for pk in keys if pk in found), load_cells(columns, keys))
+    return rows_of(book, (found[pk] for pk in keys if pk in found))
 
 
 def _schemes_with_results(course: Course) -> set[int]:
@@ -199,14 +195,10 @@ def _schemes_with_results(course: Course) -> set[int]:
     return set(found.values_list("pk", flat=True))
 
 
-def _current_marks(columns: Columns, only: Sequence[int] | None) -> dict[int, dict[int, Mark]]:
+def _current_marks(columns: Columns) -> dict[int, dict[int, Mark]]:
     """Return the calculated grades after overrides, by scheme ID and then by enrolment ID."""
     calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in columns.schemes}
     rows = CalculatedGrade.objects.filter(grading__in=calculated)
-    if only is not None:
-        # Whom a team's override applies to depends on everyone who is graded with that team.
-        teams = {team for one in columns.overrides.values() for team in one.teams}
-        rows = rows.filter(Q(person__in=only) | Q(entry__team__in=teams))
     for pk, person, value, team in rows.values_list("grading", "person", "value", "entry__team"):
         calculated[pk][person] = Mark(value, team)
     for one in columns.schemes:
