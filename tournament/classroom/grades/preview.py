@@ -165,11 +165,9 @@ def compare(
     for pk in dict.fromkeys([*marks, *before]):
         old, mark, base = before.get(pk), marks.get(pk), bases.get(pk)
         new = recalculated = build(pk, results.get(pk), base, mark) if mark else None
-        if old:
-            old_base = _base_of(old, maximum)
-            kept = kept_mark(old, new.sanctions if new else None, overrides, maximum)
-            if kept and _order(kept, old_base) > _order(mark, base):
-                new = build(pk, old, old_base, kept)
+        sanctions = new.sanctions if new else None
+        if old and (kept := kept_mark(old, base, mark, sanctions, overrides, maximum)):
+            new = build(pk, old, _base_of(old, maximum), kept)
         graded_with = (_team_of(new) if new else None) or (_team_of(old) if old else None)
         team = teams.get(graded_with or current_teams.get(people[pk].user_id, 0))
         rows.append(Change(people[pk], team, old, new, recalculated))
@@ -177,17 +175,24 @@ def compare(
 
 
 def kept_mark(
-    old: Grade, sanctions: Sanctions | None, overrides: SchemeOverrides, maximum: Decimal
+    old: Grade,
+    base: Mark | None,
+    mark: Mark | None,
+    sanctions: Sanctions | None,
+    overrides: SchemeOverrides,
+    maximum: Decimal,
 ) -> Mark | None:
-    """Return a published result with the current overrides. Publishing never goes below it.
+    """Return the published result with the current overrides, or None if it is not kept.
 
-    `sanctions` are those of the recalculated grade. If one is new, nothing is kept.
+    `base` and `mark` are the recalculated grade before and after overrides, and `sanctions` are
+    its sanctions. If one is new, nothing is kept.
     """
     if _new_sanctions(old, sanctions):
         return None
-    base = _base_of(old, maximum)
-    noted = base._replace(reason=f"{base.reason}\n{KEPT}") if base else None
-    return apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
+    old_base = _base_of(old, maximum)
+    noted = old_base._replace(reason=f"{old_base.reason}\n{KEPT}") if old_base else None
+    kept = apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
+    return kept if _order(kept, old_base) > _order(mark, base) else None
 
 
 def _new_sanctions(old: Grade, sanctions: Sanctions | None) -> list[str]:

@@ -17,6 +17,7 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.table import KEPT, Columns, load_cells
 from tournament.classroom.grades.models import Grading, Override
+from tournament.classroom.grades.selectors import preview_of
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.models import HIDDEN
@@ -129,6 +130,16 @@ def test_a_kept_grade_is_not_out_of_date_but_a_grade_that_would_rise_is(staff, r
     publish(staff, rank)
     rank.calculated.update(value=10)
     assert (cell(rank, bob), cell(rank, eve)) == ((20, KEPT), (0, "out of date"))
+
+
+def test_an_override_that_offsets_a_lower_result_makes_a_grade_out_of_date(staff, rank, bob):
+    publish(staff, rank)
+    rank.calculated.filter(person__user=bob).update(value=15)
+    rank.overrides.create(
+        person=bob.enrolments.get(), kind=Override.Kind.ADJUST, value=5, is_extra_credit=True
+    )
+    assert preview_of(rank).changes[0].new.value == 25  # the kept 20, plus 5
+    assert cell(rank, bob) == (20, "overridden", "out of date", KEPT)
 
 
 def test_a_teams_override_does_not_reach_a_member_who_joined_later(rank, eves_team, eve, vic):

@@ -133,7 +133,11 @@ def students(course: Course, *, has_left: bool = False) -> QuerySet[Enrolment]:
 
 def load_cells(columns: Columns) -> Cells:
     maxima = {one.pk: one.most for one in columns.schemes}
-    current = _current_marks(columns)
+    bases = _calculated_marks(columns.schemes)
+    current = {
+        pk: _with_overrides(marks, columns.overrides.get(pk), maxima[pk])
+        for pk, marks in bases.items()
+    }
     cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
     for pk, marks in current.items():
         for person, mark in marks.items():
@@ -142,12 +146,14 @@ def load_cells(columns: Columns) -> Cells:
     is_calculated = {one.pk: bool(one.calculated_from) for one in columns.schemes}
     published = Grade.objects.filter(grading__in=maxima)
     differing = []
-    for key, pk, person, value, most in published.values_list(
-        "pk", "grading", "person", "value", "most"
+    for key, pk, person, value, most, old_base in published.values_list(
+        "pk", "grading", "person", "value", "most", "base_value"
     ):
-        now = cells[person].get(pk)
+        base, now = bases[pk].get(person), cells[person].get(pk)
         cells[person][pk] = Cell(value, most, True, now is not None and now.is_overridden)
-        if is_calculated[pk] and (now is None or (now.value, now.most) != (value, most)):
+        # An override can hide a changed result, so the values before overrides are compared too.
+        before = (value if old_base is None else old_base, value, most)
+        if is_calculated[pk] and not (base and now and (base.value, now.value, now.most) == before):
             differing.append(key)
     recalculated = CalculatedGrade.objects.filter(
         grading=OuterRef("grading"), person=OuterRef("person")
@@ -156,15 +162,12 @@ def load_cells(columns: Columns) -> Cells:
     for grade in changed.annotate(sanctions_now=Subquery(recalculated.values("sanctions"))):
         pk, person = grade.grading_id, grade.person_id
         own, latest = columns.overrides.get(pk) or SchemeOverrides(), current[pk].get(person)
-        kept = kept_mark(grade, grade.sanctions_now, own, maxima[pk])
-        candidates = [mark for mark in (latest, kept) if mark]
-        # Publishing again would give the higher of the current grade and the kept one.
-        best = max(candidates, key=lambda mark: mark.value, default=None)
+        base = bases[pk].get(person)
+        best = kept_mark(grade, base, latest, grade.sanctions_now, own, maxima[pk]) or latest
+        is_kept = best is not None and (latest is None or best.value != latest.value)
         is_outdated = best is None or (best.value, maxima[pk]) != (grade.value, grade.most)
         is_overridden = best is not None and best.is_overridden
-        cells[person][pk] = Cell(
-            grade.value, grade.most, True, is_overridden, is_outdated, best is not latest
-        )
+        cells[person][pk] = Cell(grade.value, grade.most, True, is_overridden, is_outdated, is_kept)
     return dict(cells)
 
 
@@ -195,19 +198,23 @@ def _schemes_with_results(course: Course) -> set[int]:
     return set(found.values_list("pk", flat=True))
 
 
-def _current_marks(columns: Columns) -> dict[int, dict[int, Mark]]:
-    """Return the calculated grades after overrides, by scheme ID and then by enrolment ID."""
-    calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in columns.schemes}
+def _calculated_marks(schemes: Sequence[Grading]) -> dict[int, dict[int, Mark]]:
+    """Return the calculated grades before overrides, by scheme ID and then by enrolment ID."""
+    calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in schemes}
     rows = CalculatedGrade.objects.filter(grading__in=calculated)
     for pk, person, value, team in rows.values_list("grading", "person", "value", "entry__team"):
         calculated[pk][person] = Mark(value, team)
-    for one in columns.schemes:
-        if own := columns.overrides.get(one.pk):
-            marks = calculated[one.pk]
-            affected = {
-                person: mark
-                for person, mark in marks.items()
-                if person in own.people or person in own.members or mark.team in own.teams
-            }
-            marks.update(overrides.apply(own, affected, one.most))
     return calculated
+
+
+def _with_overrides(
+    marks: dict[int, Mark], own: SchemeOverrides | None, maximum: Decimal
+) -> dict[int, Mark]:
+    if not own:
+        return marks
+    affected = {
+        person: mark
+        for person, mark in marks.items()
+        if person in own.people or person in own.members or mark.team in own.teams
+    }
+    return marks | overrides.apply(own, affected, maximum)
