@@ -14,7 +14,7 @@ from tournament.core.number_parsing import format_number
 from tournament.domain.courses.models import CourseRole, Enrolment
 
 from .models import Grading, Override
-from .team_marks import rounded
+from .team_marks import format_score, rounded
 
 ZERO = Decimal("0.00")
 # A comment is shown in double quotation marks.
@@ -104,10 +104,6 @@ def describe(override: Override, maximum: Decimal) -> str:
         return f"set to {format_score(value, maximum)}"
     marks = f"{format_number(abs(value))} mark{'' if abs(value) == 1 else 's'}"
     return f"{marks} {'deducted' if value < 0 else 'added'}"
-
-
-def format_score(value: Decimal, maximum: Decimal) -> str:
-    return f"{format_number(value)} of {format_number(maximum)}"
 
 
 def _apply_one(override: Override, before: Decimal, maximum: Decimal) -> tuple[Decimal, str]:

@@ -19,8 +19,8 @@ from tournament.domain.tournaments.models import AuditEvent
 from tournament.domain.tournaments.states import EntryState
 
 from .models import Grade, Grading
-from .overrides import Mark, SchemeOverrides, apply, apply_to_student, format_score
-from .team_marks import DISQUALIFIED, LATE, Sanctions, rounded
+from .overrides import Mark, SchemeOverrides, apply, apply_to_student
+from .team_marks import DISQUALIFIED, LATE, Sanctions, format_score, rounded
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
 NO_TEAM = "none"

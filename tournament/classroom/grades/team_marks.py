@@ -48,8 +48,12 @@ def marks(number: Decimal) -> str:
     return f"{plain(number)} mark{pluralize(number)}"
 
 
+def format_score(value: Decimal, maximum: Decimal) -> str:
+    return f"{plain(value)} of {plain(maximum)}"
+
+
 def score(value: Decimal, maximum: Decimal) -> str:
-    return f"{plain(value)} of {marks(maximum)}"
+    return f"{format_score(value, maximum)} mark{pluralize(maximum)}"
 
 
 def team_marks(

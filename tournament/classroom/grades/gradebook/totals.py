@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import Protocol
 
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.grades.team_marks import format_score, rounded
 from tournament.core.number_parsing import format_number
 
 FULL_WEIGHT = Decimal(100)
@@ -58,11 +58,12 @@ class Total:
 
     def explanation(self) -> str:
         """Return the feedback for an exported total, in which missing grades count as 0."""
-        lines = [f"Term total: {_score(self)}."]
+        lines = [f"Term total: {format_score(self.value, self.most)}."]
         for part in self.parts:
             outcome = "no grade, counted as 0"
             if part.grade is not None and part.points is not None:
-                outcome = f"{_score(part.grade)} adds {format_number(part.points)}"
+                score = format_score(part.grade.value, part.grade.most)
+                outcome = f"{score} adds {format_number(part.points)}"
             lines.append(_sentence(part, outcome))
         lines += [_sentence(part, "not graded yet, left out") for part in self.pending]
         return "\n".join(lines)
@@ -97,10 +98,6 @@ def points_of(grade: Marks, weight: Decimal) -> Decimal:
 def share(grade: Marks) -> Decimal:
     """Return the grade as a fraction of its maximum."""
     return grade.value / grade.most if grade.most else Decimal()
-
-
-def _score(grade: Marks) -> str:
-    return f"{format_number(grade.value)} of {format_number(grade.most)}"
 
 
 def _sentence(part: Part, outcome: str) -> str:

@@ -14,7 +14,7 @@ from django.utils.text import Truncator
 from tournament.classroom.grades import selectors
 from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments, combine
 from tournament.classroom.grades.models import Grade, Grading
-from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.grades.team_marks import format_score, rounded
 from tournament.classroom.rosters.import_questions import examples
 from tournament.classroom.rosters.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
@@ -110,8 +110,8 @@ class Export:
         given, written = (rounded(share * maximum) for maximum in (self.scheme_total, self.out_of))
         unit = "%" if self.as_percent else f" of {format_number(self.out_of)}"
         return (
-            f"Grades are scaled. For example, {format_number(given)} of"
-            f" {format_number(self.scheme_total)} becomes {format_number(written)}{unit}."
+            f"Grades are scaled. For example, {format_score(given, self.scheme_total)}"
+            f" becomes {format_number(written)}{unit}."
         )
 
     @property
