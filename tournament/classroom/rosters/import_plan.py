@@ -14,8 +14,9 @@ from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
 from .headings import Meaning
 from .import_questions import Question, Questions
-from .matching import CourseState, TeamMatcher, match_people
+from .matching import CourseState, TeamMatcher, match_people, skip_ambiguous
 from .merged_accounts import match_merged, without_old_details
+from .person_index import PersonIndex
 from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
 from .team_grouping import team_names
 
@@ -126,13 +127,14 @@ def plan_import(
 
     `assistants` has the IDs of the lines that the instructor has confirmed as staff.
     """
-    merged = list(merges(course))
-    state = _state_of(course, {one.user_id for one in merged})
+    index = PersonIndex(course.enrolments.select_related("user"), list(merges(course)))
+    state = _state_of(course, index.people)
     known = match_people(
-        [line for line in lines if line.action == LineAction.IMPORT], state.people, questions
+        [line for line in lines if line.action == LineAction.IMPORT], index, questions
     )
-    duplicates = match_merged(lines, known, merged)
+    duplicates = match_merged(lines, known, index)
     known |= {line: merge.person for line, merge in duplicates.items()}
+    ambiguous = skip_ambiguous((line for line in lines if line not in known), index)
     taken = [line for line in lines if line.action == LineAction.IMPORT]
     matcher = TeamMatcher(state, known, questions)
     names = team_names(taken, meanings, questions, matcher.previous, course.max_team_size)
@@ -147,12 +149,12 @@ def plan_import(
     for step in steps:
         if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
             step.line.notes.append(f"{team} already exists and keeps its members and submissions")
-    matched = set(known.values())
+    listed = {*known.values(), *ambiguous}
     students = [one for one in state.people if one.on_roster and one.role == CourseRole.STUDENT]
     return Plan(
         lines=lines,
         steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
-        missing=[one for one in students if not one.has_left and one not in matched],
+        missing=[one for one in students if not one.has_left and one not in listed],
         teams=state.teams,
         staff=[step for step in steps if step.makes_assistant],
         questions=questions.asked,
@@ -160,9 +162,7 @@ def plan_import(
     )
 
 
-def _state_of(course: Course, merged_users: Collection[int | None]) -> CourseState:
-    enrolled = course.enrolments.select_related("user").order_by("on_roster", "-has_left", "pk")
-    people = [one for one in enrolled if one.user_id not in merged_users]
+def _state_of(course: Course, people: Sequence[Enrolment]) -> CourseState:
     teams = list(course.teams.filter(is_baseline=False))
     by_key = {team.former_key: team for team in teams if team.former_key}
     members = defaultdict(set)

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from itertools import count
 
 from tournament.domain.accounts.names import same_name_key
@@ -17,6 +18,7 @@ from tournament.domain.courses.models import Enrolment
 
 from .headings import normalised_words
 from .import_questions import Questions, examples
+from .person_index import ACCOUNT_EMAIL, Hit, PersonIndex, people_of
 from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
 from .team_cells import DATE, is_numbered, team_key
 from .team_grouping import unnamed_teams, with_suffix
@@ -32,31 +34,57 @@ class CourseState:
 
 
 def match_people(
-    lines: Sequence[Line], people: Sequence[Enrolment], questions: Questions
+    lines: Sequence[Line], index: PersonIndex, questions: Questions
 ) -> dict[Line, Enrolment]:
     """Return the existing enrolment that each roster line refers to, if any.
 
-    No enrolment is matched to more than one line.
+    No enrolment is matched to more than one line. Merged accounts are left to `match_merged`.
     """
     found: dict[Line, Enrolment] = {}
     matched: set[Enrolment] = set()
 
-    def match(name: str, index: Mapping[str, Enrolment], *, exact: bool = True) -> None:
+    def match(field: str, search: Callable[[str], list[Hit]]) -> None:
         for line in lines:
-            value = getattr(line, name)
-            person = index.get(value if exact else without_leading_zeros(value)) if value else None
-            if person and person not in matched and line not in found:
+            hits = search(getattr(line, field))
+            if len(people_of(hits)) != 1 or hits[0].merge:
+                continue
+            if line not in found and (person := hits[0].person) not in matched:
                 found[line] = person
                 matched.add(person)
 
-    for name in IDENTIFIERS:
-        match(name, {getattr(one, name): one for one in people})
-    match("email", {one.user.address: one for one in people})
-    for name in ("login", "number"):
-        values = {one: without_leading_zeros(getattr(one, name)) for one in people}
-        times = Counter(values.values())
-        match(name, {value: one for one, value in values.items() if times[value] == 1}, exact=False)
+    for field in IDENTIFIERS:
+        match(field, partial(_find_preferred, index, field))
+    match("email", partial(index.find, ACCOUNT_EMAIL))
+    for field in ("login", "number"):
+        match(field, partial(index.find, field, simplify=without_leading_zeros))
     return {line: one for line, one in found.items() if _confirm_person(line, one, questions)}
+
+
+def skip_ambiguous(lines: Iterable[Line], index: PersonIndex) -> set[Enrolment]:
+    """Skip the unmatched lines whose identifier belongs to several people. Return those people."""
+    candidates: set[Enrolment] = set()
+    for line in lines:
+        for field, value in line.keys:
+            people = people_of(_find_preferred(index, field, value))
+            if len(people) > 1 and line.action == LineAction.IMPORT:
+                candidates.update(people)
+                line.action = LineAction.SKIP
+                line.reason = (
+                    f"could be {' or '.join(map(str, people))}, who have the same"
+                    f" {IDENTIFIERS[field]}"
+                )
+    return candidates
+
+
+def _find_preferred(index: PersonIndex, field: str, value: str) -> list[Hit]:
+    """Search for an identifier. Prefer people on the roster, and then those who have not left."""
+
+    def rank(hit: Hit) -> tuple[bool, bool]:
+        return hit.person.on_roster, not hit.person.has_left
+
+    hits = index.find(field, value)
+    best = max(map(rank, hits), default=None)
+    return [hit for hit in hits if rank(hit) == best]
 
 
 def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool:

@@ -8,27 +8,22 @@ from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
+from .person_index import ACCOUNT_EMAIL, PersonIndex, people_of
 from .row_parser import Line, LineAction, without_leading_zeros
 
 
 def match_merged(
-    lines: Sequence[Line], known: Mapping[Line, Enrolment], merges: Sequence[MergedAccount]
+    lines: Sequence[Line], known: Mapping[Line, Enrolment], index: PersonIndex
 ) -> dict[Line, MergedAccount]:
     """Return the merged account that each line describes, among the lines that are not in `known`.
 
     If another line already describes the same person, the line is skipped instead.
     """
-    index = {
-        (name, without_leading_zeros(value)): merge
-        for merge in merges
-        for name, value in merge.identifiers
-    }
     found, matched = {}, set(known.values())
     for line in lines:
         if line in known or line.action != LineAction.IMPORT:
             continue
-        keys = ((name, without_leading_zeros(value)) for name, value in line.keys)
-        merge = next((index[key] for key in keys if key in index), None)
+        merge = _merge_of(line, index)
         if merge and merge.person in matched:
             line.action = LineAction.SKIP
             line.reason = f"was merged into {merge.person}, who is also on this list"
@@ -36,6 +31,16 @@ def match_merged(
             found[line] = merge
             matched.add(merge.person)
     return found
+
+
+def _merge_of(line: Line, index: PersonIndex) -> MergedAccount | None:
+    for field, value in line.keys:
+        hits = index.find(field, value) or index.find(field, value, without_leading_zeros)
+        if field == "email" and not hits:
+            hits = index.find(ACCOUNT_EMAIL, value)
+        if len(people_of(hits)) == 1 and hits[-1].merge:
+            return hits[-1].merge
+    return None
 
 
 def without_old_details(changes: Mapping[str, str], merge: MergedAccount) -> dict[str, str]:

@@ -25,7 +25,7 @@ from tournament.domain.tournaments.models import Tournament
 from .closed_tournaments import closed_tournaments, deadline_choices
 from .course_state import CourseState, key_digest
 from .destinations import NEW_BASELINE, NO_MEMBERS, SKIP, Destination, from_code
-from .people_matching import PeopleIndex, PersonMatch
+from .people_matching import PersonMatch, SubmitterMatcher
 from .team_matching import Suggestion, suggest
 
 # A platform may use another time zone than the course. Code is not replaced within this margin.
@@ -148,7 +148,7 @@ class Plan:
 def plan_import(course: Course, download: Download, answers: Mapping[str, str]) -> Plan:
     """Plan the import of a download, given the instructor's answers so far. Saves nothing."""
     state, questions = CourseState(course), Questions(answers)
-    index = PeopleIndex(state.people, state.merges)
+    index = SubmitterMatcher(state.people, state.merges)
     plan = Plan(state, [], questions.asked)
     for found in download.teams:
         matches = [] if found.baseline else index.match(found)

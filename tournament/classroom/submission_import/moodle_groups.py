@@ -9,7 +9,7 @@ from tournament.classroom.submission_downloads.formats import moodle
 from tournament.domain.courses.models import Course
 
 from .course_state import CourseState, name_digest
-from .people_matching import PeopleIndex
+from .people_matching import SubmitterMatcher
 
 
 def with_group_keys(download: Download, course: Course) -> Download:
@@ -22,7 +22,7 @@ def with_group_keys(download: Download, course: Course) -> Download:
     if not numbered:
         return download
     state = CourseState(course)
-    index = PeopleIndex(state.people, state.merges)
+    index = SubmitterMatcher(state.people, state.merges)
     if 2 * sum(_is_group(one, state, index) for one in numbered) <= len(numbered):
         return download
     groups = {one.key: _as_group(one) for one in numbered}
@@ -33,7 +33,7 @@ def _as_group(found: FoundTeam) -> FoundTeam:
     return replace(found, key=moodle.group_key(found.key), former_key=found.key)
 
 
-def _is_group(found: FoundTeam, state: CourseState, index: PeopleIndex) -> bool:
+def _is_group(found: FoundTeam, state: CourseState, index: SubmitterMatcher) -> bool:
     earlier = state.earlier(replace(found, key=moodle.group_key(found.key)))
     if earlier and earlier.name == name_digest(found):
         return True

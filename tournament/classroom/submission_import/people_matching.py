@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from tournament.classroom.rosters.headings import normalised_words
+from tournament.classroom.rosters.person_index import (
+    ACCOUNT_EMAIL,
+    USERNAME,
+    PersonIndex,
+    people_of,
+)
 from tournament.classroom.rosters.row_parser import without_leading_zeros
 from tournament.classroom.submission_downloads.contents import FoundTeam, Person
 from tournament.domain.accounts.names import clean_email
@@ -15,6 +21,7 @@ from tournament.domain.courses.models import CourseRole, Enrolment
 
 # Letters that Unicode does not split into a base letter and an accent.
 _PLAIN = str.maketrans({"ł": "l", "ø": "o", "đ": "d", "\u0131": "i", "æ": "ae", "œ": "oe"})
+_FIELDS = {"email": "email", "login": "login", "student ID": "number"}
 _MAX_NAME_LENGTH = 80
 _SHORT_FORM = 3  # letters that a given name shares with its short form, as in Alex and Alexander
 
@@ -37,39 +44,19 @@ class PersonMatch:
         return self.candidates[0] if self.candidates and not self.doubt else None
 
 
-class PeopleIndex:
-    """Index of a course's people by their identifiers and names.
-
-    The identifiers of a merged account lead to the person who was kept, unless someone else now has
-    them.
-    """
+class SubmitterMatcher:
+    """Finds submitters by their identifiers, and also by their names."""
 
     def __init__(self, people: Iterable[Enrolment], merges: Sequence[MergedAccount] = ()) -> None:
-        self._index: dict[tuple[str, str], list[Enrolment]] = defaultdict(list)
-        self._names: dict[Enrolment, list[str]] = {}
-        duplicates = {merge.user_id for merge in merges}
-        for one in people:
-            if one.user_id in duplicates:
-                continue
-            words = self._names[one] = _words(one.full_name)
-            keys = {
-                *_identifiers(one.email, one.login, one.number).items(),
-                ("account", one.user.address),
-                ("username", one.user.username),
-                *(("name", key) for key in _name_keys(words)),
-                *(("word", word) for word in words),
-            }
-            for key in keys:
-                if key[1]:
-                    self._index[key].append(one)
-        taken = set(self._index)
-        for merge in merges:
-            keys = {*_identifiers(merge.email, merge.login, merge.number).items()}
-            if merge.user:
-                keys |= {("account", merge.user.address), ("username", merge.user.username)}
-            for key in keys - taken:
-                if key[1] and merge.person in self._names:
-                    self._index[key].append(merge.person)
+        self._index = PersonIndex(people, merges)
+        self._names = {one: _words(one.full_name) for one in self._index.people}
+        self._by_name: dict[str, list[Enrolment]] = defaultdict(list)
+        self._by_word: dict[str, list[Enrolment]] = defaultdict(list)
+        for one, words in self._names.items():
+            for key in _name_keys(words) - {""}:
+                self._by_name[key].append(one)
+            for word in words:
+                self._by_word[word].append(one)
 
     def match(self, found: FoundTeam) -> list[PersonMatch]:
         """Return one match for each of the team's submitters."""
@@ -79,8 +66,12 @@ class PeopleIndex:
         has_user_ids = not found.key.startswith("moodle")
         return [self._checked(self._match(one, has_user_ids)) for one in found.people]
 
-    def _get(self, kind: str, *values: str) -> list[Enrolment]:
-        return _distinct(one for value in values for one in self._index.get((kind, value), ()))
+    def _get(self, kind: str, value: str) -> list[Enrolment]:
+        """Search for an identifier. `kind` is a key of `_FIELDS`."""
+        return people_of(self._index.find(_FIELDS[kind], value, without_leading_zeros))
+
+    def _accounts(self, field: str, value: str) -> list[Enrolment]:
+        return people_of(self._index.find(field, value))
 
     def _by_label(self, label: str) -> PersonMatch:
         """Match the name of a folder or file, which may be an identifier or a person's name."""
@@ -91,7 +82,7 @@ class PeopleIndex:
                 return PersonMatch(label, tuple(hits), kind, doubt)
         match = self._match(Person(name=label), has_user_ids=False)
         number = without_leading_zeros(label[1:]) if label[0].isalpha() else ""
-        similar = self._get("username", label.lower()) + self._get("student ID", number)
+        similar = self._accounts(USERNAME, label) + self._get("student ID", number)
         if similar and not match.candidates:
             doubt = f"“{label}” only resembles a username or student ID."
             return PersonMatch(label, tuple(_distinct(similar)), doubt=doubt)
@@ -100,10 +91,10 @@ class PeopleIndex:
     def _match(self, person: Person, has_user_ids: bool) -> PersonMatch:
         label = person.name or person.email or person.login or person.student_id or "Anonymous"
         words = _words(person.name)
-        named = self._get("name", "".join(words), " ".join(sorted(words)))
+        named = _listed(self._by_name, "".join(words), " ".join(sorted(words)))
         given = _identifiers(person.email, person.login, person.student_id)
         hits = {kind: self._get(kind, value) for kind, value in given.items()}
-        hits["email"] = hits["email"] or self._get("account", given["email"])
+        hits["email"] = hits["email"] or self._accounts(ACCOUNT_EMAIL, given["email"])
         if identified := _distinct(one for found in hits.values() for one in found):
             evidence = next(kind for kind, found in hits.items() if found)
             first = identified[0]
@@ -124,7 +115,7 @@ class PeopleIndex:
             return PersonMatch(label, tuple(_distinct(named + numbered)), doubt=doubt)
         if named:
             return PersonMatch(label, tuple(named), "name", _name_doubt(label, named[0], given))
-        similar = _distinct(self._similar(words) + self._get("username", given["login"]))
+        similar = _distinct(self._similar(words) + self._accounts(USERNAME, given["login"]))
         doubt = f"The name “{label}” is only a partial match." if similar else ""
         return PersonMatch(label, tuple(similar), doubt=doubt)
 
@@ -140,7 +131,7 @@ class PeopleIndex:
         parts = {text[start:end] for end in range(len(text) + 1) for start in range(end - 1)}
         return [
             one
-            for one in self._get("word", *sorted(parts))
+            for one in _listed(self._by_word, *sorted(parts))
             if text in self._names[one] or _shares_two_names(self._names[one], text)
         ]
 
@@ -184,8 +175,8 @@ def _shares_two_names(words: list[str], text: str) -> bool:
 def _identifiers(email: str, login: str, number: str) -> dict[str, str]:
     return {
         "email": clean_email(email),
-        "login": without_leading_zeros(login.casefold()),
-        "student ID": without_leading_zeros(number.casefold()),
+        "login": without_leading_zeros(clean_email(login)),
+        "student ID": without_leading_zeros(clean_email(number)),
     }
 
 
@@ -197,6 +188,10 @@ def _name_keys(words: list[str]) -> set[str]:
     """Return a name's sorted words, and its spellings without spaces from any starting word."""
     rotations = ("".join(words[start:] + words[:start]) for start in range(len(words)))
     return {" ".join(sorted(words)), *rotations}
+
+
+def _listed(index: Mapping[str, list[Enrolment]], *keys: str) -> list[Enrolment]:
+    return _distinct(one for key in keys for one in index.get(key, ()))
 
 
 def _distinct(people: Iterable[Enrolment]) -> list[Enrolment]:

@@ -12,6 +12,7 @@ from tournament.classroom.grades.feedback import ExistingFeedback, read_feedback
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.team_marks import rounded
 from tournament.classroom.rosters.headings import Meaning
+from tournament.classroom.rosters.person_index import PersonIndex
 from tournament.classroom.rosters.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.agents.models import MergedAccount
@@ -20,7 +21,7 @@ from tournament.domain.courses.models import Enrolment
 from . import moodle
 from .cells import NO_GRADE
 from .earlier_feedback import EarlierExplanations
-from .matching import PersonIndex
+from .matching import find_person
 from .participants import ParticipantIndex, graded_team
 from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
 from .sheet import NEW, Sheet
@@ -76,8 +77,8 @@ def fill(
     rows = []
     for line, cells in sheet.people:
         name = " ".join(cell_text(cells, at) for at in names or sheet.identifying or [0])
-        person, note = index.find(
-            {one: cell_text(cells, at) for at, one in sheet.identifying.items()}
+        person, note = find_person(
+            index, {one: cell_text(cells, at) for at, one in sheet.identifying.items()}
         )
         rows.append(Row(line, cells, name, person, note=note))
     times, checks = Counter(row.person for row in rows), _RowChecks(sheet, column)

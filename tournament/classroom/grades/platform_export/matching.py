@@ -3,96 +3,73 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Iterator
 
 from tournament.classroom.rosters.headings import Meaning, normalise
-from tournament.domain.agents.models import MergedAccount
+from tournament.classroom.rosters.person_index import (
+    ACCOUNT_EMAIL,
+    USERNAME,
+    Hit,
+    PersonIndex,
+    people_of,
+    without_number_format,
+)
 from tournament.domain.courses.models import Enrolment
 
 from . import moodle
 from .platforms import MOODLE, WORKSHEET
 from .sheet import NEW, Sheet
 
-_SPREADSHEET_NUMBER = re.compile(r"'?(\d+|\d{1,3}(?:[.,' ]\d{3})+)(?:[.,]00?)?")
 
-
-def _digits(text: str) -> str:
-    """Return the digits of a number without separators or leading zeros, or "" for other text.
-
-    Spreadsheet programs may change this formatting, so it is ignored when matching.
-    """
-    found = _SPREADSHEET_NUMBER.fullmatch(text)
-    return re.sub(r"\D", "", found[1]).lstrip("0") if found else ""
-
-
-class PersonIndex:
-    """An index of a course's people by email address, login and student number.
+def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
+    """Return the person that a gradebook row identifies (or None), and a note for the preview.
 
     Values from the roster take precedence over those that users entered for their own accounts.
-    The details of a merged account lead to the person who was kept.
+    People are never matched by name.
     """
-
-    def __init__(self, people: Iterable[Enrolment], merged: Sequence[MergedAccount] = ()) -> None:
-        self._roster: defaultdict[tuple[bool, str], set[Enrolment]] = defaultdict(set)
-        self._numbers: defaultdict[tuple[bool, str], dict[Enrolment, str]] = defaultdict(dict)
-        self._accounts: defaultdict[str, set[Enrolment]] = defaultdict(set)
-        kept = {one.user_id: one.person for one in merged}
-        for one in people:
-            self._add_roster_details(one, one)
-            for text in (one.address, one.login or one.user.username):
-                self._accounts[text.casefold()].add(kept.get(one.user_id, one))
-        listed = set(self._roster)
-        for merge in merged:
-            self._add_roster_details(merge, merge.person, listed)
-
-    def _add_roster_details(
-        self,
-        details: Enrolment | MergedAccount,
-        person: Enrolment,
-        taken: Container[tuple[bool, str]] = (),
-    ) -> None:
-        keys = ((False, details.email), (False, details.login), (True, details.number))
-        for is_number, text in keys:
-            if (is_number, text.casefold()) not in taken:
-                self._roster[is_number, text.casefold()].add(person)
-                if digits := _digits(text):
-                    self._numbers[is_number, digits][person] = text
-
-    def find(self, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
-        """Return the person that a gradebook row identifies (or None), and a note for the preview.
-
-        People are never matched by name.
-        """
-        texts = {one: text.removeprefix("#").casefold() for one, text in cells.items()}
-        keys = [(one == Meaning.NUMBER, text) for one, text in texts.items() if text]
-        listed = {person for one in keys for person in self._roster[one]}
-        reformatted = {
-            person: (text, original)
-            for is_number, text in keys
-            for person, original in self._numbers[is_number, _digits(text)].items()
-        }
-        accounts = {person for _, text in keys for person in self._accounts[text]}
-        found = listed or {*reformatted} or accounts
-        if not found:
-            return None, "Nobody in this course has this email address, login or student number."
-        if len(found) > 1:
-            names = " or ".join(sorted(map(str, found)))
-            return None, f"This row matches more than one person. It could be {names}."
-        (person,) = found
-        if listed:
-            return person, ""
-        if reformatted:
-            text, original = reformatted[person]
-            return person, (
-                f"The number {text} in this file was matched to {original} on the roster. If a"
-                " spreadsheet program changed the number, your learning platform may not"
-                " recognise it."
-            )
+    texts = {meaning: text.removeprefix("#") for meaning, text in cells.items()}
+    # Some platforms use email addresses as logins.
+    keys = [
+        (field, text)
+        for meaning, text in texts.items()
+        for field in (["number"] if meaning == Meaning.NUMBER else ["email", "login"])
+    ]
+    listed = people_of(hit for field, text in keys for hit in index.find(field, text))
+    reformatted = {
+        hit.person: (text, hit.value)
+        for field, text in keys
+        for hit in index.find(field, text, without_number_format)
+    }
+    accounts = people_of(hit for text in texts.values() for hit in _accounts(index, text))
+    found = listed or [*reformatted] or accounts
+    if not found:
+        return None, "Nobody in this course has this email address, login or student number."
+    if len(found) > 1:
+        names = " or ".join(sorted(map(str, found)))
+        return None, f"This row matches more than one person. It could be {names}."
+    (person,) = found
+    if listed:
+        return person, ""
+    if reformatted:
+        text, original = reformatted[person]
         return person, (
-            "This row matches no roster entry, so it was matched to the account"
-            f" {person.user.username}."
+            f"The number {text} in this file was matched to {original} on the roster. If a"
+            " spreadsheet program changed the number, your learning platform may not"
+            " recognise it."
         )
+    return person, (
+        "This row matches no roster entry, so it was matched to the account"
+        f" {person.user.username}."
+    )
+
+
+def _accounts(index: PersonIndex, text: str) -> Iterator[Hit]:
+    """Search by email address and login. An account's own counts only if the roster has none."""
+    for field, own in (("email", ACCOUNT_EMAIL), ("login", USERNAME)):
+        yield from (hit for hit in index.find(field, text) if not hit.merge)
+        for hit in index.find(own, text):
+            if hit.merge or not getattr(hit.person, field):
+                yield hit
 
 
 def has_title(sheet: Sheet, column: int, title: str) -> bool:

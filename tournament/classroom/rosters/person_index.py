@@ -1,0 +1,80 @@
+"""Index of a course's people by email address, login and student number.
+
+The roster import, the submission import and the grade export share it. A search returns everyone
+who has the identifier, and the caller decides what to do if there are several.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from typing import NamedTuple
+
+from tournament.domain.accounts.names import clean_email
+from tournament.domain.agents.models import MergedAccount
+from tournament.domain.courses.models import Enrolment
+
+from .row_parser import IDENTIFIERS, without_leading_zeros
+
+# Users enter these themselves, so they prove less than the roster's `IDENTIFIERS`.
+ACCOUNT_EMAIL, USERNAME = "account email", "username"
+
+_SPREADSHEET_NUMBER = re.compile(r"'?(\d+|\d{1,3}(?:[.,' ]\d{3})+)(?:[.,]00?)?")
+
+
+def without_number_format(identifier: str) -> str:
+    """Remove the separators and zeros that spreadsheets change. Leave other text unchanged."""
+    found = _SPREADSHEET_NUMBER.fullmatch(identifier)
+    return without_leading_zeros(re.sub(r"\D", "", found[1])) if found else identifier
+
+
+class Hit(NamedTuple):
+    person: Enrolment
+    value: str  # the identifier as it is stored
+    merge: MergedAccount | None = None  # set if the identifier is that of a merged account
+
+
+class PersonIndex:
+    """An index that ignores case. `people` omits the accounts that were merged into others.
+
+    A merged account's identifier leads to the person who was kept, unless someone now has exactly
+    that identifier.
+    """
+
+    def __init__(self, people: Iterable[Enrolment], merges: Sequence[MergedAccount] = ()) -> None:
+        duplicates = {merge.user_id for merge in merges if merge.user_id}
+        self.people = [one for one in people if one.user_id not in duplicates]
+        self._hits: defaultdict[tuple[str, str], list[Hit]] = defaultdict(list)
+        for one in self.people:
+            for field, value in _identifiers(one):
+                self._hits[_key(field, value)].append(Hit(one, value))
+        known = set(self.people)
+        for merge in merges:
+            for field, value in _identifiers(merge) if merge.person in known else ():
+                if all(hit.merge for hit in self.find(field, value)):
+                    self._hits[_key(field, value)].append(Hit(merge.person, value, merge))
+
+    def find(self, field: str, text: str, simplify: Callable[[str], str] = str) -> list[Hit]:
+        """Return the people whose `field` is `text`.
+
+        `field` is a key of `IDENTIFIERS`, `ACCOUNT_EMAIL` or `USERNAME`. To accept a number in
+        another spelling, pass `without_leading_zeros` or `without_number_format` as `simplify`.
+        """
+        wanted, hits = simplify(clean_email(text)), self._hits.get(_key(field, text), [])
+        return [hit for hit in hits if simplify(clean_email(hit.value)) == wanted]
+
+
+def people_of(hits: Iterable[Hit]) -> list[Enrolment]:
+    return list(dict.fromkeys(hit.person for hit in hits))
+
+
+def _identifiers(holder: Enrolment | MergedAccount) -> list[tuple[str, str]]:
+    found = [(field, getattr(holder, field)) for field in IDENTIFIERS]
+    if user := holder.user:
+        found += [(ACCOUNT_EMAIL, user.address), (USERNAME, user.username)]
+    return [(field, value) for field, value in found if value]
+
+
+def _key(field: str, text: str) -> tuple[str, str]:
+    return field, without_number_format(clean_email(text))
