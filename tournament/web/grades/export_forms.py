@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import astuple
 from decimal import Decimal
 
@@ -11,12 +10,10 @@ from django.core import signing
 from django.http import QueryDict
 
 from tournament.classroom.grades.feedback import Feedback
-from tournament.classroom.grades.platform_export import moodle
-from tournament.classroom.grades.platform_export.cells import is_text_column
+from tournament.classroom.grades.platform_export import platforms
 from tournament.classroom.grades.platform_export.export import default_feedback
 from tournament.classroom.grades.platform_export.fill import PERCENT
 from tournament.classroom.grades.platform_export.matching import suggest_column
-from tournament.classroom.grades.platform_export.platforms import CANVAS, MOODLE, SAKAI
 from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
 from tournament.classroom.rosters.table_reader import MAX_BYTES, Unreadable
 from tournament.web.common.number_fields import DecimalField
@@ -27,14 +24,14 @@ _SALT = "tournament.grades"
 class UploadForm(forms.Form):
     file = forms.FileField(
         label="File from your learning platform",
-        help_text="Export the gradebook from Canvas, Moodle, Blackboard, Brightspace or Sakai and"
-        " upload it unchanged. You will get it back with the grades filled in.",
+        help_text=f"Export the gradebook from {platforms.NAMES} and upload it unchanged. You will"
+        " get it back with the grades filled in.",
         error_messages={"required": f"Choose a file of at most {MAX_BYTES // 10**6} MB."},
     )
 
     def clean_file(self) -> Sheet:
         try:
-            return Sheet.read(self.cleaned_data["file"].read(MAX_BYTES + 1))
+            return platforms.read_sheet(self.cleaned_data["file"].read(MAX_BYTES + 1))
         except Unreadable as error:
             raise forms.ValidationError(str(error)) from error
 
@@ -69,9 +66,9 @@ class FillForm(forms.Form):
     def __init__(self, data: QueryDict, title: str) -> None:
         super().__init__(data)
         self.title = title
-        self.export = sheet = Sheet(*signing.loads(data.get("sheet", ""), salt=_SALT))
+        self.export = sheet = platforms.sheet_of(*signing.loads(data.get("sheet", ""), salt=_SALT))
         self.needs_confirmation = False
-        new = [(NEW, f"New column: {title}")] if sheet.platform.new else []
+        new = [(NEW, f"New column: {title}")] if sheet.new_heading else []
         self.fields["column"] = forms.TypedChoiceField(
             label="Column to fill",
             choices=[
@@ -82,17 +79,12 @@ class FillForm(forms.Form):
             coerce=int,
             error_messages={"required": f"Choose the column for the “{title}” grades."},
         )
-        if sheet.platform is MOODLE:
-            self.fields["most"].label = "What is the item's maximum grade in Moodle?"
+        if question := sheet.maximum_question:
+            self.fields["most"].label = question.label
             self.fields["most"].required = True
             self.fields["most"].error_messages["required"] = "Enter the item's maximum grade."
-            self.fields["most"].help_text = (
-                "Moodle's export does not include the maximum. You can find it in Moodle under"
-                " Grades → Gradebook setup. A new item created by the import has a maximum of"
-                f" {moodle.DEFAULT_MAXIMUM}."
-            )
-        if sheet.platform is SAKAI:
-            self.fields["unit"].help_text = "See Gradebook → Settings → Grade Entry in Sakai."
+            self.fields["most"].help_text = question.help_text
+        self.fields["unit"].help_text = sheet.unit_help
         if not any(map(sheet.may_be_percent, [*sheet.items, NEW])):
             del self.fields["unit"]
         if sheet.takes_feedback():
@@ -115,8 +107,8 @@ class FillForm(forms.Form):
         data["sheet"] = signing.dumps(astuple(sheet), salt=_SALT, compress=True)
         data["column"] = "" if column is None else str(column)
         data["feedback"] = default_feedback(sheet)
-        if sheet.platform is MOODLE:
-            data["most"] = str(moodle.DEFAULT_MAXIMUM)
+        if sheet.maximum_question:
+            data["most"] = str(sheet.maximum_question.suggestion)
         form = cls(data, title)
         # No file is offered until the user has confirmed or changed the suggested maximum.
         form.needs_confirmation = "most" in data
@@ -135,24 +127,8 @@ class FillForm(forms.Form):
 
     def clean_column(self) -> int:
         column: int = self.cleaned_data["column"]
-        sheet, platform = self.export, self.export.platform
-        misread = {CANVAS: f"{CANVAS.computed}|{CANVAS.item}", SAKAI: r"^[*#]|[\[\]]"}
-        if column == NEW:
-            if found := re.search(misread.get(platform, "[<>]"), self.title):
-                raise forms.ValidationError(
-                    f"{platform.name} would misread a column title that contains “{found[0]}”."
-                    " Rename the grading scheme."
-                )
-        elif platform is CANVAS and (found := re.search(CANVAS.computed, sheet.header[column])):
-            raise forms.ValidationError(
-                f"Canvas does not import a column with “{found[0]}” in its title. Rename the"
-                " assignment in Canvas and export again."
-            )
-        elif platform is MOODLE and is_text_column(existing := sheet.existing(column)):
-            raise forms.ValidationError(
-                f"This item is graded with a scale (“{existing[0]}”), so it cannot take points."
-                " Choose another column, or set its grade type to Value in Moodle."
-            )
+        if problem := self.export.column_problem(column, self.title):
+            raise forms.ValidationError(problem)
         return column
 
     def clean(self) -> None:
@@ -163,14 +139,14 @@ class FillForm(forms.Form):
             data["unit"] = ""
         elif not data.get("unit"):
             self.add_error(
-                "unit", f"Choose whether {sheet.platform.name} expects points or percentages."
+                "unit", f"Choose whether {sheet.platform} expects points or percentages."
             )
         if not (sheet.has_maximum(column) or data["most"] or data.get("unit") == "percent"):
             self.fields["most"].required = True
             self.add_error(
                 "most",
                 "The file does not clearly state this column's maximum. Enter the maximum that"
-                f" it has in {sheet.platform.name}.",
+                f" it has in {sheet.platform}.",
             )
 
 

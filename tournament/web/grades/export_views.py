@@ -113,7 +113,7 @@ def _review(
         source = load()
         export = prepare_export(source, sheet, form.cleaned_data)
         if request.POST.get("download") == export.digest:
-            name = _file_name(source.title, "txt" if sheet.platform.separator == "\t" else "csv")
+            name = _file_name(source.title, "txt" if sheet.separator == "\t" else "csv")
             return download(request, lambda: io.BytesIO(export.content), name=name, kind="text/csv")
         if "download" in request.POST:
             messages.warning(

@@ -17,7 +17,7 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.platform_export import moodle
 from tournament.classroom.grades.platform_export.export import Export
 from tournament.classroom.grades.platform_export.fill import fill
-from tournament.classroom.grades.platform_export.sheet import Sheet
+from tournament.classroom.grades.platform_export.platforms import read_sheet
 from tournament.classroom.rosters.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Team
@@ -58,7 +58,7 @@ GRADES = [
 
 
 def read(name):
-    return Sheet.read((MOODLE / name).read_bytes())
+    return read_sheet((MOODLE / name).read_bytes())
 
 
 def filled(sheet, column=0):

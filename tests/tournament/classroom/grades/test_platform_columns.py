@@ -9,8 +9,13 @@ from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.platform_export.export import Export
 from tournament.classroom.grades.platform_export.fill import fill
 from tournament.classroom.grades.platform_export.matching import suggest_column
-from tournament.classroom.grades.platform_export.platforms import BLACKBOARD, MOODLE, WORKSHEET
-from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
+from tournament.classroom.grades.platform_export.platforms import (
+    Blackboard,
+    MoodleGradebook,
+    MoodleWorksheet,
+    read_sheet,
+)
+from tournament.classroom.grades.platform_export.sheet import NEW
 from tournament.classroom.rosters.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Enrolment
@@ -35,7 +40,7 @@ FINNISH = (
 
 
 def read(text):
-    return Sheet.read(text.encode())
+    return read_sheet(text.encode())
 
 
 def offered(sheet):
@@ -65,7 +70,7 @@ def test_a_moodle_gradebook_in_an_unknown_language_is_read_by_its_contents():
         "Kupa (Visszajelzés),Letöltve\n"
         "Ana,Alt,,a@uni.example,8.00,80.00 %,B,Szép munka,1797854400"
     )
-    assert (sheet.platform, sheet.items, sheet.feedback(4)) == (MOODLE, [4], 7)
+    assert (type(sheet), sheet.items, sheet.feedback(4)) == (MoodleGradebook, [4], 7)
     assert row_of(sheet).value == 9
 
 
@@ -74,7 +79,7 @@ def test_blackboard_in_an_unknown_language_is_read_by_position():
         "Aa\tBb\tCc\tDd\tEe\tFf\tSumma [Pisteet: enintään 50 Tulos] |1\t"
         "[Osa: 2] Cup [Pisteet: 12,5 Tulos] |2\nAlt\tAna\t007\t\t\tKyllä\t\t"
     )
-    assert (sheet.platform, sheet.items, sheet.most(7)) == (BLACKBOARD, [7], Decimal("12.5"))
+    assert (type(sheet), sheet.items, sheet.most(7)) == (Blackboard, [7], Decimal("12.5"))
     assert row_of(sheet).value == 9
 
 
@@ -83,7 +88,7 @@ def test_blackboard_in_an_unknown_language_is_read_by_position():
 )
 def test_a_worksheet_is_read_in_any_language(text, grade, yes, no):
     sheet = read(text.format('"10,00"', yes))
-    assert (sheet.platform, sheet.items, sheet.most(grade)) == (WORKSHEET, [grade], 10)
+    assert (type(sheet), sheet.items, sheet.most(grade)) == (MoodleWorksheet, [grade], 10)
     assert sheet.feedback(grade) == len(sheet.header) - 1
     assert row_of(sheet).value == 9
     assert row_of(read(text.format("10.00", no))).value is None

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from tests.tournament.classroom.rosters.import_helpers import SAMPLES
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.platform_export.fill import fill
-from tournament.classroom.grades.platform_export.sheet import Sheet
+from tournament.classroom.grades.platform_export.platforms import read_sheet
 from tournament.classroom.rosters.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Enrolment
@@ -43,7 +43,7 @@ def fill_export(data, column=None):
     """Fill the sample `GRADES` into a gradebook export, and return the new file's bytes and the
     matched rows.
     """
-    sheet = Sheet.read(data)
+    sheet = read_sheet(data)
     column = column or int(FillForm.of(sheet, "Agent cup").data["column"] or sheet.items[0])
     rows = fill(sheet, column, HUNDRED, GRADES, PEOPLE)
     filled = [(row.cells, row.value, row.reason) for row in rows if row.value is not None]
@@ -75,7 +75,7 @@ def test_the_output_matches_each_platforms_import_format_byte_for_byte(path):
     ],
 )
 def test_other_grade_columns_are_removed_from_a_full_export(name, people, end_of_header):
-    sheet = Sheet.read(fill_export(next(SAMPLES.glob(f"{name}-*")).read_bytes())[0])
+    sheet = read_sheet(fill_export(next(SAMPLES.glob(f"{name}-*")).read_bytes())[0])
     assert sheet.header[-len(end_of_header) :] == end_of_header
     assert [len(cells) for _, cells in sheet.people] == [len(sheet.header)] * people
     assert sheet.people[-1][1][sheet.items[0]] == "50.00"
@@ -129,7 +129,7 @@ def test_a_new_column_is_made_unless_its_title_would_be_misread():
     assert (
         b"Agent cup\r\n    Points Possible,,,,100\r\nA,1,st0101,S,88.50" in fill_export(export)[0]
     )
-    assert "would misread" in FillForm.of(Sheet.read(export), "Final Grade").errors["column"][0]
+    assert "would misread" in FillForm.of(read_sheet(export), "Final Grade").errors["column"][0]
 
 
 @pytest.mark.parametrize(
@@ -143,7 +143,7 @@ def test_a_new_column_is_made_unless_its_title_would_be_misread():
 )
 def test_an_unrecognised_file_is_rejected_with_the_reason(data, words):
     with pytest.raises(Unreadable, match=words):
-        Sheet.read(data)
+        read_sheet(data)
 
 
 @settings(max_examples=60)

@@ -1,5 +1,6 @@
 """Export of grades into the files of learning platforms such as Canvas and Moodle.
 
-Start with `export`. `sheet` reads and writes a platform's file, `matching` finds its students and
-columns (`participants` if a worksheet is anonymous), and `fill` assigns a grade to each row.
+Start with `export`. `sheet` reads and writes a file, with a subclass for each platform in
+`platforms`. `matching` finds the file's students and columns (`participants` if a worksheet is
+anonymous), and `fill` assigns a grade to each row.
 """

@@ -16,21 +16,17 @@ from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments,
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.team_marks import format_score, rounded
 from tournament.classroom.rosters.import_questions import examples
-from tournament.classroom.rosters.table_reader import cell_text
-from tournament.core.number_parsing import format_number, parse_number
+from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted
 from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.courses.models import Enrolment
 
-from . import moodle
-from .cells import NO_GRADE, is_text_column
+from .cells import is_text_column
 from .earlier_feedback import EarlierExplanations
 from .fill import NO_GRADE_NOTE, PERCENT, Row, fill
-from .instructions import import_instructions
-from .matching import has_title, may_be_total
+from .matching import has_title
 from .memberless_teams import memberless_grades
 from .participants import ParticipantIndex
-from .platforms import MOODLE, WORKSHEET
 from .sheet import NEW, Sheet
 
 _STATUSES = ("ex", "needs grading", "in progress")
@@ -97,9 +93,7 @@ class Export:
     @property
     def instructions(self) -> str:
         with_feedback = self.feedback is not Feedback.NONE
-        return import_instructions(
-            self.sheet, self.column, self.column_title, with_feedback=with_feedback
-        )
+        return self.sheet.instructions(self.column, self.column_title, with_feedback=with_feedback)
 
     @property
     def example(self) -> str:
@@ -133,39 +127,17 @@ class Export:
             *self._maximum_warnings(),
             *self._feedback_warnings(),
             *self._column_warnings(),
-            *self._worksheet_warnings(),
+            *self.sheet.import_warnings([row.cells for row in self.filled]),
         ]
 
-    def _worksheet_warnings(self) -> Iterator[str]:
-        if self.sheet.platform is not WORKSHEET:
-            return
-        layout = self.sheet.worksheet
-        if layout.has_workflow:
-            yield (
-                "This assignment uses marking workflow. The grades reach Moodle's gradebook and"
-                " the students only after you set their state to “Released”."
-            )
-        at = layout.modified or 0
-        dated = sum(cell_text(row.cells, at) not in NO_GRADE for row in self.filled)
-        if dated and self.sheet.header[at] != "Last modified (grade)":
-            yield (
-                f"Moodle cannot read its own translated dates, so it will skip"
-                f" {counted(dated, 'row')} unless you tick “{moodle.ALLOW_UPDATING}” when you"
-                " upload the file."
-            )
-
     def _column_warnings(self) -> Iterator[str]:
-        if self.column != NEW and may_be_total(self.sheet, self.column):
-            yield (
-                "If this column is a category total, importing the file overrides the total that"
-                " Moodle calculates."
-            )
+        yield from self.sheet.column_warnings(self.column)
         if self.column == NEW:
             yield from self._duplicate_warnings()
         existing = [one for one in self.sheet.existing(self.column) if one.lower() not in _STATUSES]
         if scale := self.sheet.scale(self.column):
             yield (
-                f"This column is graded as “{scale}”, so {self.sheet.platform.name} may not show"
+                f"This column is graded as “{scale}”, so {self.sheet.platform} may not show"
                 " or count these points. Check its type before you import."
             )
         elif is_text_column(existing):
@@ -182,11 +154,8 @@ class Export:
         if not (same := [at for at in others if has_title(sheet, at, self.title)]):
             return
         advice = "To avoid this, choose the existing column or rename the grading scheme."
-        if sheet.platform is MOODLE and not set(same) & set(sheet.items):
-            advice = (
-                "To fill in the existing grade item, export the gradebook from Moodle again with"
-                " the grade display type “Real”."
-            )
+        if not set(same) & set(sheet.items):
+            advice = sheet.unusable_item_advice or advice
         yield (
             f"The gradebook already has “{sheet.header[same[0]]}”. The import may overwrite that"
             f" item or create a second one. {advice}"
@@ -196,7 +165,7 @@ class Export:
         if self.as_percent:
             return
         stated, maximum = self.sheet.most(self.column), format_number(self.maximum)
-        name = self.sheet.platform.name
+        name = self.sheet.platform
         if stated == 0 and self.filled:
             yield (
                 f"This column is worth 0 points, so {name} counts its grades as extra credit of up"
@@ -214,30 +183,7 @@ class Export:
                 )
             )
         elif not self.sheet.has_maximum(self.column):
-            yield from self._unstated_maximum_warnings()
-
-    def _unstated_maximum_warnings(self) -> Iterator[str]:
-        platform, maximum = self.sheet.platform, format_number(self.maximum)
-        if self.column == NEW and platform is MOODLE:
-            if self.maximum != moodle.DEFAULT_MAXIMUM:
-                yield (
-                    "If Moodle creates the grade item during the import, it sets a maximum of"
-                    f" {moodle.DEFAULT_MAXIMUM}. Before you import, create the item yourself with"
-                    f" a maximum of {maximum}."
-                )
-        else:
-            yield f"These grades are correct only if the maximum in {platform.name} is {maximum}."
-        existing = filter(None, map(parse_number, self.sheet.existing(self.column)))
-        if (highest := max(existing, default=Decimal())) > self.maximum:
-            yield (
-                f"The column already has a grade of {format_number(highest)}, so its maximum is"
-                f" probably higher than {maximum}."
-            )
-        if platform is MOODLE and self.maximum > moodle.DEFAULT_MAXIMUM:
-            yield (
-                f"Moodle may reject grades above {moodle.DEFAULT_MAXIMUM} unless the site allows"
-                " unlimited grades."
-            )
+            yield from self.sheet.unstated_maximum_warnings(self.column, self.maximum)
 
     def _feedback_warnings(self) -> Iterator[str]:
         if self.feedback_obstacle:
@@ -260,7 +206,7 @@ class Export:
             )
         if self.feedback is Feedback.NONE or self.column == NEW:
             return
-        if self.kept_comments and self.sheet.platform.has_html_feedback:
+        if self.kept_comments and self.sheet.has_html_feedback:
             yield f"{counted(self.comments, 'existing comment')} will become plain text. {_LOSSY}"
         if self.sheet.feedback(self.column) is None:
             yield (
@@ -291,7 +237,7 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
     maximum = answers["most"] or sheet.most(column) or total
     as_percent = answers.get("unit") == "percent"
     participants = None
-    if sheet.platform is WORKSHEET:
+    if sheet.lists_participants:
         participants = ParticipantIndex(source.course_id, sheet, grades, source.memberless())
     people = Enrolment.objects.filter(course=source.course_id).select_related("user")
     rows = fill(
@@ -326,7 +272,7 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
 
 
 def default_feedback(sheet: Sheet) -> Feedback:
-    return Feedback.AUTO if sheet.platform.has_html_feedback else Feedback.ADD
+    return Feedback.AUTO if sheet.has_html_feedback else Feedback.ADD
 
 
 def _choose_feedback(

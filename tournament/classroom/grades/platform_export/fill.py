@@ -18,12 +18,10 @@ from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
-from . import moodle
 from .cells import NO_GRADE
 from .earlier_feedback import EarlierExplanations
 from .matching import find_person
 from .participants import ParticipantIndex, graded_team
-from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
 from .sheet import NEW, Sheet
 
 PERCENT = Decimal(100)
@@ -99,7 +97,7 @@ def fill(
             _assign_grade(row, grade, PERCENT if as_percent else maximum, limit, checks)
         if row.value is not None:
             row.existing = read_feedback(sheet.comment(row.cells, column), row.reason, earlier)
-            row.note += " Suspended in Moodle." if sheet.is_suspended(row.cells) else ""
+            row.note += f" {sheet.row_note(row.cells)}".rstrip()
     return rows
 
 
@@ -111,12 +109,12 @@ def _is_personal(grade: Grade) -> bool:
 def _assign_grade(
     row: Row, grade: Grade, maximum: Decimal, limit: Decimal | None, checks: _RowChecks
 ) -> None:
-    value, platform = rounded(grade.value * maximum / grade.most), checks.sheet.platform
+    value, sheet = rounded(grade.value * maximum / grade.most), checks.sheet
     if limit is not None and value > limit:
         above = f"{value} is above the column's maximum of {format_number(limit)}."
         row.is_above_maximum = True
-        if platform.above_maximum:
-            row.note = f"{above} {platform.above_maximum}"
+        if sheet.above_maximum:
+            row.note = f"{above} {sheet.above_maximum}"
             return
         row.note += f" {above}" if limit else ""
     row.value, row.reason = value, grade.reason.replace("\n", " ")
@@ -137,41 +135,25 @@ class _RowChecks:
 
     def __init__(self, sheet: Sheet, column: int) -> None:
         self.sheet, self.column = sheet, column
-        needed = Meaning.EMAIL if sheet.platform is MOODLE else Meaning.LOGIN
-        has_others = sheet.platform in (CANVAS, WORKSHEET, BRIGHTSPACE)
-        self._keys = [
-            at for at, one in sheet.identifying.items() if one == needed and not has_others
-        ]
-        # A number that a spreadsheet corrupted matters only in columns that may identify people.
-        ids = [] if sheet.platform is WORKSHEET else [*sheet.identifying, *sheet.columns("^ID$")]
-        self._ids = self._keys or ids
 
     def current_grade(self, cells: list[str]) -> str:
         return "" if self.column == NEW else cell_text(cells, self.column)
 
     def skip_reason(self, cells: list[str]) -> str:
         """Return the reason for leaving this row out of the export, or "" if there is none."""
-        header, platform = self.sheet.header, self.sheet.platform
-        if not self.sheet.copied_columns[-1] <= len(cells) <= self.sheet.width:
+        sheet, header = self.sheet, self.sheet.header
+        if not sheet.copied_columns[-1] <= len(cells) <= sheet.width:
             return f"The header has {len(header)} cells, but this row has {len(cells)}."
-        for at in self._ids:
+        for at in sheet.id_columns:
             if _SCIENTIFIC_NOTATION.fullmatch(cell := cell_text(cells, at)):
                 return (
                     f"A spreadsheet program has changed the value in the “{header[at]}” column to"
                     f" {cell}. Export the file again, and upload it without opening it."
                 )
-            if not cell and at in self._keys:
-                return f"“{header[at]}” is empty, so {platform.name} cannot identify this person."
-        if platform is WORKSHEET and not moodle.PARTICIPANT.fullmatch(cell_text(cells, 0)):
-            return "This row has no participant number, so Moodle would skip it."
-        if platform is BRIGHTSPACE and cell_text(cells, self.sheet.copied_columns[-1]) != "#":
-            return "This row does not end with #, so Brightspace would reject it."
-        if platform is WORKSHEET and self.sheet.worksheet.is_locked(cells):
-            return "This grade is locked in Moodle."
-        if platform is CANVAS and cell_text(cells, 0) == "Student, Test":
-            return "This is Canvas's test student."
+            if not cell and at in sheet.key_columns:
+                return f"“{header[at]}” is empty, so {sheet.platform} cannot identify this person."
         states = {
             "EX": "This student is excused from the assignment.",
             "N/A": "This student was not given the assignment.",
         }
-        return states.get(self.current_grade(cells).upper(), "")
+        return sheet.row_problem(cells) or states.get(self.current_grade(cells).upper(), "")

@@ -16,9 +16,7 @@ from tournament.classroom.rosters.person_index import (
 )
 from tournament.domain.courses.models import Enrolment
 
-from . import moodle
-from .platforms import MOODLE, WORKSHEET
-from .sheet import NEW, Sheet
+from .sheet import Sheet
 
 
 def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
@@ -73,30 +71,20 @@ def _accounts(index: PersonIndex, text: str) -> Iterator[Hit]:
 
 
 def has_title(sheet: Sheet, column: int, title: str) -> bool:
-    """Return True if the column is named `title`, ignoring case and Moodle's `Assignment:`."""
-    own = sheet.title(column)
-    names = (
-        [own, *re.split("[:\uff1a]", own, maxsplit=1)[1:]] if sheet.platform is MOODLE else [own]
-    )
-    return normalise(title) in {*map(normalise, names)} - {""}
-
-
-def may_be_total(sheet: Sheet, column: int) -> bool:
-    return sheet.platform is MOODLE and bool(moodle.TOTAL.search(sheet.title(column)))
+    return normalise(title) in {*map(normalise, sheet.titles(column))} - {""}
 
 
 def suggest_column(sheet: Sheet, title: str) -> int | None:
     """Return the index of the grade column to preselect, or None if the user must choose.
 
     `title` is the assignment name to look for in the headings. A column that already has grades is
-    preselected only if its title is an exact match. The exception is a Moodle grading worksheet,
-    whose only grade column is always returned.
+    preselected only if its title is an exact match.
     """
-    if sheet.platform is WORKSHEET or not sheet.items:
-        return next(iter(sheet.items), NEW)
+    if (only := sheet.only_choice()) is not None:
+        return only
     found = [at for at in sheet.items if has_title(sheet, at, title)]
     if not found:
-        items = [at for at in sheet.items if not may_be_total(sheet, at)]
+        items = [at for at in sheet.items if not sheet.may_be_total(at)]
         found = [
             at for at in items if _padded_words(title) in _padded_words(sheet.title(at))
         ] or items

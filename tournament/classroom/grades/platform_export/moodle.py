@@ -26,8 +26,6 @@ from .cells import (
     values_in,
 )
 
-DEFAULT_MAXIMUM = Decimal(100)
-"""Moodle's maximum for a new grade item, and the highest grade that it imports by default."""
 ALLOW_UPDATING = "Allow updating records that have been modified more recently"
 """The start of an option's label on the page that uploads a worksheet."""
 PARTICIPANT = re.compile(r"([^\d@]{2,40})(\d+)")
