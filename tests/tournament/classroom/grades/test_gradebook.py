@@ -14,10 +14,10 @@ from python_calamine import CalamineWorkbook
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
-from tournament.classroom.grades.gradebook import listing
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.table import KEPT, Columns, load_cells
 from tournament.classroom.grades.models import Grading, Override
+from tournament.classroom.grades.selectors import preview_of
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.models import HIDDEN
@@ -73,9 +73,7 @@ def override(scheme, value, user=None, team=None):
 
 def cell(scheme, user):
     person = user.enrolments.get().pk
-    columns = Columns.of(Course.objects.get())
-    found = load_cells(columns, [person])[person].get(scheme.pk)
-    assert found == load_cells(columns).get(person, {}).get(scheme.pk)
+    found = load_cells(Columns.of(Course.objects.get())).get(person, {}).get(scheme.pk)
     return found and (found.value, *found.labels)
 
 
@@ -132,6 +130,16 @@ def test_a_kept_grade_is_not_out_of_date_but_a_grade_that_would_rise_is(staff, r
     publish(staff, rank)
     rank.calculated.update(value=10)
     assert (cell(rank, bob), cell(rank, eve)) == ((20, KEPT), (0, "out of date"))
+
+
+def test_an_override_that_offsets_a_lower_result_makes_a_grade_out_of_date(staff, rank, bob):
+    publish(staff, rank)
+    rank.calculated.filter(person__user=bob).update(value=15)
+    rank.overrides.create(
+        person=bob.enrolments.get(), kind=Override.Kind.ADJUST, value=5, is_extra_credit=True
+    )
+    assert preview_of(rank).changes[0].new.value == 25  # the kept 20, plus 5
+    assert cell(rank, bob) == (20, "overridden", "out of date", KEPT)
 
 
 def test_a_teams_override_does_not_reach_a_member_who_joined_later(rank, eves_team, eve, vic):
@@ -226,20 +234,13 @@ def test_half_a_hundredth_is_rounded_up(staff, cup, bob):
 
 
 @pytest.mark.database
-def test_only_the_changed_column_is_reloaded(staff, rank, entry, eve, vic, monkeypatch):
-    def load(columns):
-        loaded.append(columns.schemes)
-        return load_cells(columns)
-
-    loaded = []
+def test_sorting_follows_changed_grades_and_overrides(staff, rank, entry, eve, vic):
     publish(staff, rank)
     assert sorting_totals(staff) == [40, 100]
-    monkeypatch.setattr(listing, "load_cells", load)
     rank.grades.filter(person__user=eve).update(value=10)
     assert sorting_totals(staff) == [70, 100]
     override(entry, 0, eve)
-    assert sorting_totals(staff) == sorting_totals(staff) == [30, 100]
-    assert loaded == [[rank], [entry]]
+    assert sorting_totals(staff) == [30, 100]
 
 
 def test_sorting_notices_that_a_grade_of_zero_moved_to_another_student(staff, rank, eve, vic):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
@@ -48,7 +48,7 @@ Cells = Mapping[int, Mapping[int, Cell]]
 
 @dataclass(frozen=True)
 class Columns:
-    """A course's grading schemes, or some of them, with their overrides."""
+    """A course's grading schemes with their overrides."""
 
     course: Course
     schemes: list[Grading]
@@ -61,28 +61,27 @@ class Columns:
 
 @dataclass(frozen=True)
 class Gradebook:
-    """A course's schemes, and which of them count towards the total so far."""
+    """A course's schemes and grades, and which schemes count towards the total so far."""
 
     schemes: Sequence[Grading]
+    cells: Cells
     graded: frozenset[int]  # IDs of the schemes in which every student is expected to have a grade
 
     @classmethod
-    def of(
-        cls, columns: Columns, enrolled: Sequence[int], has_grade: Callable[[int, int], bool]
-    ) -> Gradebook:
-        """Find the graded schemes. `has_grade` takes a scheme's ID and an enrolment ID.
+    def of(cls, columns: Columns, enrolled: Sequence[int]) -> Gradebook:
+        """Load all grades. `enrolled` has the current students' enrolment IDs.
 
         A scheme is graded if it has grades from results. A scheme that has only overrides is graded
         once more than half of the `enrolled` students have a grade in it. An early override thus
         leaves the other students' totals alone, and a scheme that staff fill in by hand counts.
         """
-        graded = _schemes_with_results(columns.course)
+        cells, graded = load_cells(columns), _schemes_with_results(columns.course)
         for one in columns.schemes:
             if one.pk not in graded:
-                with_grade = sum(has_grade(one.pk, person) for person in enrolled)
+                with_grade = sum(one.pk in cells.get(person, {}) for person in enrolled)
                 if 2 * with_grade > len(enrolled):
                     graded.add(one.pk)
-        return cls(columns.schemes, frozenset(one.pk for one in columns.schemes) & graded)
+        return cls(columns.schemes, cells, frozenset(one.pk for one in columns.schemes) & graded)
 
     @cached_property
     def counted(self) -> list[Grading]:
@@ -132,10 +131,13 @@ def students(course: Course, *, has_left: bool = False) -> QuerySet[Enrolment]:
     return found.select_related(None).select_related("user")
 
 
-def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
-    """Return the cells of everyone, or of the enrolments in `only`. Runs up to three queries."""
+def load_cells(columns: Columns) -> Cells:
     maxima = {one.pk: one.most for one in columns.schemes}
-    current = _current_marks(columns, only)
+    bases = _calculated_marks(columns.schemes)
+    current = {
+        pk: _with_overrides(marks, columns.overrides.get(pk), maxima[pk])
+        for pk, marks in bases.items()
+    }
     cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
     for pk, marks in current.items():
         for person, mark in marks.items():
@@ -143,15 +145,15 @@ def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
     # Without calculated grades, nothing is known about whether the published ones are current.
     is_calculated = {one.pk: bool(one.calculated_from) for one in columns.schemes}
     published = Grade.objects.filter(grading__in=maxima)
-    if only is not None:
-        published = published.filter(person__in=only)
     differing = []
-    for key, pk, person, value, most in published.values_list(
-        "pk", "grading", "person", "value", "most"
+    for key, pk, person, value, most, old_base in published.values_list(
+        "pk", "grading", "person", "value", "most", "base_value"
     ):
-        now = cells[person].get(pk)
+        base, now = bases[pk].get(person), cells[person].get(pk)
         cells[person][pk] = Cell(value, most, True, now is not None and now.is_overridden)
-        if is_calculated[pk] and (now is None or (now.value, now.most) != (value, most)):
+        # An override can hide a changed result, so the values before overrides are compared too.
+        before = (value if old_base is None else old_base, value, most)
+        if is_calculated[pk] and not (base and now and (base.value, now.value, now.most) == before):
             differing.append(key)
     recalculated = CalculatedGrade.objects.filter(
         grading=OuterRef("grading"), person=OuterRef("person")
@@ -160,23 +162,20 @@ def load_cells(columns: Columns, only: Sequence[int] | None = None) -> Cells:
     for grade in changed.annotate(sanctions_now=Subquery(recalculated.values("sanctions"))):
         pk, person = grade.grading_id, grade.person_id
         own, latest = columns.overrides.get(pk) or SchemeOverrides(), current[pk].get(person)
-        kept = kept_mark(grade, grade.sanctions_now, own, maxima[pk])
-        candidates = [mark for mark in (latest, kept) if mark]
-        # Publishing again would give the higher of the current grade and the kept one.
-        best = max(candidates, key=lambda mark: mark.value, default=None)
+        base = bases[pk].get(person)
+        best = kept_mark(grade, base, latest, grade.sanctions_now, own, maxima[pk]) or latest
+        is_kept = best is not None and (latest is None or best.value != latest.value)
         is_outdated = best is None or (best.value, maxima[pk]) != (grade.value, grade.most)
         is_overridden = best is not None and best.is_overridden
-        cells[person][pk] = Cell(
-            grade.value, grade.most, True, is_overridden, is_outdated, best is not latest
-        )
-    return dict(cells) if only is None else {person: cells[person] for person in only}
+        cells[person][pk] = Cell(grade.value, grade.most, True, is_overridden, is_outdated, is_kept)
+    return dict(cells)
 
 
-def rows_of(book: Gradebook, enrolments: Iterable[Enrolment], cells: Cells) -> list[Row]:
+def rows_of(book: Gradebook, enrolments: Iterable[Enrolment]) -> list[Row]:
     """Return the rows of people who were loaded with `students`."""
     rows = []
     for person in enrolments:
-        own = cells.get(person.pk, {})
+        own = book.cells.get(person.pk, {})
         rows.append(Row(person, vars(person)["team_name"] or "", own, book.total(own)))
     return rows
 
@@ -186,7 +185,7 @@ def load_rows(
 ) -> list[Row]:
     """Return the rows of the enrolments in `keys`, in that order."""
     found = students(columns.course, has_left=has_left).order_by().in_bulk(keys)
-    return rows_of(book, (found[pk] for pk in keys if pk in found), load_cells(columns, keys))
+    return rows_of(book, (found[pk] for pk in keys if pk in found))
 
 
 def _schemes_with_results(course: Course) -> set[int]:
@@ -199,23 +198,23 @@ def _schemes_with_results(course: Course) -> set[int]:
     return set(found.values_list("pk", flat=True))
 
 
-def _current_marks(columns: Columns, only: Sequence[int] | None) -> dict[int, dict[int, Mark]]:
-    """Return the calculated grades after overrides, by scheme ID and then by enrolment ID."""
-    calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in columns.schemes}
+def _calculated_marks(schemes: Sequence[Grading]) -> dict[int, dict[int, Mark]]:
+    """Return the calculated grades before overrides, by scheme ID and then by enrolment ID."""
+    calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in schemes}
     rows = CalculatedGrade.objects.filter(grading__in=calculated)
-    if only is not None:
-        # Whom a team's override applies to depends on everyone who is graded with that team.
-        teams = {team for one in columns.overrides.values() for team in one.teams}
-        rows = rows.filter(Q(person__in=only) | Q(entry__team__in=teams))
     for pk, person, value, team in rows.values_list("grading", "person", "value", "entry__team"):
         calculated[pk][person] = Mark(value, team)
-    for one in columns.schemes:
-        if own := columns.overrides.get(one.pk):
-            marks = calculated[one.pk]
-            affected = {
-                person: mark
-                for person, mark in marks.items()
-                if person in own.people or person in own.members or mark.team in own.teams
-            }
-            marks.update(overrides.apply(own, affected, one.most))
     return calculated
+
+
+def _with_overrides(
+    marks: dict[int, Mark], own: SchemeOverrides | None, maximum: Decimal
+) -> dict[int, Mark]:
+    if not own:
+        return marks
+    affected = {
+        person: mark
+        for person, mark in marks.items()
+        if person in own.people or person in own.members or mark.team in own.teams
+    }
+    return marks | overrides.apply(own, affected, maximum)
