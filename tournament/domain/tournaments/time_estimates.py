@@ -9,12 +9,14 @@ Each estimate has a margin of error, which combines two sources:
 from __future__ import annotations
 
 from dataclasses import dataclass
+from datetime import timedelta
 from math import sqrt
 from typing import Any
 
 from django.conf import settings
 from django.db.models import Avg, Count, StdDev
 
+from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.core.cache import cached
 from tournament.domain.tournaments.models import Match, Tournament
@@ -33,6 +35,15 @@ class Estimate:
 
     seconds: float
     spread: float
+
+
+def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
+    """Return the duration of a match of `length` moves if every move uses its full time allowance.
+
+    The allowance is the `warning` time in `limits`. An agent that takes longer over a move earns a
+    warning.
+    """
+    return timedelta(seconds=length * TimeLimits.parse(limits).warning)
 
 
 def parallel_jobs() -> int:

@@ -22,17 +22,17 @@ from prometheus_client.registry import Collector
 
 from tournament import __version__
 from tournament.classroom.practice.models import PracticeMatch
+from tournament.classroom.queues import all_queues
 from tournament.core.files import disk
+from tournament.core.times import age
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.volunteers.models import Host
 from tournament.web.stalls.background import last_sweep
-from tournament.web.stalls.stall import age
 from tournament.web.volunteers.queries.public_stats import online_capacity
 
 from . import readiness, request_times
-from .queues import all_queues
 
 log = logging.getLogger(__name__)
 

@@ -9,6 +9,7 @@ from datetime import datetime, timedelta
 from django.utils import timezone
 
 from tournament.core.background.backlog import Backlog
+from tournament.core.times import age
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import GRACE, end_of
 from tournament.domain.tournaments.master_lease import current_master
@@ -24,7 +25,6 @@ from .stall import (
     RESTART_MASTER,
     START_MASTER,
     Stall,
-    age,
     elapsed,
 )
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import datetime
 
-from django.utils import timezone
-
+from tournament.core.times import age
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.selectors import TodoItem
 
@@ -34,15 +33,7 @@ class Stall(TodoItem):
     is_error: bool = True
 
 
-def age(moment: datetime) -> timedelta:
-    return timezone.now() - moment
-
-
 def elapsed(moment: datetime) -> str:
     """Return the time since `moment` as text, such as "6 min"."""
     days = age(moment).days
     return f"{days} days" if days > 1 else format_duration(age(moment).total_seconds())
-
-
-def latest(moment: datetime, *others: datetime | None) -> datetime:
-    return max([moment, *filter(None, others)])

@@ -5,47 +5,30 @@ is running.
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from typing import Any
 
 from django.conf import settings
 from django.db.models import Max, Q
 from django.urls import reverse
 
-from pacman_engine.teams.limits import TimeLimits
+from tournament.classroom.queues import QUEUEING_ACTIONS, queue_progress
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.core.plurals import counted
+from tournament.core.times import age, latest
 from tournament.domain.agents.models import Check
-from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.entrants import awaited_agents
 from tournament.domain.tournaments.labels import effective_computed_by, uses_volunteers
-from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
+from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
-from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB
+from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB, longest_match
 from tournament.web.volunteers.queries.availability import count_working_hosts
 
-from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, elapsed, latest
+from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, elapsed
 
 PROGRESS_TIMEOUT = timedelta(minutes=10)
 """The longest time that the master process may go without any progress on work that is due."""
 START_TIMEOUT = timedelta(minutes=5)
 SLOW_FACTOR = 3
 """Work may take this many times its expected duration before it counts as stalled."""
-QUEUEING_ACTIONS = (
-    Action.RESUME,
-    Action.REQUEUE,
-    Action.REINSTATE,
-    Action.LATE_ENTRY,
-    Action.REASSIGNED,
-)
-
-
-def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
-    """Return the duration of a match of `length` moves if every move uses its full time allowance.
-
-    The allowance is the `warning` time in `limits`. An agent that takes longer over a move earns a
-    warning.
-    """
-    return timedelta(seconds=length * TimeLimits.parse(limits).warning)
 
 
 def last_result_time(tournament: Tournament) -> datetime:
@@ -56,20 +39,6 @@ def last_result_time(tournament: Tournament) -> datetime:
         queued.first(),
         tournament.jobs.aggregate(last=Max("finished_at"))["last"],
     )
-
-
-def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime, datetime]:
-    """Return `(time at which a job last finished, time at which a job last made progress)`.
-
-    Neither time is earlier than `since`. `claimed` is the start time of the work that the caller is
-    checking for a stall. Jobs that started later are ignored, because they are behind that work in
-    the queue. If `claimed` is None, all jobs count.
-    """
-    ahead = Job.objects.filter(started_at__lte=claimed) if claimed else Job.objects.all()
-    done = ahead.filter(state=JobState.DONE, finished_at__gt=since)
-    finished = latest(since, done.aggregate(last=Max("finished_at"))["last"])
-    running = ahead.filter(state=JobState.RUNNING)
-    return finished, latest(finished, running.aggregate(last=Max("progressed_at"))["last"])
 
 
 def progress_stall(tournament: Tournament, since: datetime) -> Stall | None:
