@@ -12,23 +12,14 @@ from tournament.domain.tournaments.progress import cache_version
 T = TypeVar("T")
 
 
-def results_version(tournament: Tournament) -> str:
-    """Return a text that changes whenever the tournament's visible results do. One query."""
-    until = f"-{tournament.cutoff.timestamp()}" if tournament.cutoff else ""
-    return f"{tournament.state}.{cache_version(tournament)}{until}"
-
-
-def cached_while_live(
-    tournament: Tournament, name: str, compute: Callable[[], T], version: str | None = None
-) -> T:
+def cached_while_live(tournament: Tournament, name: str, compute: Callable[[], T]) -> T:
     """Return the result of `compute`, which must be the same for all who see the same results.
 
-    Frozen and complete results are cached separately. Pass `version` if `results_version` has
-    already been called.
+    Frozen and complete results are cached separately.
     """
     if not tournament.is_live:  # GIFs and ratings may still be added, without a new version
         return compute()
-    suffix = "-frozen" if tournament.cutoff else ""
-    return cached(
-        f"{name}-{tournament.pk}{suffix}", version or results_version(tournament), compute
-    )
+    version = f"{tournament.state}.{cache_version(tournament)}"
+    if tournament.cutoff:
+        name, version = f"{name}-frozen", f"{version}-{tournament.cutoff.timestamp()}"
+    return cached(f"{name}-{tournament.pk}", version, compute)

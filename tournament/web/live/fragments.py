@@ -58,7 +58,7 @@ class SpectatorFeeds:
             context = {"tournament": tournament, "id": table.name}
             return render_to_string("tournaments/_hidden_table.html", context)
         if table.name == "standings":
-            return cached_tables.standings_table(tournament, None).html_for(None)
+            return cached_tables.standings_table(tournament, None)
         in_rows, in_columns = axes(tournament, self._lines)
         available = blocks(len(in_rows)), blocks(len(in_columns))
         rows, columns = cached_tables.nearest_blocks((table.rows, table.columns), available)
@@ -69,15 +69,18 @@ class SpectatorFeeds:
         return standings(self._tournament)
 
 
-def for_staff(request: HttpRequest, tournament: Tournament, table: TableChoice) -> str:
-    """Render a tournament's feed with hidden results and the instructor's to-do items."""
+def header_for(request: HttpRequest, tournament: Tournament) -> str:
+    """Render the tournament's header for one visitor, with the to-do items of an instructor."""
     context = header_context(request, tournament)
-    html = strip(tournament.course_id)
-    html += render_to_string("tournaments/_progress.html", context, request)
+    return render_to_string("tournaments/_progress.html", context, request)
+
+
+def table_for(request: HttpRequest, tournament: Tournament, table: TableChoice) -> str:
+    """Render a table for one visitor. The caller must have checked that they may see results."""
     if table.name == "standings":
-        html += cached_tables.standings_table(tournament, request.user).html_for(None)
-    elif table.name == "crosstable":
+        return cached_tables.standings_table(tournament, request.user)
+    if table.name == "crosstable":
         available = cached_tables.blocks_of(tournament)
         rows, columns = cached_tables.nearest_blocks((table.rows, table.columns), available)
-        html += cached_tables.crosstable(tournament, rows, columns).html_for(None)
-    return html
+        return cached_tables.crosstable(tournament, rows, columns)
+    return ""

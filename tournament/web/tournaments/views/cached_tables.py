@@ -1,30 +1,24 @@
-"""The standings and the cross-table as cached HTML fragments, which a whole course may poll at
-once.
+"""The standings and the cross-table as HTML, for a tournament's pages and its live feed.
 
-While a tournament is live, each process renders a table once for all visitors. A browser that
-already has the current version gets a 304 response. The visitor's own team is highlighted
-afterwards, so that the cached HTML is the same for everyone.
+While a tournament is live, each process renders a table once for all visitors. The visitor's own
+team is highlighted afterwards, so that the cached HTML is the same for everyone.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from django.http import HttpRequest, HttpResponse, QueryDict
+from django.http import QueryDict
 from django.template.loader import render_to_string
-from django.utils.cache import get_conditional_response, patch_cache_control
-from django.utils.http import quote_etag
 from django.utils.safestring import SafeString, mark_safe
 
-from tournament.domain.permissions import course_access, may_see_members
+from tournament.domain.permissions import may_see_members
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.exports.people import participants
 from tournament.results.ratings.selectors import plausible_ranks
-from tournament.results.standings.caching import cached_while_live, results_version
+from tournament.results.standings.caching import cached_while_live
 from tournament.results.standings.selectors import StandingsLine, standings, tables
 from tournament.web.standings.cross_table import Block, blocks, cross_table, format_rows
 from tournament.web.standings.podium import podium
@@ -33,41 +27,7 @@ if TYPE_CHECKING:
     from tournament.domain.permissions import Person
 
 
-@dataclass(frozen=True)
-class Table:
-    """A cacheable HTML table of a tournament. `name` must be unique among the
-    tournament's tables.
-
-    `audience` distinguishes versions of an ended tournament's table that name different people.
-    """
-
-    tournament: Tournament
-    name: str
-    make: Callable[[], str]
-    audience: str = ""
-
-    def html_for(self, team: int | None) -> SafeString:
-        """Return the table's HTML for embedding in a page, with the given team highlighted."""
-        return _highlight_team(self._html(results_version(self.tournament)), team)
-
-    def response_for(self, request: HttpRequest, team: int | None) -> HttpResponse:
-        """Return the table as a standalone fragment, or a 304 response if the browser's copy is
-        current.
-        """
-        version = results_version(self.tournament)
-        etag = quote_etag(f"{version}.{team}{self.audience}")
-        response = get_conditional_response(request, etag=etag)
-        if response is None:
-            response = HttpResponse(_highlight_team(self._html(version), team))
-        response["ETag"] = etag
-        patch_cache_control(response, private=True, no_cache=True)
-        return response
-
-    def _html(self, version: str) -> str:
-        return cached_while_live(self.tournament, self.name, self.make, version)
-
-
-def standings_table(tournament: Tournament, user: Person | None) -> Table:
+def standings_table(tournament: Tournament, user: Person | None) -> str:
     """Return the standings. Once the tournament has ended, they name the members that `user` may
     see. Without a user, they name nobody.
     """
@@ -95,14 +55,10 @@ def standings_table(tournament: Tournament, user: Person | None) -> Table:
         }
         return render_to_string("tournaments/_standings.html", context)
 
-    if user is None:
-        return Table(tournament, "standings", make)
-    access = course_access(user)[tournament.course_id]
-    audience = f".{access.role}.{access.team}" if access.course.hides_names else ""
-    return Table(tournament, "standings", make, audience)
+    return cached_while_live(tournament, "standings", make)
 
 
-def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Table:
+def crosstable(tournament: Tournament, row_block: int, column_block: int) -> str:
     """Return one page of the table that shows each team's result against every other team.
 
     The teams are split by rank into blocks of a fixed size. `row_block` and `column_block` are the
@@ -112,7 +68,7 @@ def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Tab
     def make() -> str:
         return render_crosstable(tournament, standings(tournament), row_block, column_block)
 
-    return Table(tournament, f"crosstable-{row_block}-{column_block}", make)
+    return cached_while_live(tournament, f"crosstable-{row_block}-{column_block}", make)
 
 
 def render_crosstable(
@@ -154,7 +110,7 @@ def nearest_blocks(
     return min(wanted[0], last_row), min(wanted[1], last_column)
 
 
-def _highlight_team(table: str, team: int | None) -> SafeString:
+def highlight_team(table: str, team: int | None) -> SafeString:
     """Highlight the rows and columns of the visitor's team in a table's HTML."""
     own = f'data-team="{team}"'
     return mark_safe(table.replace(own, f'{own} class="is-own"'))  # noqa: S308 - from a template

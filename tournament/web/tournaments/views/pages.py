@@ -1,6 +1,4 @@
-"""The list of tournaments, the read-only tabs of a tournament, and their live-updating
-fragments.
-"""
+"""The list of tournaments and the read-only tabs of a tournament."""
 
 from __future__ import annotations
 
@@ -46,6 +44,7 @@ from tournament.web.tournaments.summary import summary
 from tournament.web.tournaments.views.cached_tables import (
     blocks_of,
     crosstable,
+    highlight_team,
     nearest_blocks,
     requested_blocks,
     standings_table,
@@ -90,29 +89,12 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
         )
     team = own_team(request, tournament)
     context = {
-        "table": standings_table(tournament, request.user).html_for(team),
+        "table": highlight_team(standings_table(tournament, request.user), team),
         "own_team": team,
         "feed": _feed_url(request, tournament, table="standings"),
         "page_assets": _STANDINGS_ASSETS,
     }
     return render_tab(request, tournament, "standings", "tournaments/standings.html", **context)
-
-
-@require_safe
-@requires(Resource.STANDINGS)
-def live_header(request: HttpRequest, slug: str) -> HttpResponse:
-    """Render the live progress fragment at the top of every tournament tab."""
-    tournament = get_tournament(request, slug)
-    return render(request, "tournaments/_progress.html", header_context(request, tournament))
-
-
-@require_safe
-@requires(Resource.STANDINGS)
-def live_standings(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament_with_results(request, slug)
-    return standings_table(tournament, request.user).response_for(
-        request, own_team(request, tournament)
-    )
 
 
 @require_safe
@@ -142,21 +124,11 @@ def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
         "column_blocks": available[1],
         "row_block": rows,
         "column_block": columns,
-        "table": crosstable(tournament, rows, columns).html_for(team),
+        "table": highlight_team(crosstable(tournament, rows, columns), team),
         "own_team": team,
         "feed": _feed_url(request, tournament, table="crosstable", rows=rows, columns=columns),
     }
     return render_tab(request, tournament, "crosstable", "tournaments/crosstable.html", **context)
-
-
-@require_safe
-@requires(Resource.STANDINGS)
-def live_cross_table(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament_with_results(request, slug)
-    rows, columns = nearest_blocks(requested_blocks(request.GET), blocks_of(tournament))
-    return crosstable(tournament, rows, columns).response_for(
-        request, own_team(request, tournament)
-    )
 
 
 @require_safe
