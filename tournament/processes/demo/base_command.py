@@ -15,7 +15,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.processes.demo import entrants, people, progress, report
 from tournament.processes.demo import tournament as demo_tournament
 from tournament.processes.demo.site_process import SiteProcess
-from tournament.processes.standings_text import format_standings
+from tournament.processes.terminal import format_played_matches, format_standings
 
 
 class DemoCommand(BaseCommand):
@@ -57,7 +57,7 @@ class DemoCommand(BaseCommand):
         self._write(report.format_check_results(entrants.demo_agents()))
 
     def _show(self, tournament: Tournament) -> None:
-        self._write("", format_standings(tournament), report.format_duration(tournament))
+        self._write("", format_standings(tournament), format_played_matches(tournament))
         self._write("", *report.verification_lines(tournament))
 
     def _announce(self, site: SiteProcess, url: str, *notes: str) -> None:

@@ -7,8 +7,7 @@ from django.db.models import QuerySet
 from pacman_engine.agents import BAD_TEAMS, team_names
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from tournament.classroom.teams import membership
-from tournament.core.background.work import WorkState
-from tournament.domain.agents.models import Agent, Check, Team
+from tournament.domain.agents.models import Agent, Team
 from tournament.pipeline.submissions import uploads
 from tournament.processes.demo import people
 
@@ -74,11 +73,3 @@ def demo_teams() -> QuerySet[Team]:
 
 def demo_agents() -> QuerySet[Agent]:
     return Agent.objects.filter(uploaded_by__is_demo=True).select_related("team")
-
-
-def check_counts() -> tuple[int, int]:
-    """Return `(unfinished, total)` counts of the checks of the demo's submissions."""
-    checks = Check.objects.filter(agent__uploaded_by__is_demo=True)
-    finished = checks.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
-    total = checks.count()
-    return total - finished, total

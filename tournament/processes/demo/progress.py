@@ -3,23 +3,22 @@
 from __future__ import annotations
 
 import socket
-import sys
 import time
 from collections.abc import Callable
+from functools import partial
 
-from pacman_engine.cli.progress import Progress
+from django.db.models import QuerySet
+
+from tournament.core.background.work import Work, WorkState
+from tournament.domain.agents.models import Check
 from tournament.domain.tournaments.models import ComputedBy, Tournament
-from tournament.domain.tournaments.progress import progress
-from tournament.processes.demo import entrants
-from tournament.processes.demo import tournament as demo_tournament
 from tournament.processes.demo.site_process import SiteProcess
+from tournament.processes.terminal import Reading, count_progress, progress_bar, tournament_progress
+from tournament.results.replays.models import Gif
 
 POLL_INTERVAL = 0.5
 STALL_TIMEOUT = 300.0
 """Seconds without progress after which the demo is considered stuck."""
-
-ProgressProbe = Callable[[], tuple[float, str]]
-"""A callback that returns the fraction done, from 0 to 1, and a note to show beside the bar."""
 
 
 class Stuck(Exception):
@@ -38,14 +37,8 @@ def wait_for_web_server(site: SiteProcess, host: str, port: int) -> None:
 
 
 def wait_for_checks(site: SiteProcess) -> None:
-    """Wait until all of the demo's submissions have been checked."""
-
-    def probe() -> tuple[float, str]:
-        left, total = entrants.check_counts()
-        done = total - left
-        return (done / total if total else 1.0), f"{done} of {total} submissions"
-
-    watch(site, "Checks", probe)
+    checks = Check.objects.filter(agent__uploaded_by__is_demo=True)
+    watch(site, "Checks", lambda: _task_progress(checks, "submissions"))
 
 
 def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
@@ -54,34 +47,24 @@ def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
     The remaining time is shown only if the server plays. The estimate is far too high for
     volunteers' hosts, which queue many short jobs.
     """
-    shows_estimate = tournament.computed_by == ComputedBy.SERVER
-
-    def probe() -> tuple[float, str]:
-        tournament.refresh_from_db()
-        found = progress(tournament)
-        note = f"{found.matches} of {found.all_matches} matches"
-        if tournament.has_ended:
-            return 1.0, note
-        return min(found.share, 0.999), f"{note}  {found.eta}".rstrip() if shows_estimate else note
-
+    is_local = tournament.computed_by == ComputedBy.SERVER
+    probe = partial(tournament_progress, tournament, in_matches=True, with_estimate=is_local)
     watch(site, "Matches", probe)
 
 
 def wait_for_gifs(site: SiteProcess, tournament: Tournament) -> None:
-    """Wait until all queued GIFs of the tournament have been rendered or have failed."""
-
-    def probe() -> tuple[float, str]:
-        found = demo_tournament.gif_progress(tournament)
-        share = found.finished / found.total if found.total else 1.0
-        return share, f"{found.finished} of {found.total} GIFs"
-
-    watch(site, "GIFs", probe)
+    gifs = Gif.objects.filter(match__job__tournament=tournament)
+    watch(site, "GIFs", lambda: _task_progress(gifs, "GIFs"))
 
 
-def watch(site: SiteProcess, label: str, probe: ProgressProbe) -> None:
+def _task_progress(tasks: QuerySet[Work], unit: str) -> Reading:
+    finished = tasks.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
+    return count_progress(finished, tasks.count(), unit)
+
+
+def watch(site: SiteProcess, label: str, probe: Callable[[], Reading]) -> None:
     """Show a progress bar until `probe` reports that the stage is complete."""
-    # A command's `self.stdout` would end every redraw with a newline.
-    bar = Progress(f"{label:<9}", 0, bar=True, log=sys.stdout)
+    bar = progress_bar(label)
     best, last_progress_at = -1.0, time.monotonic()
     while True:
         share, note = probe()

@@ -34,15 +34,6 @@ def format_check_results(agents: Iterable[Agent]) -> str:
     )
 
 
-def format_duration(tournament: Tournament) -> str:
-    """Return one line that reports how many matches were played and how long they took."""
-    played = Match.objects.filter(job__tournament=tournament).count()
-    if tournament.finished_at is None or tournament.started_at is None:
-        return f"Played {played} matches."
-    seconds = max(0.1, (tournament.finished_at - tournament.started_at).total_seconds())
-    return f"Played {played} matches in {seconds:.0f} s ({60 * played / seconds:.0f} per minute)."
-
-
 def verification_lines(tournament: Tournament) -> list[str]:
     """Return the lines of text that explain how to verify the tournament's results.
 

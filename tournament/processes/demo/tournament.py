@@ -2,30 +2,18 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
 from pacman_engine.layout import layout_names
-from tournament.core.background.work import WorkState
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
 from tournament.processes.demo import entrants, people
-from tournament.results.replays.models import Gif
 
 LENGTH = 400
 LAYOUT_COUNT = 3
 """The number of bundled layouts to play on. They are picked at even intervals from the list."""
 FIXED_SEED = "a demo is a show: its lots are known to everybody"
 """The random seed of every demo tournament. It is fixed so that all demos give the same results."""
-
-
-@dataclass(frozen=True)
-class GifProgress:
-    """The number of a tournament's GIFs that are finished (rendered or failed), and the total."""
-
-    finished: int
-    total: int
 
 
 def latest() -> Tournament | None:
@@ -50,12 +38,6 @@ def ensure_started(
         start_tournament(tournament=found, actor=people.instructor())
         found.refresh_from_db()
     return found
-
-
-def gif_progress(tournament: Tournament) -> GifProgress:
-    gifs = Gif.objects.filter(match__job__tournament=tournament)
-    finished = gifs.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
-    return GifProgress(finished, gifs.count())
 
 
 def _create(length: int, computed_by: ComputedBy) -> Tournament:

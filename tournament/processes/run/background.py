@@ -5,7 +5,6 @@ from __future__ import annotations
 import logging
 import multiprocessing
 import signal
-import sys
 from collections.abc import Callable, Generator, Sequence
 from concurrent.futures import ProcessPoolExecutor, as_completed
 from concurrent.futures.process import BrokenProcessPool
@@ -15,11 +14,11 @@ from typing import Any, TypeVar
 from django.db import connections
 from django.db.models import QuerySet
 
-from pacman_engine.cli.progress import Progress
 from pacman_engine.parent_watch import follow_parent
 from tournament.core.background import work
 from tournament.core.background.transient_errors import transient_cause
 from tournament.processes.run.errors import RunError
+from tournament.processes.terminal import count_progress, progress_bar
 
 log = logging.getLogger(__name__)
 
@@ -42,18 +41,14 @@ def run_tasks(
     bar = progress_bar(label)
     errors: dict[int, str] = {}
     try:
-        bar(0.0, f"0 of {len(keys)}")
+        bar(*count_progress(0, len(keys)))
         with closing(_outcomes(rows.model, keys, runner, workers)) as outcomes:
             for done, (key, error) in enumerate(outcomes, 1):
                 errors |= {key: error} if error else {}
-                bar(done / len(keys), f"{done} of {len(keys)}")
+                bar(*count_progress(done, len(keys)))
     finally:
         bar.done()
     return errors
-
-
-def progress_bar(label: str) -> Progress:
-    return Progress(f"{label:<8}", 0, bar=True, log=sys.stdout)
 
 
 def _outcomes(

@@ -7,18 +7,16 @@ import time
 from django.conf import settings
 
 from tournament.core.lab_workers import LAB_INTERFACE
-from tournament.core.plurals import counted
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import MasterSeat, Tournament
-from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline.controls import finish_if_complete
 from tournament.pipeline.dispatch.dispatcher import MasterStopped
 from tournament.processes.master import run_master, stopped_by_signals
 from tournament.processes.run import output
-from tournament.processes.run.background import progress_bar
 from tournament.processes.run.errors import RunError
+from tournament.processes.terminal import format_played_pairings, progress_bar, tournament_progress
 
 REDRAW_INTERVAL = 1.0
 LOCAL_TASK = "pacman_engine.local_job:play"
@@ -40,11 +38,9 @@ def play(tournament: Tournament, workers: int) -> None:
     if tournament.state != TournamentState.FINISHED:
         reason = tournament.events.filter(action=Action.AUTO_PAUSED).order_by("pk").last()
         raise RunError(reason.sentence if reason else "The tournament did not finish.")
+    done = tournament.jobs.filter(state=JobState.DONE).count()
     played = _played(tournament) - done_before
-    reused = tournament.jobs.filter(state=JobState.DONE).count() - played
-    duration = f" in {time.monotonic() - started:.0f} s" if played else ""
-    earlier = f" and reused {reused} from earlier runs" if reused else ""
-    output.write(f"Played {counted(played, 'pairing')}{duration}{earlier}.")
+    output.write(format_played_pairings(played, done - played, time.monotonic() - started))
 
 
 def _played(tournament: Tournament) -> int:
@@ -90,12 +86,6 @@ class _MatchProgress:
         return False
 
     def draw(self) -> None:
-        self._tournament.refresh_from_db(fields=["state", "unpaired"])
-        found = progress(self._tournament)
-        reused = found.done - _played(self._tournament)
-        if total := found.total - reused:
-            share = (found.share * found.total - reused) / total
-            note = f"{found.done - reused} of {total}  {found.eta}"
-            self.line(
-                1.0 if self._tournament.has_ended else min(max(0.0, share), 0.999), note.rstrip()
-            )
+        jobs = self._tournament.jobs
+        reused = jobs.filter(state=JobState.DONE, attempt=0).count()
+        self.line(*tournament_progress(self._tournament, reused=reused))

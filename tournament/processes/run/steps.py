@@ -28,7 +28,7 @@ from tournament.processes.run.private_folder import PrivateFolder
 from tournament.processes.run.submissions import read_submissions
 from tournament.processes.run.tournament_settings import tournament_settings
 from tournament.processes.sandbox_images import prepare_image
-from tournament.processes.standings_text import format_standings
+from tournament.processes.terminal import format_standings
 from tournament.results.replays.gif_rendering import run_gif
 from tournament.results.replays.models import Gif
 from tournament.web.static_report.private_files import write_check_reports, write_private_files

@@ -21,6 +21,7 @@ from tournament.processes.demo.volunteers import clients, environment
 from tournament.processes.demo.volunteers.report import format_hosts
 from tournament.processes.migrate import bring_up_to_date
 from tournament.processes.sandbox_images import prepare_image
+from tournament.processes.terminal import Reading, count_progress
 from tournament.volunteers.services import releases
 
 
@@ -66,9 +67,9 @@ class Command(DemoCommand):
         self._write("Signed the volunteer app with a throwaway key and published it.")
 
     def _await_hosts(self, site: SiteProcess, instructor: User) -> None:
-        def probe() -> tuple[float, str]:
+        def probe() -> Reading:
             found, total = len(clients.connected_hosts()), len(clients.COMPUTERS)
-            return found / total, f"{found} of {total} BOINC clients attached"
+            return count_progress(found, total, "BOINC clients attached")
 
         progress.watch(site, "Hosts", probe)
         clients.trust_hosts(instructor)

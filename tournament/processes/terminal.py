@@ -1,15 +1,62 @@
-"""A tournament's standings as a plain-text table for the terminal."""
+"""The progress bars and the final text of the `demo` and `run` commands."""
 
 from __future__ import annotations
 
+import sys
 import unicodedata
 from collections.abc import Mapping
 
-from tournament.domain.tournaments.models import Tournament
+from pacman_engine.cli.progress import Progress
+from tournament.core.plurals import counted
+from tournament.domain.tournaments.models import Match, Tournament
+from tournament.domain.tournaments.progress import progress
 from tournament.results.standings.selectors import StandingsLine, standings
+
+Reading = tuple[float, str]
+"""The arguments of a progress bar: the fraction done, from 0 to 1, and a note."""
 
 _HEADINGS = ("rank", "team", "points", "won", "drawn", "lost", "score", "forfeits")
 _TEAM_COLUMN = _HEADINGS.index("team")
+
+
+def progress_bar(label: str) -> Progress:
+    # A command's `self.stdout` would end every redraw with a newline.
+    return Progress(f"{label:<8}", 0, bar=True, log=sys.stdout)
+
+
+def count_progress(done: int, total: int, unit: str = "") -> Reading:
+    return (done / total if total else 1.0), f"{done} of {total} {unit}".rstrip()
+
+
+def tournament_progress(
+    tournament: Tournament, *, in_matches: bool = False, reused: int = 0, with_estimate: bool = True
+) -> Reading:
+    """Return the progress in pairings or in matches. It reaches 1 only when the tournament ends.
+
+    `reused` is the number of pairings that were copied from earlier runs, which do not count.
+    """
+    tournament.refresh_from_db()
+    found = progress(tournament)
+    done, total = found.done - reused, found.total - reused
+    share = (found.share * found.total - reused) / total if total else 0.0
+    count = found.label if in_matches else f"{done} of {total}"
+    note = f"{count}  {found.eta}".rstrip() if with_estimate else count
+    return (1.0 if tournament.has_ended else min(max(0.0, share), 0.999)), note
+
+
+def format_played_matches(tournament: Tournament) -> str:
+    """Return one line that reports how many matches were played and how long they took."""
+    played = Match.objects.filter(job__tournament=tournament).count()
+    if tournament.finished_at is None or tournament.started_at is None:
+        return f"Played {played} matches."
+    seconds = max(0.1, (tournament.finished_at - tournament.started_at).total_seconds())
+    return f"Played {played} matches in {seconds:.0f} s ({60 * played / seconds:.0f} per minute)."
+
+
+def format_played_pairings(played: int, reused: int, seconds: float) -> str:
+    duration = f" in {seconds:.0f} s" if played else ""
+    earlier = f" and reused {reused} from earlier runs" if reused else ""
+    return f"Played {counted(played, 'pairing')}{duration}{earlier}."
 
 
 def format_standings(
