@@ -15,7 +15,8 @@ from functools import cache
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from pymw_bridge.boinc.protocol.upload import Upload, write_upload_header
+from pymw_bridge.boinc.protocol.upload import Upload
+from tests.pymw_bridge.boinc.protocol.upload_client import write_upload_header
 
 __all__ = ["AssignedJob", "AttachedHost", "BadReply", "Output", "SimulatedClient", "trusted_key"]
 

@@ -6,18 +6,8 @@ This package does no I/O. Start with `request` and `reply`, which define the sch
 from __future__ import annotations
 
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
-from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.reply_writer import write_reply
 from pymw_bridge.boinc.protocol.request import SchedulerRequest, read_request
-from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 
-__all__ = [
-    "ProtocolError",
-    "SchedulerReply",
-    "SchedulerRequest",
-    "read_reply",
-    "read_request",
-    "write_reply",
-    "write_request",
-]
+__all__ = ["ProtocolError", "SchedulerReply", "SchedulerRequest", "read_request", "write_reply"]

@@ -7,7 +7,6 @@ its scheduler URLs. The formats follow BOINC's web RPCs as used by clients 7.x a
 from __future__ import annotations
 
 import hashlib
-import re
 from dataclasses import dataclass
 from enum import IntEnum
 from urllib.parse import urlsplit
@@ -20,10 +19,8 @@ __all__ = [
     "Platform",
     "ProjectConfig",
     "check_master_url",
-    "find_schedulers",
     "passwd_hash",
     "write_account",
-    "write_account_exists",
     "write_error",
     "write_master_page_lines",
     "write_project_config",
@@ -105,16 +102,6 @@ def write_account(authenticator: str) -> bytes:
     return _PROLOG + bytes(out)
 
 
-def write_account_exists() -> bytes:
-    """Return the reply to a `lookup_account.php` request without a password, for a registered email
-    address.
-    """
-    out = XmlWriter()
-    with out.element("account_out"):
-        out.flag("success")
-    return _PROLOG + bytes(out)
-
-
 def write_error(number: BoincError, text: str) -> bytes:
     """Return the XML reply for a failed web RPC. Send it with HTTP status 200."""
     out = XmlWriter()
@@ -139,25 +126,6 @@ def write_master_page_lines(scheduler_url: str) -> str:
     if any(len(line.encode()) >= MAX_NAME_BYTES for line in lines):
         raise ValueError("the scheduler URL is too long for BOINC clients")
     return "".join(f"{line}\n" for line in lines)
-
-
-_SCHEDULERS = re.compile(
-    r'<scheduler>([^<]*+)</scheduler>|^<link rel="boinc_scheduler" href="([^"]*+)">'
-)
-
-
-def find_schedulers(page: str) -> list[str]:
-    """Return the distinct scheduler URLs that a client would find on a master page, in order.
-
-    Like a real client, this function reads the page line by line, at most 255 bytes at a time.
-    """
-    found: dict[str, None] = {}
-    for line in page.splitlines():
-        encoded = line.encode()
-        for at in range(0, len(encoded), MAX_NAME_BYTES):
-            part = encoded[at : at + MAX_NAME_BYTES].decode("utf-8", "replace")
-            found |= {(match[1] or match[2]).strip(): None for match in _SCHEDULERS.finditer(part)}
-    return [url for url in found if url]
 
 
 def passwd_hash(password: str, email: str) -> str:

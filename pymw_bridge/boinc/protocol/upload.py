@@ -27,9 +27,6 @@ __all__ = [
     "UploadReply",
     "UploadStatus",
     "check_file_name",
-    "read_upload_reply",
-    "write_size_query",
-    "write_upload_header",
     "write_upload_reply",
 ]
 
@@ -179,50 +176,3 @@ def write_upload_reply(reply: UploadReply) -> bytes:
         if reply.message:
             out.text("message", reply.message, max_bytes=MAX_MESSAGE_BYTES)
     return bytes(out)
-
-
-def read_upload_reply(body: bytes) -> UploadReply:
-    """Parse an upload reply, for scripted clients. An invalid status is treated as TRANSIENT."""
-    root = parse(body, "data_server_reply", limits=_LIMITS)
-    size = root.integer_of("file_size", -1, maximum=MAX_EXACT_INT)
-    status = root.integer_of("status", UploadStatus.TRANSIENT, minimum=-1, maximum=1)
-    return UploadReply(
-        status=UploadStatus(status),
-        file_size=None if size < 0 else size,
-        message=root.text_of("message", max_bytes=MAX_MESSAGE_BYTES),
-    )
-
-
-def write_size_query(name: str) -> bytes:
-    """Return a request for the uploaded size of a file, for scripted clients."""
-    out = XmlWriter()
-    with out.element("data_server_request"):
-        _client_version(out)
-        out.name("get_file_size", name)
-    return bytes(out)
-
-
-def write_upload_header(upload: Upload) -> bytes:
-    """Return the header that a client sends before a file's bytes.
-
-    Tests and benchmarks use this function to simulate a BOINC client. No closing tags follow the
-    file's bytes.
-    """
-    out = XmlWriter()
-    _client_version(out)
-    info = XmlWriter()
-    with info.element("file_info"):
-        info.name("name", upload.name)
-        info.raw("xml_signature", "")
-        info.integer("max_nbytes", upload.max_nbytes)
-    info.integer("nbytes", upload.nbytes)
-    info.name("md5_cksum", upload.md5)
-    info.integer("offset", upload.offset)
-    start = b"<data_server_request>\n" + bytes(out)
-    return start + b"<file_upload>\n" + bytes(info) + b"<data>\n"
-
-
-def _client_version(out: XmlWriter) -> None:
-    out.integer("core_client_major_version", 7)
-    out.integer("core_client_minor_version", 20)
-    out.integer("core_client_release", 5)

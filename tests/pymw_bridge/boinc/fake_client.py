@@ -17,10 +17,11 @@ from pymw_bridge.boinc.protocol.request import (
     ReportedResult,
     SchedulerRequest,
 )
-from pymw_bridge.boinc.protocol.upload import Upload, write_upload_header
+from pymw_bridge.boinc.protocol.upload import Upload
 from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.states import ClientState
 from pymw_bridge.boinc.store import Store
+from tests.pymw_bridge.boinc.protocol.upload_client import write_upload_header
 
 LINUX = "x86_64-pc-linux-gnu"
 OUTPUT = b"the output of a job"

@@ -9,20 +9,17 @@ from collections.abc import Callable
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from pymw_bridge.boinc.protocol import read_reply, write_request
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
 from pymw_bridge.boinc.protocol.request import SchedulerRequest
-from pymw_bridge.boinc.protocol.upload import (
-    Upload,
-    UploadStatus,
-    read_upload_reply,
-    write_upload_header,
-)
+from pymw_bridge.boinc.protocol.upload import Upload, UploadStatus
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.store import Store
 from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
+from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply, write_upload_header
 
 
 class InProcessServer(ABC):

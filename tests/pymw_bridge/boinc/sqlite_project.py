@@ -8,10 +8,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
-from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request import SchedulerRequest
-from pymw_bridge.boinc.protocol.request_writer import write_request
-from pymw_bridge.boinc.protocol.upload import UploadReply, read_upload_reply
+from pymw_bridge.boinc.protocol.upload import UploadReply
 from pymw_bridge.boinc.rows import AppFile, AppVersion, InputFile, Result, Workunit
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.settings import ProjectSettings
@@ -29,6 +27,9 @@ from tests.pymw_bridge.boinc.fake_client import (
     success_report,
     upload_header,
 )
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
+from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply
 
 START = 1_800_000_000.0
 KEY_TEXT = "1024\n" + "ab" * 32 + "\n."

@@ -9,9 +9,9 @@ from urllib.parse import urlsplit
 
 from django.test import Client
 
-from pymw_bridge.boinc.protocol import SchedulerReply, read_reply, write_request
+from pymw_bridge.boinc.protocol import SchedulerReply
 from pymw_bridge.boinc.protocol.request import HostInfo
-from pymw_bridge.boinc.protocol.upload import UploadReply, read_upload_reply
+from pymw_bridge.boinc.protocol.upload import UploadReply
 from pymw_bridge.boinc.rows import AppFile, AppVersion, InputFile, Workunit
 from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.transfer.tokens import private_name
@@ -25,6 +25,9 @@ from tests.pymw_bridge.boinc.fake_client import (
     success_report,
     upload_header,
 )
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
+from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply
 from tournament.core.files import store
 from tournament.volunteers.account_keys import device_key, project_secret
 from tournament.volunteers.boinc_store import DjangoStore

@@ -6,7 +6,8 @@ import re
 
 import pytest
 
-from pymw_bridge.boinc.protocol.account_rpc import find_schedulers, passwd_hash
+from pymw_bridge.boinc.protocol.account_rpc import passwd_hash
+from tests.pymw_bridge.boinc.protocol.master_page import find_schedulers
 from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
 from tournament.volunteers.account_keys import email_password
 from tournament.volunteers.models import Device

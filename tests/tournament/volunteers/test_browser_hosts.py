@@ -9,7 +9,7 @@ import pytest
 
 from pacman_engine import ENGINE_VERSION
 from pymw_bridge.boinc.protocol.request import SchedulerRequest
-from pymw_bridge.boinc.protocol.request_writer import write_request
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
 from tournament.volunteers import project
 from tournament.volunteers.models import Host
 from tournament.volunteers.services import devices

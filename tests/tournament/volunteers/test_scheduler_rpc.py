@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 from django.db import OperationalError
 
-from pymw_bridge.boinc.protocol import read_reply
 from pymw_bridge.boinc.protocol.request import ReportedResult
 from pymw_bridge.boinc.signing import SigningKey
 from pymw_bridge.boinc.states import ClientState, ServerState
 from tests.pymw_bridge.boinc.fake_client import is_deferred
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
 from tests.tournament.volunteers.boinc_client import (
     SCHEDULER,
     BoincClient,

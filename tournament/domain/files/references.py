@@ -76,11 +76,6 @@ REFERENCES = (
 )
 
 
-def referenced_files() -> set[str]:
-    """Return the digests of all files that must be kept. Call this inside a `snapshot`."""
-    return {digest for reference in REFERENCES for digest in reference.read()}
-
-
 def missing_files(stored: set[str]) -> dict[str, set[str]]:
     """Return the digests that rows need but that are not in `stored`, by kind."""
     missing: dict[str, set[str]] = {}

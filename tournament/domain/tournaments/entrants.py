@@ -176,11 +176,6 @@ def agents_of(entrants: Iterable[Entrant]) -> list[Agent]:
     return [rows[key] for key in keys]
 
 
-def playing_agents(tournament: Tournament) -> list[Agent]:
-    """Return the submission that plays for each team in the tournament, ordered by team name."""
-    return agents_of(entrants_of(tournament))
-
-
 def awaited_agents(tournament: Tournament) -> list[Agent]:
     """Return the unchecked submissions that the tournament's start must wait for, one per team."""
     parts = _by_deadline(tournament, candidates(tournament), tournament.extensions.all())

@@ -10,16 +10,7 @@ from django.db.models import IntegerField, OuterRef, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Membership
-from tournament.domain.tournaments.deadlines import active_extensions
-from tournament.domain.tournaments.models import Accommodation, Tournament
-
-
-def extended_teams(tournament: Tournament) -> dict[int, datetime]:
-    """Return the extended deadlines that still apply, keyed by team ID. One query.
-
-    Accommodations are included.
-    """
-    return dict(active_extensions().filter(tournament=tournament).values_list("team", "until"))
+from tournament.domain.tournaments.models import Accommodation
 
 
 def accommodations_by_team(course: int) -> dict[int, list[Accommodation]]:

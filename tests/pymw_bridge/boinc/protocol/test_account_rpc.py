@@ -6,6 +6,7 @@ import pytest
 
 from pymw_bridge.boinc.protocol import account_rpc
 from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, parse
+from tests.pymw_bridge.boinc.protocol.master_page import find_schedulers
 from tests.pymw_bridge.boinc.protocol.recordings import recorded
 
 URL = "http://127.0.0.1:8000/boinc/"
@@ -22,12 +23,12 @@ def test_the_master_page_lines_match_the_official_servers() -> None:
 
 def test_a_client_finds_the_scheduler_on_the_page_once() -> None:
     page = f"<html>\n{account_rpc.write_master_page_lines(URL + 'scheduler?a=1')}</html>"
-    assert account_rpc.find_schedulers(page) == [URL + "scheduler?a=1"]
+    assert find_schedulers(page) == [URL + "scheduler?a=1"]
 
 
 def test_a_client_misses_a_scheduler_tag_late_in_a_long_line() -> None:
     line = account_rpc.write_master_page_lines(URL).splitlines()[0]
-    assert account_rpc.find_schedulers("x" * 240 + line) == []
+    assert find_schedulers("x" * 240 + line) == []
 
 
 def test_a_scheduler_url_too_long_for_clients_is_rejected() -> None:
@@ -70,10 +71,6 @@ def test_an_account_reply_contains_the_authenticator() -> None:
     official = read(recorded("lookup_account_reply.xml"), "account_out")
     ours = read(account_rpc.write_account(key), "account_out")
     assert ours.text_of("authenticator") == official.text_of("authenticator") == key
-
-
-def test_the_reply_for_an_existing_account_reports_success() -> None:
-    assert read(account_rpc.write_account_exists(), "account_out").flag_of("success")
 
 
 def test_an_error_has_the_boinc_number_and_a_custom_message() -> None:

@@ -13,10 +13,12 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from pymw_bridge.boinc.protocol import ProtocolError, read_reply, read_request
-from pymw_bridge.boinc.protocol.upload import HeaderReader, read_upload_reply
+from pymw_bridge.boinc.protocol import ProtocolError, read_request
+from pymw_bridge.boinc.protocol.upload import HeaderReader
 from pymw_bridge.boinc.protocol.xml_reader import Limits, parse
 from tests.pymw_bridge.boinc.protocol.recordings import recorded
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply
 
 
 def read_header(body: bytes) -> object:

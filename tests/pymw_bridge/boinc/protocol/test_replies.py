@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given, settings
 
-from pymw_bridge.boinc.protocol import ProtocolError, SchedulerReply, read_reply, write_reply
+from pymw_bridge.boinc.protocol import ProtocolError, SchedulerReply, write_reply
 from pymw_bridge.boinc.protocol.reply import (
     ExpectedFile,
     FileRef,
@@ -22,6 +22,7 @@ from pymw_bridge.boinc.protocol.reply import (
 )
 from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, parse
 from tests.pymw_bridge.boinc.protocol.recordings import REPLIES, recorded
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
 from tests.pymw_bridge.boinc.protocol.strategies import scheduler_replies
 
 SERVER = "http://127.0.0.1:18080"

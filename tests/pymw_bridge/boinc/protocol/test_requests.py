@@ -7,12 +7,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import given, settings
 
-from pymw_bridge.boinc.protocol import (
-    ProtocolError,
-    SchedulerRequest,
-    read_request,
-    write_request,
-)
+from pymw_bridge.boinc.protocol import ProtocolError, SchedulerRequest, read_request
 from pymw_bridge.boinc.protocol.request import (
     GpuRequest,
     HostInfo,
@@ -24,6 +19,7 @@ from pymw_bridge.boinc.protocol.request import (
 from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, parse
 from pymw_bridge.boinc.states import ClientState
 from tests.pymw_bridge.boinc.protocol.recordings import REQUESTS, recorded
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
 from tests.pymw_bridge.boinc.protocol.strategies import scheduler_requests
 
 # For each recording: the RPC sequence number, seconds of work requested, idle CPUs, reported

@@ -13,14 +13,16 @@ from pymw_bridge.boinc.protocol.upload import (
     Upload,
     UploadReply,
     UploadStatus,
-    read_upload_reply,
-    write_size_query,
-    write_upload_header,
     write_upload_reply,
 )
 from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 from tests.pymw_bridge.boinc.protocol.recordings import recorded
 from tests.pymw_bridge.boinc.protocol.strategies import uploads
+from tests.pymw_bridge.boinc.protocol.upload_client import (
+    read_upload_reply,
+    write_size_query,
+    write_upload_header,
+)
 
 NAME = "py_wu_1_0_r20324583_0"
 RECORDED = Upload(NAME, 5_000_000, 20_076, "1796806e6114be8cc5c174384600d587")

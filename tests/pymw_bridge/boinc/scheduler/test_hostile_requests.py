@@ -6,12 +6,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request import InProgress, SchedulerRequest
-from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import ServerState
 from tests.pymw_bridge.boinc.fake_client import LINUX, PC, success_report
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
 from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, SqliteProject
 from tests.pymw_bridge.boinc.stub_stores import NoOutputs, UnavailableStore
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request import GpuRequest
-from pymw_bridge.boinc.protocol.request_writer import write_request
 from tests.pymw_bridge.boinc.fake_client import success_report
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
 from tests.pymw_bridge.boinc.sqlite_project import KEY_TEXT, Client, SqliteProject
 
 

@@ -6,11 +6,11 @@ from dataclasses import replace
 
 import pytest
 
-from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request import InProgress
-from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
 from tests.pymw_bridge.boinc.fake_client import success_report
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
 from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, SqliteProject
 from tests.pymw_bridge.boinc.stub_stores import CountingStore
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.protocol.request import InProgress, ReportedFile
-from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.rows import EXIT_OUT_OF_MEMORY, Result, Workunit
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import (
@@ -21,6 +20,7 @@ from pymw_bridge.boinc.states import (
 )
 from pymw_bridge.boinc.validation.transitioner import transition
 from tests.pymw_bridge.boinc.fake_client import OUTPUT, md5, success_report
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
 from tests.pymw_bridge.boinc.sqlite_project import Client, SqliteProject
 
 

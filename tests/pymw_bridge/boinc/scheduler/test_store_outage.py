@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from pymw_bridge.boinc.protocol.reply_reader import read_reply
-from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import Outcome, ServerState
 from tests.pymw_bridge.boinc.fake_client import is_deferred, success_report
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
 from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, SqliteProject
 from tests.pymw_bridge.boinc.stub_stores import NoOutputs, UnavailableStore
 

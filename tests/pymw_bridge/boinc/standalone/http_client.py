@@ -9,14 +9,17 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from urllib.parse import urlsplit
 
-from pymw_bridge.boinc.protocol import SchedulerRequest, read_reply, write_request
+from pymw_bridge.boinc.protocol import SchedulerRequest
 from pymw_bridge.boinc.protocol.request import HostInfo, ReportedFile, ReportedResult
-from pymw_bridge.boinc.protocol.upload import Upload, read_upload_reply, write_upload_header
+from pymw_bridge.boinc.protocol.upload import Upload
 from pymw_bridge.boinc.rows import InputFile, Result, Workunit
 from pymw_bridge.boinc.standalone.releases import release
 from pymw_bridge.boinc.states import ClientState
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name
 from pymw_bridge.boinc.worker_build_folder import WorkerFolder
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.request_writer import write_request
+from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply, write_upload_header
 from tests.subprocesses import WAIT_TIMEOUT
 
 LINUX = "x86_64-pc-linux-gnu"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pymw_bridge.boinc.protocol.account_rpc import find_schedulers
+from tests.pymw_bridge.boinc.protocol.master_page import find_schedulers
 from tests.pymw_bridge.boinc.standalone.http_client import LINUX, publish, read_until_closed
 
 

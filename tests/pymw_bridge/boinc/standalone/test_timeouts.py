@@ -11,12 +11,12 @@ from contextlib import ExitStack
 
 import pytest
 
-from pymw_bridge.boinc.protocol import read_reply
-from pymw_bridge.boinc.protocol.upload import write_size_query
 from pymw_bridge.boinc.rows import InputFile, Workunit
 from pymw_bridge.boinc.standalone.http import ProjectServer, Timeouts
 from pymw_bridge.boinc.standalone.routes import Router
 from tests.pymw_bridge.boinc.fake_client import is_deferred
+from tests.pymw_bridge.boinc.protocol.reply_reader import read_reply
+from tests.pymw_bridge.boinc.protocol.upload_client import write_size_query
 from tests.pymw_bridge.boinc.standalone.http_client import (
     OUTPUT,
     connected,

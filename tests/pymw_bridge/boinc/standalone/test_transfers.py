@@ -8,9 +8,10 @@ from contextlib import closing
 
 import pytest
 
-from pymw_bridge.boinc.protocol.upload import UploadStatus, write_size_query
+from pymw_bridge.boinc.protocol.upload import UploadStatus
 from pymw_bridge.boinc.states import Outcome, ServerState
 from tests.pymw_bridge.boinc.fake_client import is_deferred
+from tests.pymw_bridge.boinc.protocol.upload_client import write_size_query
 from tests.pymw_bridge.boinc.standalone.http_client import (
     IMAGE,
     OUTPUT,

@@ -7,15 +7,11 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.boinc.protocol.upload import (
-    UploadReply,
-    UploadStatus,
-    read_upload_reply,
-    write_size_query,
-)
+from pymw_bridge.boinc.protocol.upload import UploadReply, UploadStatus
 from pymw_bridge.boinc.states import Outcome, ServerState
 from pymw_bridge.boinc.transfer.tokens import upload_token
 from tests.pymw_bridge.boinc.fake_client import upload_header
+from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply, write_size_query
 from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, SqliteProject
 
 OK, TRANSIENT, PERMANENT = UploadStatus.OK, UploadStatus.TRANSIENT, UploadStatus.PERMANENT

@@ -9,14 +9,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pymw_bridge.boinc.protocol.upload import (
-    read_upload_reply,
-    write_size_query,
-)
 from pymw_bridge.boinc.states import Outcome
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 from pymw_bridge.boinc.transfer.uploads import Uploads
 from tests.pymw_bridge.boinc.fake_client import OUTPUT
+from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply, write_size_query
 from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, SqliteProject
 from tests.pymw_bridge.boinc.stub_stores import UnavailableStore
 from tests.pymw_bridge.boinc.uploads.helpers import (

@@ -22,6 +22,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     ready_agent,
     upload_form,
 )
+from tests.tournament.queries import playing_agents
 from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
 from tests.tournament.volunteers.boinc_factories import make_host, make_volunteer, make_workunit
 from tests.tournament.web.layouts.sample_layout import make_layout
@@ -29,7 +30,6 @@ from tournament.classroom.courses.lifecycle import archive
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.enrolment import ARCHIVED, appoint
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.entrants import playing_agents
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.selectors import standings
 from tournament.results.standings.statistics import statistics

@@ -13,6 +13,7 @@ from tests.tournament.classroom.deletion.rows import all_rows, fill_tournament
 from tests.tournament.factories import add_gifs, make_played_tournament, make_tournament
 from tests.tournament.pipeline.job_results import made_up_result
 from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.queries import referenced_files
 from tests.tournament.simulated_term import (
     DAY,
     FORM,
@@ -36,7 +37,6 @@ from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.files.models import ReleasedFile
-from tournament.domain.files.references import referenced_files
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch.claims import claim_jobs

@@ -16,12 +16,12 @@ from django.utils import timezone
 from django.utils.html import escape
 
 from tests.tournament.factories import add_agent, make_tournament
+from tests.tournament.queries import playing_agents
 from tests.tournament.threads import run_concurrently
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.teams import membership
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Check, CourseEvent, ImportedSubmitter, Team
-from tournament.domain.tournaments.entrants import playing_agents
 from tournament.processes.periodic_tasks import run_due_actions
 
 from .import_helpers import (

@@ -8,8 +8,8 @@ import pytest
 from django.utils import timezone
 
 from tests.tournament.factories import make_tournament
+from tests.tournament.queries import playing_agents
 from tournament.domain.agents.models import Agent
-from tournament.domain.tournaments.entrants import playing_agents
 
 from .import_helpers import Review, code, gradescope, zipped
 

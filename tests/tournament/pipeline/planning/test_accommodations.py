@@ -11,6 +11,7 @@ from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
+from tests.tournament.queries import extended_teams
 from tests.tournament.simulated_term import (
     DAY,
     HOUR,
@@ -25,7 +26,6 @@ from tournament.classroom.series import services as series_services
 from tournament.classroom.series.calendar_feed import render_calendar
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
-from tournament.domain.tournaments.extra_time import extended_teams
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Accommodation, PlannedExtension
 from tournament.pipeline.planning import accommodations, extensions

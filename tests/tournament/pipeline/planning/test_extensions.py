@@ -11,12 +11,13 @@ from pacman_engine.job_random import JobRandom
 from pymw_bridge.boinc.states import Reach
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
+from tests.tournament.queries import playing_agents
 from tests.tournament.simulated_term import DAY, HOUR, notifications_of, play_to_completion, tick
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.series.models import Series
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Check, Membership
-from tournament.domain.tournaments.entrants import NotPlayingReason, playing_agents
+from tournament.domain.tournaments.entrants import NotPlayingReason
 from tournament.domain.tournaments.models import HIDDEN, AuditEvent, Tournament
 from tournament.domain.tournaments.selectors import pinned_images
 from tournament.pipeline import controls

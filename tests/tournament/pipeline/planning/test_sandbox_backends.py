@@ -21,11 +21,11 @@ from tests.tournament.pipeline.real_tournament import (
     run_master,
     started_tournament,
 )
+from tests.tournament.queries import playing_agents
 from tests.tournament.web.agents.html_checker import HtmlChecker
 from tests.tournament.web.tournaments.test_manage_views import form_data
 from tournament.core import sandbox_backends
 from tournament.domain.agents.models import Agent
-from tournament.domain.tournaments.entrants import playing_agents
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart

@@ -24,9 +24,10 @@ def main() -> None:
     from django.conf import settings
     from django.db import connection
 
+    from tests.tournament.queries import referenced_files
     from tournament.core.files import store
     from tournament.domain.files.models import ReleasedFile
-    from tournament.domain.files.references import missing_files, referenced_files
+    from tournament.domain.files.references import missing_files
     from tournament.processes.pruning.sweep import prune
 
     original = shutil.copytree(settings.VAR, f"{settings.VAR}-original")

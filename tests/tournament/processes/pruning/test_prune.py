@@ -23,13 +23,14 @@ from tests.tournament.processes.pruning.helpers import (
     remove,
     run_prune,
 )
+from tests.tournament.queries import referenced_files
 from tests.tournament.simulated_term import DAY, play_jobs
 from tests.tournament.volunteers.boinc_client import submit_workunits
 from tests.tournament.volunteers.boinc_factories import purge_workunits
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.files.models import ReleasedFile
-from tournament.domain.files.references import files_of, missing_files, referenced_files
+from tournament.domain.files.references import files_of, missing_files
 from tournament.domain.tournaments.models import Job, Match
 from tournament.pipeline import controls
 from tournament.processes import subprocesses

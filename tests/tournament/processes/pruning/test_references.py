@@ -16,6 +16,7 @@ from django.urls import reverse
 from pacman_engine.teams.upload.archive import find_team
 from tests.tournament.classroom.submission_import.import_helpers import Review, folders
 from tests.tournament.pipeline.real_tournament import run_master, started_tournament
+from tests.tournament.queries import referenced_files
 from tests.tournament.volunteers.boinc_client import publish_app, submit_workunits
 from tournament.classroom.disputes.services import open_dispute
 from tournament.classroom.practice.models import PracticeMatch
@@ -23,7 +24,7 @@ from tournament.classroom.privacy.export import write_personal_data
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.files.models import ReleasedFile
-from tournament.domain.files.references import REFERENCES, missing_files, referenced_files
+from tournament.domain.files.references import REFERENCES, missing_files
 from tournament.domain.tournaments.models import Match
 from tournament.pipeline.submissions.uploads import add_version
 from tournament.processes.pruning.sweep import prune

@@ -1,6 +1,4 @@
-"""Serialisation of scheduler requests in the format of BOINC client 7.20.5, for scripted clients
-and load generators.
-"""
+"""Serialisation of scheduler requests as BOINC client 7.20.5 writes them, for scripted clients."""
 
 from __future__ import annotations
 
@@ -15,8 +13,6 @@ from pymw_bridge.boinc.protocol.request import (
     Trickle,
 )
 from pymw_bridge.boinc.protocol.xml_writer import XmlWriter
-
-__all__ = ["write_request"]
 
 
 def write_request(request: SchedulerRequest) -> bytes:

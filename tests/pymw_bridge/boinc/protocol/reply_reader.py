@@ -1,4 +1,4 @@
-"""Parser for scheduler replies, used by scripted clients and tests."""
+"""Parser for scheduler replies, for scripted clients."""
 
 from __future__ import annotations
 
@@ -17,8 +17,6 @@ from pymw_bridge.boinc.protocol.reply import (
     ServerMessage,
 )
 from pymw_bridge.boinc.protocol.xml_reader import MAX_EXACT_INT, Element, Limits, parse
-
-__all__ = ["read_reply"]
 
 _LIMITS = Limits(nbytes=16_000_000)
 # Elements whose content clients copy without parsing it.
