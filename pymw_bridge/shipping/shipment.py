@@ -12,7 +12,6 @@ import copyreg
 import hashlib
 import importlib
 import io
-import os
 import pickle
 import re
 import sys
@@ -22,6 +21,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from pymw_bridge.atomic_file import write_atomically
 from pymw_bridge.child.lock_pickling import LockPickler
 from pymw_bridge.shipping.bundle import Bundle, reseed_statement
 from pymw_bridge.shipping.globals_snapshot import Snapshot
@@ -285,9 +285,7 @@ class Shipper:
             # submit functions themselves.
             text = bundle.definitions() + "\n".join(bundle.imports)
             Path(f"{path}.py").write_text(text, "utf-8")
-            temporary = path.with_suffix(f".{os.getpid()}.part")
-            temporary.write_bytes(content)
-            os.replace(temporary, path)
+            write_atomically(path, content)
         return str(path)
 
 

@@ -10,12 +10,14 @@ import os
 import re
 import secrets
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
-from tempfile import NamedTemporaryFile
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from django.core.exceptions import ImproperlyConfigured
+
+from tournament.core.exclusive_file import create_exclusively
 
 _YES = frozenset({"1", "true", "yes", "on"})
 _NO = frozenset({"", "0", "false", "no", "off"})
@@ -167,18 +169,6 @@ def secret_key(name: str, path: Path) -> str:
             raise ImproperlyConfigured(f"{name} must be at least 32 characters long.")
         return value
     if not path.exists():
-        _make_key(path)
+        with suppress(FileExistsError):  # Processes that start together all read the first key.
+            create_exclusively(path, secrets.token_urlsafe(64).encode())
     return path.read_text("ascii").strip()
-
-
-def _make_key(path: Path) -> None:
-    # Creating a hard link is atomic. If several processes start together, one wins and all read its
-    # key.
-    with NamedTemporaryFile("w", dir=path.parent, encoding="ascii") as file:  # mode 0600
-        file.write(secrets.token_urlsafe(64))
-        file.flush()
-        os.fsync(file.fileno())
-        try:
-            os.link(file.name, path)
-        except FileExistsError:
-            return

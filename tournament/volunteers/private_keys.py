@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from tempfile import NamedTemporaryFile
 
 from django.conf import settings
 from platformdirs import user_config_path
 
 from pymw_bridge.atomic_file import PUBLIC, write_atomically
 from pymw_bridge.boinc.signing import SigningKey, UnusableKey
+from tournament.core.exclusive_file import create_exclusively
 from tournament.volunteers.keyring import keyring
 from tournament.volunteers.services.releases import CannotRelease
 
@@ -41,11 +41,7 @@ def create_key(path: Path) -> SigningKey:
             raise CannotRelease(f"{file} already exists, and a key is never replaced.")
     key = SigningKey.generate()
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with NamedTemporaryFile(dir=path.parent) as unfinished:  # mode 0600
-        unfinished.write(key.dump())
-        unfinished.flush()
-        os.fsync(unfinished.fileno())
-        os.link(unfinished.name, path)  # Unlike a rename, this cannot replace a file.
+    create_exclusively(path, key.dump())
     write_atomically(public_path(path), key.public_text.encode(), PUBLIC)
     return key
 
