@@ -11,7 +11,6 @@ from operator import attrgetter
 from typing import Any
 
 from django.db.models import QuerySet
-from django.template.defaultfilters import pluralize
 from django.urls import reverse
 
 from tournament.classroom import password_reset as password_resets
@@ -20,6 +19,7 @@ from tournament.classroom.teams import invitations as team_invitations
 from tournament.core.background import work
 from tournament.core.background.mail import UNDELIVERED, Mail, send_again
 from tournament.core.background.work import WorkState
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import TeamInvitationMail
 from tournament.domain.courses.models import Course, InvitationMail
@@ -130,7 +130,7 @@ def todo_items(course: Course) -> list[TodoItem]:
         "delayed": "will be retried",
     }
     parts = [
-        f"{counts[status]} email{pluralize(counts[status])} {ending}"
+        f"{counted(counts[status], 'email')} {ending}"
         for status, ending in endings.items()
         if counts[status]
     ]

@@ -17,7 +17,8 @@ from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
-from django.template.defaultfilters import pluralize
+
+from tournament.core.plurals import counted
 
 NEWER_DATABASE_ERROR = (
     "This database has been upgraded by a newer version of the site (unknown migrations: {})."
@@ -54,7 +55,7 @@ def bring_up_to_date(write: Callable[[str], object]) -> None:
     if plan and not is_new:
         if connection.vendor == "sqlite":
             write(f"Saved a copy of the database as {_back_up_sqlite(plan[0][0].name)}")
-        write(f"Upgrading the database: applying {len(plan)} migration{pluralize(len(plan))}")
+        write(f"Upgrading the database: applying {counted(len(plan), 'migration')}")
     numbers = count(1)
 
     def show_progress(migration: Migration) -> None:

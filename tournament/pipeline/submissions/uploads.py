@@ -9,7 +9,6 @@ from datetime import timedelta
 from django.conf import settings
 from django.db import transaction
 from django.db.models import Max
-from django.template.defaultfilters import pluralize
 from django.utils import timezone
 from django.utils.timesince import timesince
 
@@ -18,6 +17,7 @@ from tournament.core.background.work import WorkState
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.core.http.arrival_time import arrival_time
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.agents.selectors import lock_team, playing_agent
@@ -230,7 +230,7 @@ def first_report(archive: TeamArchive) -> dict[str, object]:
     notes = list(archive.notes)
     if len(notes) > MAX_NOTES:
         hidden = len(notes) - MAX_NOTES
-        more = f"{hidden} more note{pluralize(hidden)} not shown. To see all notes, run"
+        more = f"{counted(hidden, 'more note')} not shown. To see all notes, run"
         more += " pacman-engine check."
         notes[MAX_NOTES:] = [more]
     return {"main": archive.main, "warnings": notes}

@@ -20,6 +20,7 @@ from pymw_bridge.atomic_file import TEMP_PREFIX
 from tournament import __version__
 from tournament.core.database.transactions import snapshot
 from tournament.core.files import runtime_images, store
+from tournament.core.plurals import listed
 from tournament.domain.files.references import missing_files
 from tournament.processes.backup import archive, destination, keys, manifest, tables
 from tournament.processes.backup.archive import BackupError, Writer
@@ -164,10 +165,12 @@ def _add_store(
         for digests in referenced.values():
             digests.discard(digest)
     if damaged:
-        report.problems.append(f"Left out damaged or unreadable files: {_listed(damaged)}")
+        report.problems.append(
+            f"Left out damaged or unreadable files: {listed(damaged, _EXAMPLES)}"
+        )
     for kind, digests in referenced.items():
         if digests:
-            report.problems.append(f"The backup lacks {kind}: {_listed(sorted(digests))}")
+            report.problems.append(f"The backup lacks {kind}: {listed(sorted(digests), _EXAMPLES)}")
 
 
 def _is_intact(digest: str, path: Path) -> bool:
@@ -175,8 +178,3 @@ def _is_intact(digest: str, path: Path) -> bool:
         return store.is_intact(digest, path)
     except OSError:
         return False
-
-
-def _listed(items: list[str]) -> str:
-    more = f" and {len(items) - _EXAMPLES:,} more" if len(items) > _EXAMPLES else ""
-    return ", ".join(items[:_EXAMPLES]) + more

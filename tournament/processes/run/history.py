@@ -15,6 +15,7 @@ from typing import Any
 
 from django.db import transaction
 
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import Agent
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.models import Tournament
@@ -106,7 +107,7 @@ def _changes(last: Tournament, current: Tournament) -> list[str]:
         "Removed teams": [name for name in before if name not in after],
         "Changed options": [option for option in new if old[option] != new[option]],
     }
-    return [f"{title}: {output.listed(names)}" for title, names in changes.items() if names]
+    return [f"{title}: {listed(names)}" for title, names in changes.items() if names]
 
 
 def _option_values(tournament: Tournament) -> dict[str, Any]:

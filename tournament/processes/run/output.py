@@ -6,10 +6,8 @@ from collections.abc import Sequence
 from typing import TextIO
 
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
-from tournament.core.plurals import counted
+from tournament.core.plurals import counted, listed
 from tournament.core.sanitize import plain_text
-
-MAX_NAMES = 10
 
 
 def write(*lines: str, file: TextIO | None = None) -> None:
@@ -65,9 +63,3 @@ def skipped_lines(skipped: Sequence[Skipped]) -> list[str]:
     ]
     heading = f"Skipped {counted(len(lines), 'submission')}:"
     return [heading, *(f"  {line}" for line in lines)] if lines else []
-
-
-def listed(names: Sequence[str]) -> str:
-    """Join the first `MAX_NAMES` names with commas, and count the rest."""
-    rest = len(names) - MAX_NAMES
-    return ", ".join(names[:MAX_NAMES]) + (f" and {rest} more" if rest > 0 else "")

@@ -11,7 +11,7 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import lock
@@ -19,10 +19,6 @@ from tournament.domain.courses.models import Course
 
 from .models import Announcement, Notice
 from .services import Notification, notify_users
-
-
-class EditConflict(Refusal):
-    """Someone else changed the announcement after the form was opened."""
 
 
 @transaction.atomic

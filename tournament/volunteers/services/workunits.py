@@ -6,10 +6,9 @@ import time
 from collections.abc import Collection
 from dataclasses import replace
 
-from django.template.defaultfilters import pluralize
-
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.states import ErrorMask
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import OPEN_JOB_STATES
@@ -53,7 +52,7 @@ def reissue(*, workunit: Workunit, actor: User) -> int:
     def abandon() -> int:
         row = _lock_unfinished(store, workunit)
         given_up = abandon_results(workunit=row.id)
-        abandoned = f"{given_up} unfinished result{pluralize(given_up)}"
+        abandoned = counted(given_up, "unfinished result")
         message = f"Reissued {row.name} ({row.key}) and abandoned {abandoned}."
         record(action="reissue", sentence=message, actor=actor, workunit=workunit)
         return given_up

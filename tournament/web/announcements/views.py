@@ -10,7 +10,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.domain.permissions import Resource
 from tournament.results.notices import announcements
 from tournament.results.notices.models import Announcement
@@ -64,7 +64,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
     if form.is_valid() and "preview" not in request.POST:
         try:
             announcements.edit(announcement=announcement, by=request.user, **form.cleaned_data)
-        except announcements.EditConflict as conflict:
+        except EditConflict as conflict:
             has_conflict = True
             form = EditForm(form.cleaned_data | {"revision": announcement.revision})
             form.add_error(None, str(conflict))

@@ -10,6 +10,7 @@ from django.forms import BaseForm
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field
 from pydantic_core import PydanticCustomError
 
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
 
@@ -21,7 +22,6 @@ _TIME = re.compile(
     r"(?P<offset>Z|[+-]\d\d(:?[0-5]\d)?)?",
     re.ASCII,
 )
-_MAX_LISTED = 10
 
 
 class StrictBody(BaseModel):
@@ -61,7 +61,7 @@ def team_keys(course: Course, field: str, slugs: Iterable[str]) -> list[int]:
     known = dict(Team.objects.filter(course=course).values_list("slug", "pk"))
     wanted = list(slugs)
     if unknown := [ascii(slug) for slug in wanted if slug not in known]:
-        raise invalid((field, f"This course has no team with the slug {short_list(unknown)}."))
+        raise invalid((field, f"This course has no team with the slug {listed(unknown)}."))
     return [known[slug] for slug in wanted]
 
 
@@ -75,8 +75,3 @@ def confirmation_required(consequence: str) -> Problem:
     """Return the problem for an action about which the page would warn first."""
     detail = f'{consequence} Nothing was changed. To proceed, send "confirm": true.'
     return Problem(409, "confirmation-required", detail)
-
-
-def short_list(names: list[str]) -> str:
-    rest = len(names) - _MAX_LISTED
-    return ", ".join(names[:_MAX_LISTED]) + (f" and {rest} more" if rest > 0 else "")

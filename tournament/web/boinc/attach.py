@@ -7,7 +7,6 @@ from datetime import timedelta
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
-from django.template.defaultfilters import pluralize
 from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import mark_safe
@@ -23,6 +22,7 @@ from pymw_bridge.boinc.protocol.account_rpc import (
     write_master_page_lines,
     write_project_config,
 )
+from tournament.core.plurals import counted
 from tournament.domain.accounts import throttle
 from tournament.domain.accounts.names import clean_email
 from tournament.volunteers.account_keys import device_key, email_password
@@ -95,7 +95,7 @@ def lookup_account(request: HttpRequest) -> HttpResponse:
     wait = throttle.retry_after(*limits)
     if wait is not None:
         minutes = int(wait.total_seconds() // 60) + 1
-        advice = f"Try again in {minutes} minute{pluralize(minutes)}."
+        advice = f"Try again in {counted(minutes, 'minute')}."
         return _error(BoincError.GENERIC, f"Too many failed attempts. {advice}")
     volunteer = _authenticate(email, password_hash)
     if volunteer is None:

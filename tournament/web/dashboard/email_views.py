@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
 from tournament.core.errors import Refusal
-from tournament.core.plurals import counted
+from tournament.core.plurals import counted, listed
 from tournament.domain.permissions import Resource
 from tournament.results.notices import staff_messages
 from tournament.web.common.access import SignedInRequest, requires
@@ -29,7 +29,6 @@ LIST_CHANGED = (
     "The list has changed since you opened this page, so nothing was sent. Check the recipients,"
     " then send again."
 )
-MAX_NAMED = 10
 
 
 class MessageForm(forms.Form):
@@ -86,5 +85,4 @@ def _send(request: SignedInRequest, form: MessageForm, shown: Filter, to: Recipi
             request, f"This site has no mail server, so {emails} only went to the server log."
         )
     if names := [*(str(one.person) for one in to.unreachable), *to.empty_teams]:
-        more = f" and {len(names) - MAX_NAMED} more" if len(names) > MAX_NAMED else ""
-        messages.warning(request, f"Could not be reached: {', '.join(names[:MAX_NAMED])}{more}.")
+        messages.warning(request, f"Could not be reached: {listed(names)}.")

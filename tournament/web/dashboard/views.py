@@ -8,11 +8,11 @@ from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.template.defaultfilters import pluralize
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.core.background import work
 from tournament.core.background.backlog import unfinished
+from tournament.core.plurals import counted
 from tournament.domain.agents.selectors import failed_checks
 from tournament.domain.permissions import Resource
 from tournament.pipeline.submissions import checks
@@ -78,5 +78,5 @@ def retry_failed_work(request: HttpRequest) -> HttpResponse:
     if kind not in {known.name for known in work.kinds()}:
         raise Http404("Unknown kind of background task.")
     count = work.retry_all(kind)
-    messages.success(request, f"{count} background task{pluralize(count)} requeued.")
+    messages.success(request, f"{counted(count, 'background task')} requeued.")
     return redirect("agents:instructor")

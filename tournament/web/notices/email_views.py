@@ -6,12 +6,12 @@ from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.template.defaultfilters import pluralize
 from django.views.decorators.cache import never_cache
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from tournament.classroom.undelivered_mail import Email, send_all_again, undelivered
+from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.results.notices.unsubscribe import Subscription
 from tournament.web.common.access import requires
@@ -51,7 +51,7 @@ def index(request: HttpRequest) -> HttpResponse:
 @requires(Resource.TEAMS)
 def resend(request: HttpRequest) -> HttpResponse:
     count = send_all_again(_selected(request))
-    messages.success(request, f"{count} email{pluralize(count)} queued.")
+    messages.success(request, f"{counted(count, 'email')} queued.")
     return redirect("notices:undelivered")
 
 
@@ -59,7 +59,7 @@ def resend(request: HttpRequest) -> HttpResponse:
 @requires(Resource.TEAMS)
 def dismiss(request: HttpRequest) -> HttpResponse:
     count = sum(email.dismiss() for email in _selected(request))
-    messages.success(request, f"{count} email{pluralize(count)} dismissed.")
+    messages.success(request, f"{counted(count, 'email')} dismissed.")
     return redirect("notices:undelivered")
 
 

@@ -24,6 +24,7 @@ from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.wasmtime_versions import RELEASE
 from tournament.core.files.downloads import download as send
 from tournament.core.files.runtime_images import store
+from tournament.core.plurals import listed
 from tournament.core.sandbox_backends import BUILD_COMMAND, current_image_or_none, missing_numpy
 from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.selectors import pinned_images
@@ -50,12 +51,7 @@ class ImageRow:
 
     @property
     def played_in(self) -> str:
-        """The names of the latest tournaments that use the image, followed by a count
-        of the rest.
-        """
-        more = len(self.tournaments) - MAX_NAMED_TOURNAMENTS
-        names = ", ".join(self.tournaments[:MAX_NAMED_TOURNAMENTS])
-        return f"{names} and {more} more" if more > 0 else names
+        return listed(self.tournaments, MAX_NAMED_TOURNAMENTS)
 
     @property
     def url(self) -> str:

@@ -5,9 +5,9 @@ know BOINC.
 from __future__ import annotations
 
 from django.conf import settings
-from django.template.defaultfilters import pluralize
 
 from pymw_bridge.boinc.rows import EXIT_OUT_OF_MEMORY
+from tournament.core.plurals import counted
 from tournament.volunteers.models import Host, Result
 from tournament.volunteers.states import ClientState, Outcome
 
@@ -90,7 +90,7 @@ def explain_trust(host: Host, *, admitted: bool) -> str:
             " far)."
         )
     return (
-        f"This computer is trusted and has a streak of {streak} valid result{pluralize(streak)}, so"
+        f"This computer is trusted and has a streak of {counted(streak, 'valid result')}, so"
         " most of its results are accepted immediately. The rest are checked by another computer."
         " Only the checked results count as confirmed jobs."
     )

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 
-from django.template.defaultfilters import pluralize
-
+from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.volunteers.models import Host, Result
@@ -36,13 +35,14 @@ def format_hosts(tournament: Tournament) -> str:
     lines += ["", "Total per host"]
     for pk, host in hosts.items():
         label = f"{host} (volunteer {host.user})"
-        lines.append(f"  {label:<38} {_pairings(totals[pk])}")
+        lines.append(f"  {label:<38} {counted(totals[pk], 'pairing')}")
     return "\n".join(
         [
             *lines,
-            f"Two hosts computed {_pairings(shared)} independently, with identical results.",
-            f"The server played {_pairings(server_only)} alone, and re-ran {rechecked} to confirm "
-            "a host's result.",
+            f"Two hosts computed {counted(shared, 'pairing')} independently, with identical "
+            "results.",
+            f"The server played {counted(server_only, 'pairing')} alone, and re-ran {rechecked} to "
+            "confirm a host's result.",
             "It checked the moves of every match against the rules.",
         ]
     )
@@ -60,7 +60,3 @@ def _valid_hosts(tournament: Tournament) -> defaultdict[str, set[int]]:
     for key, host in results.values_list("workunit__label", "host"):
         found[key].add(host)
     return found
-
-
-def _pairings(number: int) -> str:
-    return f"{number} pairing{pluralize(number)}"

@@ -13,6 +13,7 @@ from django.template.defaultfilters import pluralize
 
 from tournament.core.database.migration_journal import unfinished_migrations
 from tournament.core.files.disk import size_text
+from tournament.core.plurals import counted
 from tournament.processes.backup import creation
 from tournament.processes.backup.command import STREAM, reported_errors
 
@@ -62,5 +63,5 @@ def _summary(name: str, report: creation.Report) -> str:
     return (
         f"Saved and verified {name} ({size_text(report.size)}): {report.rows:,} database rows, "
         f"{report.files:,} stored file{pluralize(report.files)} and "
-        f"{report.images} runtime image{pluralize(report.images)}."
+        f"{counted(report.images, 'runtime image')}."
     )

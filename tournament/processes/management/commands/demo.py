@@ -7,9 +7,9 @@ from typing import Any
 
 from django.conf import settings
 from django.core.management.base import CommandError
-from django.template.defaultfilters import pluralize
 
 from tournament.core.listen_address import add_bind_arguments, base_url, export_address, is_loopback
+from tournament.core.plurals import counted
 from tournament.domain.tournaments.states import TournamentState
 from tournament.processes.demo import people, progress, report
 from tournament.processes.demo import tournament as demo_tournament
@@ -40,7 +40,7 @@ class Command(DemoCommand):
         bring_up_to_date(self._write)
         if options["close_accounts"]:
             closed = people.close_accounts()
-            return self._write(f"Deactivated {closed} demo account{pluralize(closed)}.")
+            return self._write(f"Deactivated {counted(closed, 'demo account')}.")
         self._check_local_only(options["host"])
         self._check_numbers(options)
         if not options["no_serve"]:

@@ -6,12 +6,12 @@ from typing import Any
 
 from django.core import checks
 from django.core.management.base import BaseCommand, CommandParser
-from django.template.defaultfilters import pluralize
 
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 from tournament.core import sandbox_backends
 from tournament.core.database.status import pending_migrations
 from tournament.core.files import disk
+from tournament.core.plurals import counted
 from tournament.pipeline.submissions.checks import regenerate_gif
 from tournament.processes import doctor
 from tournament.processes.doctor.lost_files import checks_without_gif, lost_files, regenerate
@@ -60,7 +60,7 @@ class Command(BaseCommand):
         lost = {} if pending else lost_files()
         for kind, count in lost.items():
             self.stdout.write(
-                self.style.ERROR(f"missing from the store: {kind} ({count} file{pluralize(count)})")
+                self.style.ERROR(f"missing from the store: {kind} ({counted(count, 'file')})")
             )
         if lost:
             self.stdout.write(LOST_FILES_HINT)
@@ -94,13 +94,13 @@ class Command(BaseCommand):
     def _regenerate(self) -> None:
         queued = regenerate()
         self.stdout.write(
-            f"Queued {queued.jobs} job{pluralize(queued.jobs)} and {queued.gifs} "
-            f"GIF{pluralize(queued.gifs)}. To process the queue, both `manage.py master` and "
+            f"Queued {counted(queued.jobs, 'job')} and {counted(queued.gifs, 'GIF')}. "
+            "To process the queue, both `manage.py master` and "
             "`manage.py worker` must be running."
         )
         if queued.skipped:
             self.stdout.write(
-                f"Skipped {queued.skipped} job{pluralize(queued.skipped)} that cannot be re-run, "
+                f"Skipped {counted(queued.skipped, 'job')} that cannot be re-run, "
                 "for example because a submission or the runtime image is missing. The recorded "
                 "results still count."
             )

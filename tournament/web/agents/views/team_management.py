@@ -5,10 +5,10 @@ from __future__ import annotations
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from django.template.defaultfilters import pluralize
 from django.views.decorators.http import require_POST
 
 from tournament.classroom.teams import assignment, membership
+from tournament.core.plurals import counted
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.permissions import Resource
 from tournament.web.agents.forms import MemberForm, MergeForm, RandomTeamsForm, TeamForm
@@ -66,6 +66,6 @@ def assign_randomly(request: HttpRequest) -> HttpResponse:
             )
         )
         messages.success(
-            request, f"Students were randomly assigned to {count} new team{pluralize(count)}."
+            request, f"Students were randomly assigned to {counted(count, 'new team')}."
         )
     return redirect("agents:teams")

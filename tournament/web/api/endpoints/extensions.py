@@ -8,6 +8,7 @@ from typing import Any
 from django.http import Http404, HttpRequest
 from ninja import Field, Query, Router, Schema, Status
 
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import models
@@ -21,7 +22,6 @@ from tournament.web.api.form_input import (
     StrictBody,
     confirmation_required,
     form_values,
-    short_list,
     team_keys,
 )
 from tournament.web.api.pagination import Page, PageQuery, paginate
@@ -140,4 +140,4 @@ def _consequence(tournament: models.Tournament, team: Team) -> str:
         f"{one.line.entry.team} (now {one.line.tally.points}, then {one.lowest} to {one.highest})"
         for one in (possible_changes(tournament, team) if tournament.started_at else [])
     ]
-    return f"{text} These teams' points can change: {short_list(changes)}." if changes else text
+    return f"{text} These teams' points can change: {listed(changes)}." if changes else text

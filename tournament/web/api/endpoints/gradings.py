@@ -19,7 +19,7 @@ from tournament.classroom.grades import (
 )
 from tournament.classroom.grades.preview import Change
 from tournament.core.errors import Refusal
-from tournament.core.plurals import counted
+from tournament.core.plurals import counted, listed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.api.access import BearerToken
@@ -27,7 +27,6 @@ from tournament.web.api.form_input import (
     Slug,
     StrictBody,
     confirmation_required,
-    short_list,
     team_keys,
 )
 from tournament.web.api.grading_settings import NewGrading, validated_rules
@@ -176,7 +175,7 @@ def _check_consequences(grading: models.Grading, rows: list[Change]) -> None:
         if row.old and row.changes_value
     ]:
         number = counted(len(changes), "published grade")
-        warnings.append(f"This changes {number}: {short_list(changes)}.")
+        warnings.append(f"This changes {number}: {listed(changes)}.")
     if warnings:
         raise confirmation_required(" ".join(warnings))
 

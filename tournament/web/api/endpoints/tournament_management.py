@@ -9,6 +9,7 @@ from ninja import Field, Router, Status
 
 from tournament.classroom.deletion.tournaments import delete_tournament
 from tournament.core.errors import Refusal
+from tournament.core.plurals import listed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
@@ -17,7 +18,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.errors import ConcurrentChange
 from tournament.pipeline.planning import drafts, start
 from tournament.web.api.access import BearerToken
-from tournament.web.api.form_input import StrictBody, confirmation_required, short_list
+from tournament.web.api.form_input import StrictBody, confirmation_required
 from tournament.web.api.tournament_settings import NewTournament, validated_settings
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
@@ -101,7 +102,7 @@ def publish_results(
         if not body.confirm and (teams := list(extended.values_list("team__name", flat=True))):
             raise confirmation_required(
                 "These teams have an open extension, and could study the results and replays before"
-                f" they submit: {short_list(teams)}."
+                f" they submit: {listed(teams)}."
             )
         controls.set_visibility(tournament=tournament, actor=request.user)
     return _current(request, slug)

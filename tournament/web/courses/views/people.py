@@ -7,7 +7,6 @@ from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
-from django.template.defaultfilters import pluralize
 from django.utils.http import urlencode
 from django.views.decorators.http import require_POST, require_safe
 
@@ -17,6 +16,7 @@ from tournament.classroom.courses import invitations, members
 from tournament.classroom.privacy.deletion import delete_student
 from tournament.classroom.teams import assignment
 from tournament.core.errors import Refusal
+from tournament.core.plurals import counted
 from tournament.domain.agents import enrolled_people as people_queries
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import CourseRole, Enrolment, role_with_article
@@ -77,7 +77,7 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
     with flash_result(request):
         sent = invitations.invite(course=course_of(request), people=None if pk is None else [pk])
         if sent:
-            messages.success(request, f"Sending {sent} invitation email{pluralize(sent)}.")
+            messages.success(request, f"Sending {counted(sent, 'invitation email')}.")
         else:
             messages.warning(
                 request,

@@ -8,10 +8,10 @@ from django import forms
 from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
-from django.template.defaultfilters import pluralize
 from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.people import participants
+from tournament.core.plurals import counted
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Entry
@@ -52,7 +52,7 @@ class ParticipantsForm(forms.Form):
         if not self.current:
             del self.fields["remove"]
         if later := participants.later_runs(tournament).count():
-            label = f"Also correct the {later} later run{pluralize(later)} of this series"
+            label = f"Also correct the {counted(later, 'later run')} of this series"
             self.fields["in_later_runs"].label = label
         else:
             del self.fields["in_later_runs"]
@@ -88,7 +88,7 @@ def _report(request: SignedInRequest, outcome: participants.Outcome) -> None:
     if changed := len(outcome.changed):
         messages.success(
             request,
-            f"Corrected the participants of {changed} tournament{pluralize(changed)}. Published"
+            f"Corrected the participants of {counted(changed, 'tournament')}. Published"
             " grades change when you publish them again.",
         )
     else:

@@ -14,10 +14,10 @@ from django.core.paginator import Page, Paginator
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
-from django.template.defaultfilters import pluralize
 from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
+from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
@@ -132,7 +132,7 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
     for volunteer in waiting:
         admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     count = len(waiting)
-    messages.success(request, f"Approved {count} volunteer{pluralize(count)}. {APPROVAL_NOTE}")
+    messages.success(request, f"Approved {counted(count, 'volunteer')}. {APPROVAL_NOTE}")
     return redirect("volunteers:people")
 
 
