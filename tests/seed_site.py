@@ -75,8 +75,9 @@ def teams(*arguments: str) -> None:
 def team(user: str, name: str, sample: str) -> None:
     from tournament.classroom.teams import membership
     from tournament.domain.accounts.models import User
+    from tournament.domain.courses.models import FIRST
 
-    membership.create_team(user=User.objects.get(username=user), name=name)
+    membership.create_team(user=User.objects.get(username=user), name=name, course=FIRST)
     upload(user, sample)
 
 
@@ -106,6 +107,7 @@ def archive(sample: str) -> bytes:
 def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "1") -> None:
     from pacman_engine.layout import layout_names
     from tournament.domain.accounts.models import User
+    from tournament.domain.courses.models import FIRST
     from tournament.pipeline.planning.drafts import create_tournament
     from tournament.pipeline.planning.start import start_tournament
 
@@ -117,6 +119,7 @@ def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "
         length=int(length),
         computed_by=computed_by,
         rounds=int(rounds),
+        course=FIRST,
     )
     start_tournament(tournament=draft, actor=ada)
 

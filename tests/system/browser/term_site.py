@@ -45,7 +45,7 @@ class Term:
         from tournament.classroom import accounts
         from tournament.classroom.courses.members import claim_roster_entry
         from tournament.classroom.teams.membership import create_team
-        from tournament.domain.courses.models import Enrolment
+        from tournament.domain.courses.models import FIRST, Enrolment
         from tournament.pipeline.planning.drafts import create_tournament
 
         users = {
@@ -53,7 +53,7 @@ class Term:
             for name in ("ada", "ana", "ana2", "ed", "flo", "cy", "di")
         }
         ada, staff = accounts.make_instructor(name="ada"), Client()
-        create_team(user=users["ana"], name="Owls")
+        create_team(user=users["ana"], name="Owls", course=FIRST)
         staff.force_login(ada)
         import_roster(staff, ROSTER)
         for number, name in enumerate(("ana2", "ed", "flo", "cy", "di"), 1):
@@ -61,7 +61,12 @@ class Term:
         self._submit("Owls", "Hares")
         for name, deadline in (("Qualifier", DEADLINE), ("Final", DEADLINE + 7 * DAY)):
             create_tournament(
-                name=name, actor=ada, layouts=LAYOUTS, rounds=1, submissions_close_at=deadline
+                name=name,
+                actor=ada,
+                layouts=LAYOUTS,
+                rounds=1,
+                submissions_close_at=deadline,
+                course=FIRST,
             )
 
     def play_qualifier(self) -> None:

@@ -13,6 +13,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.accounts.rekey_names import renew_keys
 from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import FIRST
 from tournament.domain.layouts.models import CourseLayout
 
 pytestmark = pytest.mark.database
@@ -57,12 +58,12 @@ def test_a_redundant_variation_selector_is_removed() -> None:
 def test_name_uniqueness_is_the_same_on_every_database(make_user: Any) -> None:
     names = ["Rats \U0001f98a", "Rats \U0001f43a", "R\u00e4ts", "Rats", "\u0645\u06cc\u200c\u0631"]
     for number, name in enumerate(names):
-        create_team(user=make_user(f"u{number}"), name=name)
+        create_team(user=make_user(f"u{number}"), name=name, course=FIRST)
         CourseLayout.objects.create(name=name, name_key=same_name_key(name), text=BOARD)
     assert Team.objects.count() == len(names)
     for name in ("RATS \U0001f98a", "R\u00c4TS", "\u0645\u06cc\u0631"):
         with pytest.raises(Refusal, match=NAME_TAKEN):
-            create_team(user=make_user(f"late{len(name)}"), name=name)
+            create_team(user=make_user(f"late{len(name)}"), name=name, course=FIRST)
 
 
 @pytest.mark.django_db

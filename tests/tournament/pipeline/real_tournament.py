@@ -7,6 +7,7 @@ from django.core.management import call_command
 from pacman_engine.teams.upload.archive import find_team
 from tests.tournament.factories import make_teams
 from tournament.core.files import store
+from tournament.domain.courses.models import FIRST
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
 
@@ -25,7 +26,7 @@ def make_builtin_teams(*names):
 
 def started_tournament(teams, *, actor=None, name="Tiny cup", length=24, **fields):
     """Create and start a tournament of `teams`. Its jobs stay queued until a master runs."""
-    fields = {"layouts": LAYOUTS, "rounds": 1, **fields}
+    fields = {"course": FIRST, "layouts": LAYOUTS, "rounds": 1, **fields}
     draft = create_tournament(name=name, actor=actor, teams=teams, length=length, **fields)
     return start_tournament(tournament=draft, actor=actor)
 

@@ -19,6 +19,7 @@ from tests.tournament.pipeline.real_tournament import (
 )
 from tournament.core.background import work
 from tournament.core.files import store
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Match
 from tournament.pipeline.controls import finish_if_complete
 from tournament.results.replays.front_page_gif import latest_gif
@@ -126,7 +127,7 @@ def test_a_gif_that_cannot_be_rendered_fails_and_the_page_reports_it(anonymous, 
 
 @pytest.mark.django_db
 def test_the_latest_gif_is_a_finished_one(django_assert_num_queries):
-    assert latest_gif() is None
+    assert latest_gif(FIRST) is None
     tournament = make_tournament(state="running")
     jobs = enter_teams(tournament, make_teams(3))
     for number, job in enumerate(jobs):
@@ -134,7 +135,7 @@ def test_the_latest_gif_is_a_finished_one(django_assert_num_queries):
         drawn = {} if number == 2 else {"state": "done", "finished_at": timezone.now()}
         Gif.objects.create(match=match, sha256=f"{number:064x}", **drawn)
     with django_assert_num_queries(2):
-        latest = latest_gif()
+        latest = latest_gif(FIRST)
         assert latest.match.job.first.team.name
     assert latest.match.job == jobs[1]
     assert Match.objects.count() == 9

@@ -165,13 +165,13 @@ def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed)
 
 def test_a_reopened_tournament_has_no_totals_until_it_finishes_again():
     tournament = make_played_tournament(3)
-    before = leaderboard()
+    before = leaderboard(course=FIRST)
     controls.requeue(job=tournament.jobs.first(), actor=None)
-    assert leaderboard() == []
+    assert leaderboard(course=FIRST) == []
     assert sum(line.tally.jobs for line in standings(tournament)) == 4
     finish_job(tournament.jobs.first(), JobWinner.DRAW)
     controls.finish_if_complete(tournament=tournament)
-    assert {line.team for line in leaderboard()} == {line.team for line in before}
+    assert {line.team for line in leaderboard(course=FIRST)} == {line.team for line in before}
 
 
 def test_a_running_tournament_adds_to_head_to_head_results():
@@ -180,7 +180,7 @@ def test_a_running_tournament_adds_to_head_to_head_results():
     finish_job(enter_teams(tournament, teams)[0])
     (line,) = head_to_head(teams[0])
     assert line.tally.jobs == 2
-    assert statistics().total.matches == 6
+    assert statistics(course=FIRST).total.matches == 6
 
 
 def test_updating_totals_twice_changes_nothing():

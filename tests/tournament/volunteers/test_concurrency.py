@@ -33,6 +33,7 @@ from tests.tournament.volunteers.boinc_factories import (
     make_workunit,
 )
 from tournament.classroom.teams import membership
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.volunteers.boinc_store import DjangoStore
@@ -171,7 +172,9 @@ def while_it_asks(monkeypatch):
 def test_a_volunteer_dismissed_during_a_request_gets_no_work(ada, bob, while_it_asks):
     publish_app()
     submit_workunits()
-    while_it_asks(BoincClient.of(bob), lambda: people.revoke_admission(user=bob, actor=ada))
+    while_it_asks(
+        BoincClient.of(bob), lambda: people.revoke_admission(user=bob, actor=ada, course=FIRST)
+    )
     assert not Result.objects.filter(server_state=ServerState.IN_PROGRESS).exists()
 
 

@@ -6,6 +6,7 @@ import pytest
 from django.core.exceptions import ValidationError
 
 from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import FIRST
 from tournament.volunteers import account_keys
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Device, ProjectEvent
@@ -109,10 +110,10 @@ def test_signing_up_with_the_invite_code_is_recorded(client, settings):
 
 def test_admission_and_revocation_are_each_logged_once(ada, bob):
     for _ in range(2):
-        people.admit(user=bob, actor=ada)
+        people.admit(user=bob, actor=ada, course=FIRST)
     assert people.volunteer_of(user=bob).admitted_by == ada
     for _ in range(2):
-        people.revoke_admission(user=bob, actor=ada)
+        people.revoke_admission(user=bob, actor=ada, course=FIRST)
     assert not people.volunteer_of(user=bob).is_admitted
     assert events() == [("admit", "ada"), ("unadmit", "ada")]
 

@@ -10,6 +10,7 @@ from pymw_bridge.boinc.validation.purge import Purger
 from tests.tournament.volunteers.boinc_client import BoincClient
 from tests.tournament.volunteers.busy_project import make_busy_project
 from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import FIRST
 from tournament.results.standings.selectors import standings
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
@@ -58,7 +59,7 @@ def test_only_finished_workunits_are_purged_after_a_month(scene):
     assert set(Workunit.objects.all()) == others
     assert set(Result.objects.all()) == results
     assert not WorkunitFile.objects.exists()
-    assert open_workunits().count() == len(others)
+    assert open_workunits(FIRST).count() == len(others)
 
 
 def test_purging_keeps_credit_and_standings(scene):

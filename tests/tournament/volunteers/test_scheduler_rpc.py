@@ -22,6 +22,7 @@ from tests.tournament.volunteers.boinc_client import (
     submit_workunits,
 )
 from tournament.core.http.concurrency import SOCKET_TIMEOUT, Slots
+from tournament.domain.courses.models import FIRST
 from tournament.volunteers.account_keys import device_key
 from tournament.volunteers.keyring import Keyring, save_keyring
 from tournament.volunteers.models import Device, Host, Result
@@ -95,7 +96,7 @@ def test_an_unadmitted_users_host_attaches_but_gets_only_a_message(bob, work):
 def test_a_revoked_admission_stops_further_work(ada, bob, work):
     client = BoincClient.of(bob)
     client.ask(work=1.0)
-    revoke_admission(user=bob, actor=ada)
+    revoke_admission(user=bob, actor=ada, course=FIRST)
     assert not client.ask().results
 
 

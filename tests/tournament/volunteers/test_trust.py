@@ -13,6 +13,7 @@ from pymw_bridge.boinc.validation.daemon import Daemon
 from pymw_bridge.boinc.validation.output_check import DocumentJudge
 from tests.tournament.factories import make_played_tournament
 from tournament.classroom.privacy.deletion import delete_person
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import AuditEvent, Job
 from tournament.pipeline.controls import cancel, requeue
 from tournament.volunteers.boinc_store import DjangoStore
@@ -148,9 +149,9 @@ def test_distrust_discards_a_canonical_result_that_is_not_yet_stored(ada, host, 
 
 
 def test_revoking_an_admission_expires_the_users_results(ada, bob, host):
-    people.admit(user=bob, actor=ada)
+    people.admit(user=bob, actor=ada, course=FIRST)
     mine = in_progress(make_workunit(), host)
-    people.revoke_admission(user=bob, actor=ada)
+    people.revoke_admission(user=bob, actor=ada, course=FIRST)
     mine.refresh_from_db()
     assert mine.deadline <= time.time()
 

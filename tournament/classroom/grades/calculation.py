@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from decimal import Decimal
 
-from django.template.defaultfilters import pluralize
-
+from tournament.core.plurals import counted
 from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Participant, Tournament
@@ -144,7 +143,7 @@ def _average_of_best(
     )
     lines = [
         f"Best runs: {score(value, grading.most)}. The grade is the average of the best"
-        f" {len(best)} of {len(days)} run{pluralize(len(days))}."
+        f" {len(best)} of {counted(len(days), 'run')}."
     ]
     others = []
     for run, day in reversed(days.items()):

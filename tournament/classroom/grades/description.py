@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from django.template.defaultfilters import pluralize
-
+from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 
 from .models import Grading
@@ -60,7 +59,7 @@ def _parts(grading: Grading, names: dict[int, str]) -> Iterator[str]:
         yield f"Thresholds: {steps}. Only the highest threshold reached counts."
     if grading.compares_with_baselines:
         earlier = grading.nights - 1 if grading.tournament and grading.tournament.night else 0
-        runs = f" Its matches in up to {earlier} earlier run{pluralize(earlier)} count too."
+        runs = f" Its matches in up to {counted(earlier, 'earlier run')} count too."
         yield (
             f"A baseline counts as beaten if the results show with at least {grading.confidence}%"
             f" confidence that your submission is stronger.{runs if earlier else ''}"

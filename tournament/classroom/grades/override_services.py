@@ -11,7 +11,7 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
@@ -23,10 +23,6 @@ from .services import lock_scheme
 
 Target = Enrolment | Team
 _MAX_NAME_LENGTH = 60  # leaves space for a comment of full length in the activity log
-
-
-class EditConflict(Refusal):
-    """Another user changed the override after the form was opened."""
 
 
 def override_of(grading: Grading, target: Target) -> Override | None:

@@ -10,7 +10,7 @@ import hashlib
 from django.db import transaction
 from django.db.models import QuerySet
 
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
 from tournament.domain.courses.enrolment import lock
@@ -21,10 +21,6 @@ from tournament.domain.tournaments.models import Tournament
 
 from . import calculated
 from .models import RULES, SOURCE, Grading
-
-
-class EditConflict(Refusal):
-    """Raised when somebody else has saved a scheme since its form was opened."""
 
 
 def version_of(grading: Grading) -> str:

@@ -9,6 +9,7 @@ from decimal import ROUND_HALF_UP, Decimal
 from django.template.defaultfilters import pluralize
 
 from pacman_engine.trial_text import ordinal
+from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.points import WIN_POINTS, Tally
@@ -111,7 +112,7 @@ def _late_penalty(grading: Grading, value: Decimal, days: int) -> tuple[Decimal,
     full = rounded(grading.most * grading.late_penalty * days / 100)
     deducted = min(full, value)
     return deducted, (
-        f"Late penalty: {marks(deducted)} deducted. The submission was {days} day{pluralize(days)}"
+        f"Late penalty: {marks(deducted)} deducted. The submission was {counted(days, 'day')}"
         f" late, at {plain(grading.late_penalty)}% of the maximum per day."
         + (" A grade cannot go below 0." if full > value else "")
     )
@@ -134,7 +135,7 @@ def _components(
     chosen = {one: sure for one, sure in confidences.items() if one.team_id in grading.baselines}
     beaten = sum(percent >= grading.confidence for percent in chosen.values())
     explanation = (
-        f"The team beat {beaten} of {len(chosen)} baseline{pluralize(len(chosen))}"
+        f"The team beat {beaten} of {counted(len(chosen), 'baseline')}"
         f" {_evidence(grading, chosen)}."
     )
     yield "Baselines beaten", grading.for_baselines, _share(beaten, len(chosen)), explanation

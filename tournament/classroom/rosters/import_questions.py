@@ -6,6 +6,8 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from tournament.core.plurals import listed
+
 _MAX_EXAMPLES = 4
 
 
@@ -53,7 +55,4 @@ def field_name(kind: str, topic: str) -> str:
 
 
 def examples(texts: Iterable[object]) -> str:
-    """Join the first few distinct texts with commas, adding "and N more" for the rest."""
-    distinct = [*dict.fromkeys(map(str, texts))]
-    more = f" and {len(distinct) - _MAX_EXAMPLES} more" if len(distinct) > _MAX_EXAMPLES else ""
-    return ", ".join(distinct[:_MAX_EXAMPLES]) + more
+    return listed([*dict.fromkeys(map(str, texts))], _MAX_EXAMPLES)

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from django.template.defaultfilters import pluralize
-
 from pacman_engine.teams.upload.archive import TeamArchive
 from tournament.classroom.rosters.services import PREVIEW_OUTDATED
 from tournament.classroom.teams import assignment, membership
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.core.files import store
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, CourseEvent, ImportedSubmitter, Team
 from tournament.domain.courses import enrolment
@@ -143,7 +142,7 @@ def _summary(plan: Plan, unreadable: int) -> str:
     counts, added = plan.counts, len(plan.additions)
     teams = counts[Outcome.NEW_TEAM]
     return (
-        f"{added} new submission{pluralize(added)}, {teams} new team{pluralize(teams)},"
+        f"{counted(added, 'new submission')}, {counted(teams, 'new team')},"
         f" {counts[Outcome.UNCHANGED]} unchanged, {counts[Outcome.SKIPPED] + unreadable} skipped."
     )
 

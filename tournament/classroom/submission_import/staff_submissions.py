@@ -12,6 +12,7 @@ from django.utils import timezone
 
 from tournament.core.database.locks import lock_rows
 from tournament.core.files import store
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.models import Course
@@ -93,7 +94,7 @@ def _record_backdating(submissions: Sequence[StaffSubmission], by: User) -> None
     for tournament in filter(None, {one.on_time_for for one in submissions}):
         number = sum(one.on_time_for == tournament for one in submissions)
         sentence = (
-            f"{number} submission{pluralize(number)} added by the staff after the deadline"
+            f"{counted(number, 'submission')} added by the staff after the deadline"
             f" count{pluralize(number, 's,')} as on time."
         )
         audit.record(tournament=tournament, action=Action.BACKDATE, sentence=sentence, actor=by)

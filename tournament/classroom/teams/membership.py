@@ -18,7 +18,7 @@ from tournament.domain.agents.models import MAX_TEAM_NAME, Invitation, Membershi
 from tournament.domain.agents.selectors import lock_team
 from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses import enrolment
-from tournament.domain.courses.models import FIRST, AnyCourse, Course
+from tournament.domain.courses.models import AnyCourse, Course
 from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.volunteers.services.abandoned_results import lock_hosts
@@ -35,7 +35,7 @@ TEAMS_LOCKED = "Teams have been locked since {}. Ask your instructor if you need
 
 
 @transaction.atomic
-def create_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
+def create_team(*, user: User, name: str, course: AnyCourse) -> Team:
     """Create a team with a join link and with `user` as its lead.
 
     Raises ValidationError if the name is invalid. Raises Refusal if the name is taken, the user is
@@ -125,7 +125,7 @@ def join_obstacle(team: Team, user: User | None) -> str:
 
 
 @transaction.atomic
-def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
+def leave(*, user: User, course: AnyCourse) -> Team:
     """Remove `user` from their team, and return the team.
 
     The team's submissions and results are kept. If the team is left empty, `user` gets an

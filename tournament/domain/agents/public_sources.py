@@ -17,7 +17,7 @@ from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.agents.models import Agent
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 
 
 def image_digests() -> dict[str, str]:
@@ -56,7 +56,7 @@ def download_url(sha256: str) -> str:
     return reverse("play:team", args=[sha256])
 
 
-def published(course: AnyCourse = FIRST) -> list[Agent]:
+def published(course: AnyCourse) -> list[Agent]:
     """Return the course's published submissions that can run in a browser. One query."""
     agents = Agent.objects.filter(
         team__course=course, published=True, native_only=False

@@ -16,7 +16,7 @@ from tournament.core.database.folding import Folded
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import natural_sort_key
 from tournament.domain.agents.enrolled_people import people
-from tournament.domain.courses.models import FIRST, AnyCourse, Enrolment
+from tournament.domain.courses.models import AnyCourse, Enrolment
 
 from .active_version import active_versions, by_priority
 from .models import PLAYS, Agent, Check, Invitation, Membership, Team
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from .active_version import AgentWithPriority
 
 
-def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
+def ready_agents(course: AnyCourse) -> QuerySet[Agent]:
     """Return the submission that plays for each team in `PLAYS`, including baselines.
 
     The result is ordered by team name. Runs one query.
@@ -61,7 +61,7 @@ def latest_ready_agent(team: Team) -> Agent | None:
     return team.agents.filter(state=AgentState.READY).order_by("-version").first()
 
 
-def team_of(user: User, course: AnyCourse = FIRST) -> Team | None:
+def team_of(user: User, course: AnyCourse) -> Team | None:
     """Return the user's team in `course`, or None. One query."""
     return Team.objects.filter(course=course, members=user).first()
 
@@ -116,7 +116,7 @@ def open_invitations(team: Team) -> QuerySet[Invitation]:
 
 
 def invitations_for(
-    user: User, held: int | None = None, course: AnyCourse = FIRST
+    user: User, held: int | None = None, *, course: AnyCourse
 ) -> QuerySet[Invitation]:
     """Return the open invitations that `user` may answer. One query.
 
@@ -160,7 +160,7 @@ def team_rows(teams: Iterable[Team]) -> list[TeamRow]:
     return [TeamRow(team, members[team.pk], latest.get(team.pk)) for team in teams]
 
 
-def teams_matching(search: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
+def teams_matching(search: str, course: AnyCourse) -> QuerySet[Team]:
     """Search a course's teams by team name or member name. An empty search returns all teams."""
     teams = Team.objects.filter(course=course, is_baseline=False).order_by(Folded("name"), "pk")
     if not search:
@@ -175,7 +175,7 @@ def in_natural_order(teams: Iterable[Team]) -> list[Team]:
     return sorted(teams, key=lambda team: natural_sort_key(team.name_key))
 
 
-def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:
+def failed_checks(course: AnyCourse) -> QuerySet[Check]:
     """Return the submission checks that hit a server error and need an instructor's attention."""
     return (
         Check.objects.filter(state=WorkState.FAILED, agent__team__course=course)

@@ -17,7 +17,7 @@ from pacman_engine.teams.upload.junk import without_junk
 from pacman_engine.teams.upload.unzip import Limits, Member, members
 from pacman_engine.teams.upload.zip_encoding import decode_names
 from tournament.domain.accounts.models import User
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.layouts.models import MAX_NAME
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.layouts.services import FORBIDDEN_CHARACTERS, add_layout, clean_name
@@ -46,7 +46,7 @@ def is_layout_file(name: str) -> bool:
     return name.lower().endswith(".lay")
 
 
-def add_layouts(files: Iterable[Member], *, actor: User | None, course: AnyCourse = FIRST) -> Batch:
+def add_layouts(files: Iterable[Member], *, actor: User | None, course: AnyCourse) -> Batch:
     """Add the playable layouts in `files`, which are layout files or zip files of `.lay` files."""
     batch = Batch()
     known = {one: one.name for one in offered_layouts(retired=True, course=course)}

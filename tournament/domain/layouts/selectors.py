@@ -7,14 +7,14 @@ from contextlib import suppress
 from functools import cache
 
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import LIVE_STATES, UPCOMING_STATES
 
 
 def offered_layouts(
-    keep: Iterable[str] = (), *, retired: bool = False, course: AnyCourse = FIRST
+    keep: Iterable[str] = (), *, retired: bool = False, course: AnyCourse
 ) -> list[Layout]:
     """Return the layouts that a tournament can use: the course's own, then the built-in ones.
 
@@ -44,7 +44,7 @@ def _load_built_in() -> list[Layout]:
     return [load_layout(name) for name in layout_names()]
 
 
-def layouts_named(names: Iterable[str], course: AnyCourse = FIRST) -> list[Layout]:
+def layouts_named(names: Iterable[str], course: AnyCourse) -> list[Layout]:
     """Return the layouts with the given names. Raises `LayoutError` if a layout does not exist."""
     wanted = list(names)
     # The course's layouts take precedence, so a later release cannot change what a name means.
@@ -54,7 +54,7 @@ def layouts_named(names: Iterable[str], course: AnyCourse = FIRST) -> list[Layou
     return [own.get(name) or load_layout(name) for name in wanted]
 
 
-def upcoming_layouts(course: AnyCourse = FIRST) -> list[Layout]:
+def upcoming_layouts(course: AnyCourse) -> list[Layout]:
     """Return the layouts of running and upcoming tournaments, with the course's own layouts first.
 
     Layouts that no longer exist are skipped.
@@ -74,7 +74,7 @@ def upcoming_layouts(course: AnyCourse = FIRST) -> list[Layout]:
 
 
 def tournaments_using(
-    names: Iterable[str], *, drafts: bool = True, course: AnyCourse = FIRST
+    names: Iterable[str], *, drafts: bool = True, course: AnyCourse
 ) -> dict[str, list[Tournament]]:
     """Map each layout name to the tournaments that use the layout, newest first. One query."""
     found: dict[str, list[Tournament]] = {name: [] for name in names}

@@ -8,7 +8,7 @@ from django.db import IntegrityError, transaction
 from pacman_engine.layout import RANDOM_PREFIX, Layout, layout_names
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title, same_name_key
-from tournament.domain.courses.models import FIRST, AnyCourse, key_of
+from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.layouts.models import MAX_NAME, CourseLayout
 from tournament.domain.layouts.selectors import offered_layouts, tournaments_using
 
@@ -20,7 +20,7 @@ class InUse(Exception):
     """The layout cannot be deleted because a tournament uses it."""
 
 
-def clean_name(text: str, course: AnyCourse = FIRST) -> str:
+def clean_name(text: str, course: AnyCourse) -> str:
     """Normalise the name of a new layout. Raises ValidationError if it is invalid or taken."""
     name = clean_title(text, max_length=MAX_NAME)
     forbidden = next((char for char in name if char in FORBIDDEN_CHARACTERS), "")
@@ -39,7 +39,7 @@ def clean_name(text: str, course: AnyCourse = FIRST) -> str:
     return name
 
 
-def reject_duplicate(layout: Layout, course: AnyCourse = FIRST) -> None:
+def reject_duplicate(layout: Layout, course: AnyCourse) -> None:
     """Raise ValidationError if an identical layout already exists under another name.
 
     Each pairing of two teams needs two different layouts. With duplicates, a tournament could list
@@ -53,9 +53,7 @@ def reject_duplicate(layout: Layout, course: AnyCourse = FIRST) -> None:
         raise ValidationError(f"This layout already exists under the name {duplicate}.")
 
 
-def add_layout(
-    *, name: str, layout: Layout, actor: User | None, course: AnyCourse = FIRST
-) -> CourseLayout:
+def add_layout(*, name: str, layout: Layout, actor: User | None, course: AnyCourse) -> CourseLayout:
     """Add a layout to a course, under a name that `clean_name` has returned.
 
     Raises ValidationError if the name is taken.

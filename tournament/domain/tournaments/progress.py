@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from django.db.models import Count, Subquery, Sum
 
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.labels import format_estimate
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
@@ -110,7 +110,7 @@ class LiveStrip:
     eta: str
 
 
-def live_strip(course: AnyCourse = FIRST) -> LiveStrip | None:
+def live_strip(course: AnyCourse) -> LiveStrip | None:
     """Return the banner data for the course's oldest running tournament. At most five queries."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("started_at", "pk")
     tournament = running.filter(course=course).select_related("course").first()

@@ -13,7 +13,7 @@ from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.entrants import awaited_agents, has_check_error
 from tournament.domain.tournaments.models import (
@@ -47,7 +47,7 @@ STOP_AND_RESUME_ACTIONS = (
 )
 
 
-def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[Tournament]:
+def visible_tournaments(*, drafts: bool, course: AnyCourse) -> QuerySet[Tournament]:
     """Return a course's tournaments, newest first, annotated with `team_count`.
 
     Tournaments that have not started are included only if `drafts` is true, which is meant for
@@ -183,7 +183,7 @@ def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, s
     return [(t, t.last_sentence) for t in found.annotate(**last).filter(paused | given_up)]
 
 
-def course_todos(course: AnyCourse = FIRST) -> list[TodoItem]:
+def course_todos(course: AnyCourse) -> list[TodoItem]:
     """Return the instructor's to-do items for all tournaments in a course.
 
     Runs a fixed number of queries, plus at most three for each tournament that is waiting to start.

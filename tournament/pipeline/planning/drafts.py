@@ -16,7 +16,7 @@ from tournament.core.sentences import (
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key, unique_slug
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import DeletedTournament
+from tournament.domain.courses.models import AnyCourse, DeletedTournament, key_of
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import PlannedExtension, Tournament
@@ -27,6 +27,7 @@ from tournament.pipeline.planning import accommodations
 
 def create_tournament(
     *,
+    course: AnyCourse,
     name: str,
     actor: User | None,
     teams: Iterable[Team] = (),
@@ -44,6 +45,7 @@ def create_tournament(
     fields.setdefault("secret", secrets.token_hex(32))
     fields["limits"] = TimeLimits.parse(fields.get("limits") or {}).document()
     tournament = Tournament(
+        course_id=key_of(course),
         name=name,
         name_key=same_name_key(name),
         created_by=actor,

@@ -8,6 +8,7 @@ from pacman_engine.agents import BAD_TEAMS, team_names
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from tournament.classroom.teams import membership
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.courses.models import FIRST
 from tournament.pipeline.submissions import uploads
 from tournament.processes.demo import people
 
@@ -45,7 +46,7 @@ def ensure_entrants(names: list[str]) -> None:
         user = people.student(number)
         team = Team.objects.filter(memberships__user=user).first()
         if team is None:
-            team = membership.create_team(user=user, name=title(name))
+            team = membership.create_team(user=user, name=title(name), course=FIRST)
         if not team.agents.exists():
             data = archive_of(name).to_zip()
             uploads.upload(team=team, user=user, filename=f"{name}.zip", data=data)

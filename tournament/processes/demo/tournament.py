@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pacman_engine.layout import layout_names
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.planning.drafts import create_tournament
@@ -44,6 +45,7 @@ def _create(length: int, computed_by: ComputedBy) -> Tournament:
     boards = layout_names()
     number = Tournament.objects.filter(created_by__is_demo=True).count() + 1
     return create_tournament(
+        course=FIRST,
         name="Demo cup" if number == 1 else f"Demo cup {number}",
         actor=people.instructor(),
         teams=entrants.demo_teams(),

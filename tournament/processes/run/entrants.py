@@ -58,7 +58,7 @@ def check_teams(
     download, never with an earlier one. `tournament` has the keyword arguments for
     `create_tournament`, so that a check has the same conditions as a match.
     """
-    layouts, match = layouts_named(tournament["layouts"]), _match_settings(tournament)
+    layouts, match = layouts_named(tournament["layouts"], FIRST), _match_settings(tournament)
     keys = _store_submissions(found, match)
     _prepare_numpy(Agent.objects.filter(pk__in=keys, state=AgentState.CHECKING))
     errors = run_tasks(

@@ -17,6 +17,7 @@ from django.db import transaction
 
 from tournament.core.plurals import listed
 from tournament.domain.agents.models import Agent
+from tournament.domain.courses.models import FIRST
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
@@ -72,7 +73,7 @@ def _digest(agents: Sequence[Agent], settings: dict[str, Any]) -> str:
     inputs = [
         settings,
         sorted((agent.team.name, agent.team.is_baseline, agent.sha256) for agent in agents),
-        [layout.text for layout in layouts_named(settings["layouts"])],
+        [layout.text for layout in layouts_named(settings["layouts"], FIRST)],
         asdict(pins_for(settings["backend"], agents)),
     ]
     return hashlib.sha256(json.dumps(inputs, sort_keys=True).encode()).hexdigest()
@@ -90,7 +91,9 @@ def _start(agents: Sequence[Agent], settings: dict[str, Any]) -> Tournament:
         controls.cancel(tournament=earlier, actor=None, why="A later run replaced it.")
     with transaction.atomic():
         teams = [agent.team for agent in agents]
-        draft = create_tournament(actor=None, teams=teams, incremental=True, **settings)
+        draft = create_tournament(
+            course=FIRST, actor=None, teams=teams, incremental=True, **settings
+        )
         # Release the name, so that the next run can use it too.
         Tournament.objects.filter(pk=draft.pk).update(name_key=f" {draft.pk}")
     return start_tournament(tournament=draft, actor=None, wait=False)

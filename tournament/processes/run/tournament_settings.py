@@ -85,7 +85,7 @@ def _layout_names(values: Sequence[str]) -> Iterator[str]:
 def _add_layouts(text: str) -> list[str]:
     """Add the layouts at a path, and return their names. Raises RunError if none is usable."""
     files = [Member(str(one), one.stat().st_size, one.read_bytes) for one in _layout_files(text)]
-    batch = add_layouts(files, actor=None)
+    batch = add_layouts(files, actor=None, course=FIRST)
     if not batch.names:
         others = f" The other {len(batch.notes) - 1} files cannot be used either."
         raise RunError(f"--layouts: {batch.notes[0]}{others if batch.notes[1:] else ''}")

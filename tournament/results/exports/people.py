@@ -9,14 +9,14 @@ from django.utils import timezone
 from tournament.domain.agents.enrolled_people import NOT_CLOSED
 from tournament.domain.agents.models import Membership
 from tournament.domain.agents.selectors import ready_agents
-from tournament.domain.courses.models import FIRST, TEACHING, AnyCourse, CourseRole, Enrolment
+from tournament.domain.courses.models import TEACHING, AnyCourse, CourseRole, Enrolment
 from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.results.standings.selectors import standings
 
 Row = dict[str, Any]
 
 
-def course_rows(course: AnyCourse = FIRST) -> list[Row]:
+def course_rows(course: AnyCourse) -> list[Row]:
     """Return a row for each person in a course, ordered by team, with the team's active submission.
 
     People without a team come last.

@@ -14,7 +14,7 @@ from typing import Any, BinaryIO
 from django.db.models import F, QuerySet
 
 from tournament.core.files.downloads import build_temp_file
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
@@ -197,7 +197,7 @@ def write(tournament: Tournament, table: str, form: str, *, for_staff: bool = Fa
     return build_temp_file(fill)
 
 
-def write_course_people(form: str, course: AnyCourse = FIRST) -> BinaryIO:
+def write_course_people(form: str, course: AnyCourse) -> BinaryIO:
     """Export a course's people and their teams to a temporary CSV or Excel file, and return it."""
     return write_rows("teams", lambda: people.course_rows(course), form)
 

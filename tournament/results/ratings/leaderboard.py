@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.results.ratings.models import TeamRating
 from tournament.results.ratings.rank_ranges import tier_name
 from tournament.results.standings.models import TeamTotals
@@ -65,7 +65,7 @@ class LeaderboardLine:
         return (self.rating.earlier_ranks or []) if self.rating and self.rank else []
 
 
-def leaderboard(limit: int | None = None, course: AnyCourse = FIRST) -> list[LeaderboardLine]:
+def leaderboard(limit: int | None = None, *, course: AnyCourse) -> list[LeaderboardLine]:
     """Return a course's leaderboard, based on its finished, rated tournaments. Takes one query.
 
     Teams are ordered by rating. Teams without a rating follow, ordered by points per job.

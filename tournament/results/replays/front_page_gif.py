@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.db.models import Exists, OuterRef
 
 from tournament.core.background.work import WorkState
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility import public_jobs
@@ -13,7 +13,7 @@ from tournament.domain.tournaments.visibility import public_jobs
 from .models import Gif
 
 
-def latest_gif(course: AnyCourse = FIRST) -> Gif | None:
+def latest_gif(course: AnyCourse) -> Gif | None:
     """Return the course's most recently rendered public GIF, for the front page, or None.
 
     Its match, job and teams are preloaded. Takes two queries.

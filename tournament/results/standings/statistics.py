@@ -11,7 +11,7 @@ from typing import Any
 from django.db.models import BigIntegerField, Count, F, Q, Sum
 from django.db.models.functions import Abs, Cast, Round
 
-from tournament.domain.courses.models import FIRST, AnyCourse, key_of
+from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.tournaments.models import Fault, Match, Tournament, Winner
 from tournament.domain.tournaments.visibility import unsettled_tournaments, visible_jobs_of
 from tournament.results.standings.models import SiteTotals, TournamentTotals
@@ -101,7 +101,7 @@ class Statistics:
         return cls(layouts, document.get("ends", {}), document.get("faults", {}))
 
 
-def statistics(tournament: Tournament | None = None, course: AnyCourse = FIRST) -> Statistics:
+def statistics(tournament: Tournament | None = None, *, course: AnyCourse) -> Statistics:
     """Return the match statistics of `tournament`, or of a course's live and finished tournaments.
 
     Takes at most five queries.

@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from tournament.core.database.transactions import atomically
 from tournament.domain.accounts.models import User
-from tournament.domain.courses.models import FIRST, AnyCourse, key_of
+from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Volunteer, Workunit
@@ -34,7 +34,7 @@ def volunteer_of(*, user: User) -> Volunteer:
     return volunteer
 
 
-def admit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
+def admit(*, user: User, actor: User, course: AnyCourse) -> None:
     """Allow the user's hosts to receive the course's work. Repeated calls change nothing."""
     with transaction.atomic():
         volunteer = _locked(user)
@@ -44,7 +44,7 @@ def admit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
             record(action="admit", sentence=f"Approved {user}.", actor=actor, user=user)
 
 
-def revoke_admission(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
+def revoke_admission(*, user: User, actor: User, course: AnyCourse) -> None:
     """Revoke the user's admission to compute for the course.
 
     The user's hosts receive no more of the course's work, their further results for it do not

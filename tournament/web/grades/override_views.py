@@ -9,9 +9,9 @@ from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.grades import override_services, selectors
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.override_services import EditConflict, Target
+from tournament.classroom.grades.override_services import Target
 from tournament.classroom.grades.overrides import describe
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import CourseRole, Enrolment

@@ -8,12 +8,12 @@ from typing import Any
 
 from django import forms
 from django.db.models import Q
-from django.template.defaultfilters import pluralize
 
 from tournament.classroom.grades.models import PARTS, Grading
 from tournament.classroom.grades.schemes import version_of
 from tournament.classroom.series.models import Series
 from tournament.core.number_parsing import format_number, parse_number
+from tournament.core.plurals import counted
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
@@ -257,7 +257,7 @@ class GradingForm(forms.Form):
             self.add_error("last_day", "The last day must not be before the first day.")
         elif runs < self.cleaned_data["best_runs"]:
             self.add_error(
-                "best_runs", f"The series has only {runs} run{pluralize(runs)} in this period."
+                "best_runs", f"The series has only {counted(runs, 'run')} in this period."
             )
 
     def _check_baselines_played(self, tournament: Tournament, thresholds: list[int]) -> None:

@@ -10,7 +10,7 @@ from django.views.decorators.http import require_http_methods, require_POST
 from tournament.classroom.grades import schemes
 from tournament.classroom.grades.description import describe
 from tournament.classroom.grades.models import Grading
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
@@ -66,7 +66,7 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
     if form.is_valid():
         try:
             schemes.save(grading=grading, seen=form.cleaned_data["seen"], **form.settings)
-        except schemes.EditConflict as conflict:
+        except EditConflict as conflict:
             # The form keeps the user's input, and the next save replaces the version shown.
             grading, data = get_object_or_404(Grading, pk=grading.pk), request.POST.copy()
             data["seen"] = schemes.version_of(grading)

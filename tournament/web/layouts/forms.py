@@ -15,7 +15,7 @@ from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 from pacman_engine.layout_file import MAX_BYTES, layout_text, read_layout
 from pacman_engine.layout_flaws import find_flaws
 from pacman_engine.teams.upload.unzip import Member
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.layouts.batches import is_zip
 from tournament.domain.layouts.models import MAX_NAME
 from tournament.domain.layouts.services import clean_name, reject_duplicate
@@ -77,7 +77,8 @@ class LayoutForm(forms.Form):
         self,
         data: QueryDict | None = None,
         files: MultiValueDict[str, Any] | None = None,
-        course: AnyCourse = FIRST,
+        *,
+        course: AnyCourse,
     ) -> None:
         self.course = course
         file = files.get("file") if files else None

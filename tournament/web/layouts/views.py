@@ -71,10 +71,10 @@ def index(request: HttpRequest) -> HttpResponse:
 @requires(Resource.MANAGE)
 def add(request: SignedInRequest) -> HttpResponse:
     if request.method != "POST":
-        return render(request, "layouts/form.html", {"form": LayoutForm()})
+        return render(request, "layouts/form.html", {"form": LayoutForm(course=course_of(request))})
     if files := batch_files(request.FILES):
         return _add_batch(request, files)
-    form = LayoutForm(request.POST, request.FILES, course_of(request))
+    form = LayoutForm(request.POST, request.FILES, course=course_of(request))
     if form.is_valid() and _try_to_add(request, form):
         return redirect("layouts:list")
     return render(request, "layouts/form.html", _preview_context(form), status=400)
@@ -108,11 +108,15 @@ def _try_to_add(request: SignedInRequest, form: LayoutForm) -> bool:
 def preview(request: HttpRequest) -> HttpResponse:
     """Render a live preview of the layout being edited, with its errors and warnings."""
     if batch_files(request.FILES):
-        return render(request, "layouts/_preview.html", {"form": LayoutForm(), "say": _BATCH})
+        return render(
+            request,
+            "layouts/_preview.html",
+            {"form": LayoutForm(course=course_of(request)), "say": _BATCH},
+        )
     return render(
         request,
         "layouts/_preview.html",
-        _preview_context(LayoutForm(request.POST, request.FILES, course_of(request))),
+        _preview_context(LayoutForm(request.POST, request.FILES, course=course_of(request))),
     )
 
 

@@ -61,7 +61,7 @@ def home(request: HttpRequest) -> HttpResponse:
     else:
         context["notices"] = unread(request.user.pk, course)
         context["invitations"] = agents.invitations_for(
-            request.user, session_invitation_id(request), course
+            request.user, session_invitation_id(request), course=course
         )
     if may(request, Resource.MANAGE):
         context["needs"] = [*todo_items(course, unfinished()), *failures()]

@@ -6,7 +6,7 @@ from typing import Any
 
 from django.core.paginator import Paginator
 
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.labels import end_label, fault_label, format_duration
 from tournament.domain.tournaments.models import Tournament
 from tournament.results.standings.statistics import statistics
@@ -16,14 +16,14 @@ LAYOUTS_PER_PAGE = 50  # every random maze counts as a layout
 
 
 def statistics_context(
-    tournament: Tournament | None = None, *, page: str | None = None, course: AnyCourse = FIRST
+    tournament: Tournament | None = None, *, page: str | None = None, course: AnyCourse
 ) -> dict[str, Any]:
     """Return the template context with the match statistics of a tournament or a whole course.
 
     Faults and layouts are sorted by frequency, highest first. The ways that matches ended are
     sorted by name.
     """
-    found = statistics(tournament, course)
+    found = statistics(tournament, course=course)
     total = found.total
     layouts = sorted(found.layouts.items(), key=lambda item: (-item[1].matches, item[0]))
     many = total.moves >= MILLION

@@ -11,7 +11,7 @@ from django.utils.functional import cached_property
 
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.selectors import ready_agents
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS, Backend, Kind, Section
@@ -48,13 +48,13 @@ class TournamentForm(forms.Form):
         data: Mapping[str, Any] | None = None,
         *,
         tournament: Tournament | None = None,
-        course: AnyCourse = FIRST,
+        course: AnyCourse,
         initial: Mapping[str, Any] | None = None,
     ) -> None:
         earlier = stored_settings(tournament) if tournament else dict(initial or {})
         super().__init__(data, initial=earlier | {"field": _participants(earlier)})
         self.tournament = tournament
-        self.choices = SettingChoices(tournament.course_id if tournament else course, earlier)
+        self.choices = SettingChoices(course, earlier)
         for name, default in self.choices.defaults.items():
             if name not in self.own_settings and name not in self.choices.unavailable:
                 self._add_field(name, default)

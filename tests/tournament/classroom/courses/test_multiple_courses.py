@@ -29,7 +29,7 @@ from tests.tournament.web.layouts.sample_layout import make_layout
 from tournament.classroom.courses.lifecycle import archive
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.enrolment import ARCHIVED, appoint
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import FIRST, Course
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.selectors import standings
 from tournament.results.standings.statistics import statistics
@@ -73,7 +73,10 @@ def test_no_page_of_a_course_shows_or_links_to_another_course(
         assert all(link.startswith(ROBOTICS_URL) for link in links), (path, links)
         paths += links - set(paths)
     assert len(paths) > 20
-    assert (statistics(course=robotics).total.matches, statistics().total.matches) == (0, 18)
+    assert (statistics(course=robotics).total.matches, statistics(course=FIRST).total.matches) == (
+        0,
+        18,
+    )
 
 
 def test_an_upload_goes_to_the_team_in_the_course_of_the_url(bob, bobs_team, robotics, client_of):
@@ -136,7 +139,7 @@ def cup(owner, bob, eve, bobs_team, eves_team):
 
 def test_a_baseline_plays_is_labelled_and_has_no_rank(cup, owner, bob, client_of):
     assert [(line.rank, line.tally.points) for line in standings(cup)] == [(0, 6), (1, 3), (2, 0)]
-    assert [line.rank for line in leaderboard()] == [0, 1, 2]
+    assert [line.rank for line in leaderboard(course=FIRST)] == [0, 1, 2]
     student, boss = client_of(bob), Agent.objects.get(team__is_baseline=True)
     assert "2nd</strong> of 2" in text_of(student.get("/my-team/"))
     for path in ("/leaderboard/", cup.get_absolute_url()):

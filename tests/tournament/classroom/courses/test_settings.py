@@ -13,7 +13,7 @@ from tournament.classroom.submission_import.course_state import CourseState
 from tournament.classroom.submission_import.destinations import Destination
 from tournament.classroom.teams import assignment, invitations, join_links, membership
 from tournament.core.errors import Refusal
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import FIRST, Course
 from tournament.web.common.markdown import MAX_LENGTH
 
 URL, RULES_URL = "/instructor/course/", "/instructor/course/rules/"
@@ -145,11 +145,11 @@ def test_only_staff_change_teams_after_the_lock(clock, course, ada, bob, bobs_te
     member = bobs_team.memberships.get(user=eve)
     clock.shift(HOUR)
     for attempt in (
-        lambda: membership.create_team(user=vic, name="Late"),
+        lambda: membership.create_team(user=vic, name="Late", course=FIRST),
         lambda: invitations.accept(invitation=invitation, user=vic),
         lambda: join_links.join(slug=bobs_team.slug, token=bobs_team.join_token, user=vic),
         lambda: invitations.invite(team=bobs_team, by=bob, who="new@example.org"),
-        lambda: membership.leave(user=eve),
+        lambda: membership.leave(user=eve, course=FIRST),
         lambda: membership.remove(member=member, by=bob),
     ):
         with pytest.raises(Refusal, match="23 October"):

@@ -28,7 +28,7 @@ from tournament.core.files import store
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.enrolment import appoint
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.processes.periodic_tasks import run_due_actions
@@ -173,7 +173,7 @@ def test_a_deleted_course_cannot_be_reopened_and_its_urls_are_not_reused(
     run_due_actions()
     third = create_course(name="Robotics!", owner=oda)
     assert len({robotics.slug, second.slug, third.slug}) == 3
-    assert create_tournament(name="Cup", actor=oda, layouts=["one"]).slug != cup.slug
+    assert create_tournament(name="Cup", actor=oda, layouts=["one"], course=FIRST).slug != cup.slug
 
 
 @pytest.mark.parametrize("helps_elsewhere", [False, True])

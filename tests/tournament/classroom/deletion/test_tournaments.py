@@ -36,6 +36,7 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import FIRST
 from tournament.domain.files.models import ReleasedFile
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls
@@ -160,7 +161,7 @@ def test_the_deletion_is_logged_and_its_urls_are_not_reused(course, staff, ada):
     event = course.events.get()
     assert (event.actor, cup.name in event.sentence) == (ada, True)
     assert cup.name in staff.get("/instructor/activity/").text
-    create_tournament(name=cup.name, actor=ada, layouts=["one"])
+    create_tournament(name=cup.name, actor=ada, layouts=["one"], course=FIRST)
     assert [staff.get(url).status_code for url in urls] == [404, 404]
     with pytest.raises(Refusal):
         delete_tournament(tournament=cup, actor=ada)

@@ -17,6 +17,7 @@ from tournament.classroom.disputes.rerun import DisputeRunner
 from tournament.classroom.disputes.services import apply_ruling
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Job, Match
 from tournament.pipeline import controls
 from tournament.results.ratings.leaderboard import leaderboard
@@ -109,9 +110,9 @@ def test_a_ruling_is_previewed_and_then_sent_to_both_teams(matches, client_of, a
     assert "Early Birds beat Night Owls 2\N{EN DASH}1" in preview
     assert "2 → <strong>1</strong>" in preview
     staff.post(url, given | {"publish": "", "reason": " "})
-    assert leaderboard()[0].team.name == "Night Owls"
+    assert leaderboard(course=FIRST)[0].team.name == "Night Owls"
     staff.post(url, given | {"publish": ""})
-    assert leaderboard()[0].team.name == "Early Birds"
+    assert leaderboard(course=FIRST)[0].team.name == "Early Birds"
     for user in (bob, eve):
         assert notifications_of(user)[-1].endswith(
             "awarded to Early Birds. Reason: The same {board}"
@@ -127,11 +128,11 @@ def test_rulings_determine_the_job_outcome_and_can_be_undone(matches, anonymous)
     assert decide(matches[2], "draw") == ("second", 0, 1, -1)
     assert decide(matches[1], "annulled") == ("draw", 0, 0, 0)
     decide(matches[2], "annulled")
-    assert leaderboard()[0].tally.jobs == 0
+    assert leaderboard(course=FIRST)[0].tally.jobs == 0
     # Existing databases contain this text, and the code recognises it.
     assert Job.objects.get().annulled == "all three matches are annulled."
     assert [decide(match, "") for match in matches][-1] == ("second", 0, 3, -6)
-    assert leaderboard()[0].tally.points == 3
+    assert leaderboard(course=FIRST)[0].tally.points == 3
 
 
 def test_a_match_keeps_its_ruling_if_a_requeue_gives_the_same_result(matches):

@@ -20,6 +20,7 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.core.sentences import mention
 from tournament.domain.accounts.models import Identity
 from tournament.domain.courses.enrolment import appoint
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.results.standings.selectors import standings
@@ -34,7 +35,7 @@ def cup(ada, bob, eve, bobs_team, eves_team, client_of):
     """A finished tournament, with personal data about Bob in many different tables."""
     import_roster(client_of(ada), "Name,Email,Student ID\nRobert Quill,bob@uni.example,X-260077")
     Identity.objects.create(user=bob, provider="uni", uid="bob-1")
-    admit(user=bob, actor=ada)
+    admit(user=bob, actor=ada, course=FIRST)
     trust(host=make_host(bob, "bob-laptop", ip="192.0.2.7"), actor=ada)
     ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
     bobs_team.agents.update(note="Tuned by Robert Quill")

@@ -12,7 +12,7 @@ from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.classroom.teams import assignment, invitations, join_links, membership
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Invitation, Membership, Team
-from tournament.domain.courses.models import TEAM_SIZE, Course
+from tournament.domain.courses.models import FIRST, TEAM_SIZE, Course
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 PASSWORD = "correct horse battery"
@@ -34,7 +34,7 @@ def team_of(user):
 
 @pytest.fixture
 def team(bob):
-    return membership.create_team(user=bob, name="Night Owls")
+    return membership.create_team(user=bob, name="Night Owls", course=FIRST)
 
 
 @pytest.fixture
@@ -89,7 +89,7 @@ def test_a_former_member_cannot_return_with_the_old_link(how, team, link, client
     if how == "removed":
         membership.remove(member=Membership.objects.get(user=vic), by=bob)
     elif how == "left":
-        membership.leave(user=vic)
+        membership.leave(user=vic, course=FIRST)
     else:
         assignment.move(course=team.course, user=vic, to=None)
     client_of(vic).post(link)
@@ -117,7 +117,7 @@ def test_a_removed_member_cannot_return_with_an_invitation(
 @pytest.mark.parametrize("how", ["left", "deleted the account"])
 def test_an_empty_team_has_no_link(how, team, client_of, bob):
     if how == "left":
-        membership.leave(user=bob)
+        membership.leave(user=bob, course=FIRST)
     else:
         bob.set_password(PASSWORD)
         bob.save()
@@ -135,7 +135,7 @@ def test_the_link_respects_the_rules_of_the_course(rule, team, link, client_of, 
     elif rule == "archived":
         Course.objects.update(archived_at=timezone.now())
     elif rule == "other team":
-        membership.create_team(user=vic, name="Larks")
+        membership.create_team(user=vic, name="Larks", course=FIRST)
     assert f'action="{link}"' not in client_of(vic).get(link).text
     client_of(vic).post(link)
     assert team_of(vic) != team

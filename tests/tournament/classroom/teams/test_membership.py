@@ -12,6 +12,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Invitation, Membership, Team
 from tournament.domain.agents.selectors import latest_ready_agent, ready_agents
+from tournament.domain.courses.models import FIRST
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
@@ -42,31 +43,32 @@ def test_an_invalid_team_name_is_rejected(client_of: Any, vic: User, name: str) 
 def test_colliding_slugs_get_a_numeric_suffix(make_user: Any) -> None:
     names = ["Team One!", "Team One?", "\u65e5\u672c", "\u4e2d\u56fd"]
     made = [
-        membership.create_team(user=make_user(f"u{i}"), name=name) for i, name in enumerate(names)
+        membership.create_team(user=make_user(f"u{i}"), name=name, course=FIRST)
+        for i, name in enumerate(names)
     ]
     assert [team.slug for team in made] == ["team-one", "team-one-2", "team", "team-2"]
 
 
 def test_a_user_cannot_be_in_two_teams(bob: User, bobs_team: Any) -> None:
     with pytest.raises(Refusal, match=membership.ALREADY_IN_TEAM):
-        membership.create_team(user=bob, name="Second Team")
+        membership.create_team(user=bob, name="Second Team", course=FIRST)
     assert not Team.objects.filter(name="Second Team").exists()
 
 
 def test_the_lead_role_passes_to_the_longest_serving_member(
     make_user: Any, make_team: Any, bob: User
 ) -> None:
-    team = membership.create_team(user=bob, name="Heirs")
+    team = membership.create_team(user=bob, name="Heirs", course=FIRST)
     first, second = make_user("first"), make_user("second")
     for user in (first, second):
         Membership.objects.create(team=team, user=user)
-    membership.leave(user=bob)
+    membership.leave(user=bob, course=FIRST)
     assert Membership.objects.get(is_lead=True).user == first
 
 
 def test_uploads_and_team_stay_when_the_last_member_leaves(bob: User, bobs_team: Any) -> None:
     ready_agent(bobs_team, bob)
-    membership.leave(user=bob)
+    membership.leave(user=bob, course=FIRST)
     assert Agent.objects.count() == 1
     assert Team.objects.get().memberships.count() == 0
 
@@ -93,7 +95,7 @@ def test_leaving_a_team_with_other_members_creates_no_invitation(
     make_user: Any, bob: User, bobs_team: Team
 ) -> None:
     Membership.objects.create(team=bobs_team, user=make_user("friend"))
-    membership.leave(user=bob)
+    membership.leave(user=bob, course=FIRST)
     assert not Invitation.objects.exists()
 
 
@@ -104,7 +106,7 @@ def test_an_instructor_can_offer_an_empty_team_to_a_user(
     instructor = client_of(ada)
     assert give not in instructor.get(page).text
     assert instructor.post(give, {"who": "vic"}).status_code == 404, "it has members"
-    membership.leave(user=bob)
+    membership.leave(user=bob, course=FIRST)
     assert give in instructor.get(page).text
     assert "vic can accept it" in instructor.post(give, {"who": "vic"}, follow=True).text
     invitation = Invitation.objects.get(invitee=vic)
@@ -120,7 +122,7 @@ def test_leaving_without_a_team_shows_an_error(client_of: Any, vic: User) -> Non
 def test_only_the_lead_and_instructors_can_remove_members(
     client_of: Any, make_user: Any, ada: User, bob: User
 ) -> None:
-    team = membership.create_team(user=bob, name="Removers")
+    team = membership.create_team(user=bob, name="Removers", course=FIRST)
     first, second = make_user("first"), make_user("second")
     members = [Membership.objects.create(team=team, user=user) for user in (first, second)]
     client_of(first).post(f"/memberships/{members[1].pk}/remove/")
@@ -137,8 +139,8 @@ def test_only_the_latest_ready_version_of_a_team_with_members_plays(
     ready_agent(bobs_team, bob)
     newest = ready_agent(bobs_team, bob)
     ready_agent(eves_team, eve)
-    membership.leave(user=eve)
-    assert list(ready_agents()) == [newest]
+    membership.leave(user=eve, course=FIRST)
+    assert list(ready_agents(FIRST)) == [newest]
     assert latest_ready_agent(bobs_team) == newest
 
 
@@ -149,4 +151,4 @@ def test_ready_agents_uses_one_query_for_many_teams(
         user = make_user(f"u{number}")
         ready_agent(make_team(f"Team {number}", user), user)
     with django_assert_num_queries(1):
-        assert [agent.team.name for agent in ready_agents()] == [f"Team {n}" for n in range(5)]
+        assert [agent.team.name for agent in ready_agents(FIRST)] == [f"Team {n}" for n in range(5)]

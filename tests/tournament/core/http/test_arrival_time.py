@@ -20,6 +20,7 @@ from tournament.core.http.arrival_time import (
     track_arrival,
 )
 from tournament.domain.agents.models import Choice, Invitation
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.entrants import NotPlayingReason, entrants_of
 from tournament.pipeline.planning.drafts import create_tournament
 
@@ -46,7 +47,11 @@ def test_an_upload_is_timed_by_its_arrival(client_of, bob, bobs_team, busy, cloc
     closes = timezone.now().replace(second=0, microsecond=0)
     clock.move_to(closes - timedelta(seconds=left))
     cup = create_tournament(
-        name="Cup", actor=None, layouts=["glowworm", "fireflies"], submissions_close_at=closes
+        name="Cup",
+        actor=None,
+        layouts=["glowworm", "fireflies"],
+        submissions_close_at=closes,
+        course=FIRST,
     )
     client_of(bob).post("/my-team/upload/", upload_form(SOURCE))
     (entrant,) = entrants_of(cup)

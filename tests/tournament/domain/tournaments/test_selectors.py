@@ -14,6 +14,7 @@ from tests.tournament.factories import (
     make_teams,
     make_tournament,
 )
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments import master_lease, progress, selectors
 from tournament.domain.tournaments.labels import format_duration, format_estimate
 from tournament.domain.tournaments.models import Job, Tournament
@@ -55,14 +56,14 @@ def test_there_is_no_progress_without_jobs_and_no_eta_without_results(tournament
 
 
 def test_the_live_strip_shows_the_oldest_running_tournament(django_assert_max_num_queries):
-    assert progress.live_strip() is None
+    assert progress.live_strip(FIRST) is None
     for number, name in enumerate(("first", "second")):
         tournament = make_tournament(name, state=TournamentState.RUNNING)
         tournament.started_at += timedelta(hours=number)
         tournament.save()
         enter_teams(tournament, make_teams(2))
     with django_assert_max_num_queries(4):
-        strip = progress.live_strip()
+        strip = progress.live_strip(FIRST)
     assert (strip.name, strip.done, strip.total) == ("first", 0, 3)
 
 
@@ -70,13 +71,13 @@ def test_drafts_are_listed_only_on_request():
     make_tournament("a draft")
     make_tournament("a dropped draft", state=TournamentState.CANCELLED)
     make_played_tournament(2, name="played")
-    names = [t.name for t in selectors.visible_tournaments(drafts=False)]
+    names = [t.name for t in selectors.visible_tournaments(drafts=False, course=FIRST)]
     assert names == ["played"]
-    assert selectors.visible_tournaments(drafts=True).count() == 3
+    assert selectors.visible_tournaments(drafts=True, course=FIRST).count() == 3
 
 
 def attention_messages():
-    return [need.sentence for need in selectors.course_todos()]
+    return [need.sentence for need in selectors.course_todos(FIRST)]
 
 
 def test_an_undecided_job_needs_attention_unless_the_tournament_is_cancelled(tournament):
@@ -96,7 +97,7 @@ def test_attention_items_take_a_fixed_number_of_queries(django_assert_num_querie
         job = enter_teams(tournament, make_teams(3))[0]
         set_state(job, JobState.UNDECIDED)
     with django_assert_num_queries(2):
-        assert len(selectors.course_todos()) == 5
+        assert len(selectors.course_todos(FIRST)) == 5
 
 
 def test_recent_jobs_are_the_finished_ones_newest_first(tournament):

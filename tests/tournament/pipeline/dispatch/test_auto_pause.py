@@ -10,6 +10,7 @@ from tests.tournament.pipeline.real_tournament import (
     run_master,
     started_tournament,
 )
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.selectors import course_todos, tournament_todos
@@ -93,10 +94,12 @@ def test_an_automatic_pause_needs_attention_until_it_is_resumed(ada):
     (item,) = tournament_todos(tournament, progress(tournament))
     assert item.sentence.startswith("Paused automatically")
     assert f"runtime image {MISSING_RUNTIME['image']} is missing" in item.sentence
-    assert [need.sentence for need in course_todos()] == [f"{tournament.name}: {item.sentence}"]
+    assert [need.sentence for need in course_todos(FIRST)] == [
+        f"{tournament.name}: {item.sentence}"
+    ]
     controls.resume(tournament=tournament, actor=ada)
     controls.pause(tournament=tournament, actor=ada)
-    assert course_todos() == []
+    assert course_todos(FIRST) == []
 
 
 @pytest.mark.system

@@ -26,6 +26,7 @@ from tournament.classroom.series import services as series_services
 from tournament.classroom.series.calendar_feed import render_calendar
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Accommodation, PlannedExtension
 from tournament.pipeline.planning import accommodations, extensions
@@ -40,7 +41,12 @@ def cup(clock, rivals):
     closes = (timezone.now() + DAY).replace(second=0, microsecond=0)
     make_teams(1)
     return create_tournament(
-        name="Cup", actor=None, layouts=LAYOUTS, submissions_close_at=closes, starts_itself=True
+        name="Cup",
+        actor=None,
+        layouts=LAYOUTS,
+        submissions_close_at=closes,
+        starts_itself=True,
+        course=FIRST,
     )
 
 

@@ -29,6 +29,7 @@ from tests.tournament.simulated_term import (
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.team_deadlines import (
     deadlines_for,
     late_submission,
@@ -52,7 +53,7 @@ def owls(rivals):
 @pytest.fixture
 def cup(clock, rivals):
     when = {"submissions_close_at": CLOSES, "starts_itself": True}
-    return create_tournament(name="Cup", actor=None, layouts=LAYOUTS, **when)
+    return create_tournament(course=FIRST, name="Cup", actor=None, layouts=LAYOUTS, **when)
 
 
 @pytest.fixture

@@ -17,6 +17,7 @@ from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.series.models import Series
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Check, Membership
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.entrants import NotPlayingReason
 from tournament.domain.tournaments.models import HIDDEN, AuditEvent, Tournament
 from tournament.domain.tournaments.selectors import pinned_images
@@ -33,7 +34,9 @@ from tournament.volunteers.jobs.workunit_terms import terms_of
 def cup(clock, rivals):
     closes = {"submissions_close_at": timezone.now() + HOUR, "starts_itself": True}
     teams = [*rivals, *make_teams(2)]
-    return create_tournament(name="Cup", actor=None, teams=teams, layouts=LAYOUTS, **closes)
+    return create_tournament(
+        course=FIRST, name="Cup", actor=None, teams=teams, layouts=LAYOUTS, **closes
+    )
 
 
 def extend(cup, team, by=None, **options):
@@ -63,7 +66,7 @@ def test_an_extension_delays_nobody_and_reruns_only_that_teams_jobs(cup, rivals,
     extend(cup, rivals[0], DAY, counts_for_all=True)
     clock.shift(2 * HOUR)
     play_to_completion(crashes=rivals[:1])
-    assert leaderboard()[-1].team == rivals[0]
+    assert leaderboard(course=FIRST)[-1].team == rivals[0]
     fixed = add_agent(rivals[0], state="checking", sha256="cd" * 32)
     Check.objects.create(agent=fixed)
     clock.shift(DAY)
@@ -75,7 +78,10 @@ def test_an_extension_delays_nobody_and_reruns_only_that_teams_jobs(cup, rivals,
     again = cup.jobs.filter(state="waiting")
     assert [fixed.sha256 in str(job.spec) for job in again] == [True] * 3
     play_to_completion()
-    assert (leaderboard()[0].team, leaderboard()[0].tally.jobs) == (rivals[0], 3)
+    assert (leaderboard(course=FIRST)[0].team, leaderboard(course=FIRST)[0].tally.jobs) == (
+        rivals[0],
+        3,
+    )
     assert any(
         "1st of 4." in one and "3 won, 0 drawn, 0 lost" in one for one in notifications_of(bob)
     )

@@ -26,6 +26,7 @@ from tests.tournament.web.agents.html_checker import HtmlChecker
 from tests.tournament.web.tournaments.test_manage_views import form_data
 from tournament.core import sandbox_backends
 from tournament.domain.agents.models import Agent
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart
@@ -37,7 +38,7 @@ CREATE = "/tournaments/new/"
 
 
 def draft_of(teams, backend="wasm", **fields):
-    return create_tournament(
+    return create_tournament(course=FIRST,
         name="Cup", actor=None, teams=teams, layouts=["glowworm", "fireflies"], length=12,
         backend=backend, **fields,
     )  # fmt: skip

@@ -14,6 +14,7 @@ from tests.tournament.factories import (
     make_teams,
     make_tournament,
 )
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments import formats, time_estimates
 from tournament.domain.tournaments.formats import round_robin
 from tournament.domain.tournaments.models import Entry, Job, Match
@@ -31,7 +32,11 @@ LAYOUTS = ["glowworm", "fireflies", "meadow"]
 
 def draft(teams=(), **fields):
     return create_tournament(
-        name="Cup", actor=None, teams=teams, **{"layouts": LAYOUTS, "length": 40, **fields}
+        course=FIRST,
+        name="Cup",
+        actor=None,
+        teams=teams,
+        **{"layouts": LAYOUTS, "length": 40, **fields},
     )
 
 
@@ -99,8 +104,8 @@ def test_a_spec_contains_the_pinned_archives_layouts_and_limits():
 
 def test_each_tournament_has_its_own_random_secret():
     teams = make_teams(2)
-    first = create_tournament(name="A", actor=None, teams=teams, layouts=LAYOUTS)
-    second = create_tournament(name="B", actor=None, teams=teams, layouts=LAYOUTS)
+    first = create_tournament(name="A", actor=None, teams=teams, layouts=LAYOUTS, course=FIRST)
+    second = create_tournament(name="B", actor=None, teams=teams, layouts=LAYOUTS, course=FIRST)
     assert first.secret != second.secret
     assert len(first.secret) == 64
 

@@ -20,6 +20,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
 )
 from tournament.core.background import work
 from tournament.domain.agents.models import Check, Team
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments import selectors
 from tournament.domain.tournaments.entrants import NotPlayingReason
 from tournament.domain.tournaments.states import TournamentState
@@ -56,7 +57,7 @@ def cup(owls):
 def draft(*teams, **fields):
     layouts = ["glowworm", "fireflies"]
     fields = {"length": 40, "layouts": layouts, **fields}
-    return create_tournament(name="Cup", actor=None, teams=teams, **fields)
+    return create_tournament(course=FIRST, name="Cup", actor=None, teams=teams, **fields)
 
 
 def start(tournament, **options):
@@ -171,7 +172,7 @@ def test_a_failed_check_blocks_the_start_until_an_instructor_decides(cup, owls, 
     page = client_of(ada).get(cup.get_absolute_url()).text
     assert "The check of Night Owls v2 failed" in page
     assert "Start without waiting" in page
-    assert any("Night Owls v2 failed" in need.sentence for need in selectors.course_todos())
+    assert any("Night Owls v2 failed" in need.sentence for need in selectors.course_todos(FIRST))
 
 
 def test_a_failed_check_of_an_older_version_blocks_nothing(cup, bob, owls):
@@ -234,7 +235,7 @@ def test_a_failed_start_reports_the_reason(bob, bobs_team, client_of, ada):
     assert text in client_of(ada).get(cup.get_absolute_url()).text
     assert text in client_of(ada).get("/instructor/").text
     update_draft(tournament=cup, actor=None, name="Cup", teams=make_teams(2))
-    assert selectors.course_todos() == []
+    assert selectors.course_todos(FIRST) == []
 
 
 def test_the_plan_lists_excluded_teams_with_the_reasons(

@@ -17,6 +17,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
 )
 from tournament.domain.agents.models import Agent, Choice
 from tournament.domain.agents.selectors import playing_agent, ready_agents
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.entrants import NotPlayingReason, awaited_agents, entrants_of
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
@@ -49,7 +50,9 @@ def choose(member, team, number):
 
 def draft(team, **fields):
     fields = {"length": 40, "layouts": ["glowworm", "fireflies"], **fields}
-    return create_tournament(name="Cup", actor=None, teams=[team, *make_teams(2)], **fields)
+    return create_tournament(
+        course=FIRST, name="Cup", actor=None, teams=[team, *make_teams(2)], **fields
+    )
 
 
 def plays_in(cup, team):
@@ -69,7 +72,7 @@ def test_the_newest_ready_version_plays_until_the_team_chooses_another(owls, mem
     assert plays_in(cup, owls) == (3, "")
     assert "v2 is now your active submission" in choose(member, owls, 2)
     assert playing_agent(owls).version == 2
-    assert [agent.version for agent in ready_agents()] == [2]
+    assert [agent.version for agent in ready_agents(FIRST)] == [2]
     assert plays_in(cup, owls) == (2, f"v3 {NotPlayingReason.NOT_CHOSEN}")
 
 

@@ -8,6 +8,7 @@ import pytest
 
 from pacman_engine.layout import layout_names, load_layout
 from tests.tournament.classroom.submission_downloads.downloads import write
+from tournament.domain.courses.models import FIRST
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import parse_options
@@ -181,7 +182,7 @@ class TestTournamentSettings:
         for text in (CORRIDOR, CORRIDOR.replace("1 .  . 2", "1.    .2")):
             (tmp_path / "corridor.lay").write_text(text)
             names = settings_of("--layouts", tmp_path, "--layouts", "glowworm")["layouts"]
-            texts = [layout.text for layout in layouts_named(names)]
+            texts = [layout.text for layout in layouts_named(names, course=FIRST)]
             assert texts == [text.strip(), load_layout("glowworm").text]
 
     def test_a_broken_layout_file_is_named(self, tmp_path):
@@ -204,6 +205,6 @@ class TestTournamentSettings:
         path = write(tmp_path / name, {key: text.encode() for key, text in files.items()})
         names = settings_of("--layouts", path)["layouts"]
         assert set(names) == {"corridor", "six", "Layout random1Capture", "meadow 2", "glowworm"}
-        assert "%1 .... 2%" in layouts_named(["six"])[0].text
+        assert "%1 .... 2%" in layouts_named(["six"], course=FIRST)[0].text
         printed = capsys.readouterr().out
         assert [key for key in files if key not in printed] == ["corridor.lay"]

@@ -20,6 +20,7 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tournament.classroom.teams import membership
 from tournament.domain.agents.models import Invitation, Membership
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Participant
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.submissions.activation import choose
@@ -79,8 +80,8 @@ def test_results_stay_with_the_people_who_were_members_at_the_start(
 ):
     ready_agent(eves_team, eve)
     cup = started_tournament([owls, eves_team])
-    membership.leave(user=bob)
-    membership.leave(user=eve)
+    membership.leave(user=bob, course=FIRST)
+    membership.leave(user=eve, course=FIRST)
     membership.join(team=eves_team, user=bob)
     membership.join(team=owls, user=make_user("new"))
     rows = table(client_of(ada).get(f"{cup.get_absolute_url()}people.csv"))
@@ -98,8 +99,8 @@ def test_the_migration_infers_the_participants_of_old_entries(
     ready_agent(eves_team, eve)
     cup = started_tournament([owls, eves_team])
     new = make_user("new")
-    membership.leave(user=bob)  # bob has uploaded a submission
-    membership.leave(user=vic)  # vic has only accepted an invitation
+    membership.leave(user=bob, course=FIRST)  # bob has uploaded a submission
+    membership.leave(user=vic, course=FIRST)  # vic has only accepted an invitation
     invitation = {"state": "accepted", "expires_at": timezone.now()}
     at = cup.started_at - timedelta(minutes=1)
     Invitation.objects.create(team=owls, invitee=vic, answered_at=at, **invitation)

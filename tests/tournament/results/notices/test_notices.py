@@ -21,6 +21,7 @@ from tournament.classroom.privacy.deletion import delete_person
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership, Team
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament
@@ -141,7 +142,9 @@ def test_an_unsubscribed_user_gets_no_email(mail, student, mailoutbox):
 
 def test_a_subscriber_is_reminded_of_a_deadline_once(student, rivals, clock, mailoutbox):
     closes = timezone.now() + DAY
-    create_tournament(name="Cup", actor=None, layouts=LAYOUTS, submissions_close_at=closes)
+    create_tournament(
+        name="Cup", actor=None, layouts=LAYOUTS, submissions_close_at=closes, course=FIRST
+    )
     for hours, mails in ((11, 0), (2, 1), (2, 1)):
         clock.shift(hours * HOUR)
         tick()

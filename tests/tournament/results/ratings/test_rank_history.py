@@ -9,6 +9,7 @@ from tests.tournament.simulated_term import (
     run_queued_rating_updates,
     update_ratings,
 )
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
 from tournament.results.ratings import queue, rank_history, scale
@@ -22,17 +23,17 @@ def field(rivals):
 
 
 def trends(teams):
-    lines = leaderboard()
+    lines = leaderboard(course=FIRST)
     return [line_of(team, lines).trend for team in teams]
 
 
 @pytest.mark.database
 def test_movement_is_the_change_since_the_previous_tournament(field):
     play_and_rate(field)
-    assert [(line.movement, line.is_new) for line in leaderboard()] == [(0, False)] * 3
+    assert [(line.movement, line.is_new) for line in leaderboard(course=FIRST)] == [(0, False)] * 3
     play_and_rate(field, upset=True, rounds=2)
     assert trends(field) == [[1, 3], [2, 2], [3, 1]]
-    assert [line.movement for line in leaderboard()] == [2, 0, -2]
+    assert [line.movement for line in leaderboard(course=FIRST)] == [2, 0, -2]
 
 
 def test_a_newcomer_is_new_and_a_baseline_has_no_trend(rivals):
@@ -40,16 +41,18 @@ def test_a_newcomer_is_new_and_a_baseline_has_no_trend(rivals):
     play_and_rate([*rivals, baseline])
     play_and_rate([*rivals, baseline, newcomer])
     assert trends([*rivals, baseline, newcomer]) == [[1, 1], [2, 2], [], [3]]
-    assert [line.team for line in leaderboard() if line.is_new] == [newcomer]
+    assert [line.team for line in leaderboard(course=FIRST) if line.is_new] == [newcomer]
 
 
 def test_teams_with_equal_ratings_do_not_appear_to_move(rivals):
     make_played_tournament(8)
     update_ratings()
-    before = {line.team: line.rank for line in leaderboard()}
-    assert len({line.rating.points for line in leaderboard()}) < len(set(before.values()))
+    before = {line.team: line.rank for line in leaderboard(course=FIRST)}
+    assert len({line.rating.points for line in leaderboard(course=FIRST)}) < len(
+        set(before.values())
+    )
     play_and_rate(rivals)
-    assert {team: line_of(team, leaderboard()).trend[0] for team in before} == before
+    assert {team: line_of(team, leaderboard(course=FIRST)).trend[0] for team in before} == before
 
 
 def test_a_new_submission_keeps_the_teams_rank_and_movement(field):
@@ -57,7 +60,7 @@ def test_a_new_submission_keeps_the_teams_rank_and_movement(field):
     play_and_rate(field, upset=True, rounds=2)
     before = trends(field)
     upload(field[0])
-    line = line_of(field[0], leaderboard())
+    line = line_of(field[0], leaderboard(course=FIRST))
     assert trends(field) == before
     assert (line.is_rated, line.likely_ranks, line.rating.rated_version) == (False, None, 1)
 

@@ -11,6 +11,7 @@ from tests.tournament.simulated_term import HOUR, make_baselines, play_to_comple
 from tournament.classroom.disputes.services import apply_ruling
 from tournament.core.background import work
 from tournament.domain.agents.models import Check
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN, Match, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.submissions.activation import choose
@@ -37,7 +38,9 @@ def rating(team):
 
 
 def leaderboard_ratings():
-    return [(line.team, line.rating.points, line.rating.margin) for line in leaderboard()]
+    return [
+        (line.team, line.rating.points, line.rating.margin) for line in leaderboard(course=FIRST)
+    ]
 
 
 def text(client, address):
@@ -64,8 +67,8 @@ def test_a_bug_fix_starts_unrated_and_recovers_in_one_tournament(rivals, bob, cl
     assert rating(owls).margin > broken.margin
     assert f"v2 Unrated {broken.points} from v1" in text(client_of(bob), "/leaderboard/")
     play_and_rate(field, rounds=3)
-    assert (leaderboard()[0].team, rating(owls).best) == (owls, 1)
-    assert leaderboard()[0].tally.average < leaderboard()[1].tally.average
+    assert (leaderboard(course=FIRST)[0].team, rating(owls).best) == (owls, 1)
+    assert leaderboard(course=FIRST)[0].tally.average < leaderboard(course=FIRST)[1].tally.average
     page = text(client_of(bob), "/my-team/results/")
     assert re.search(
         r"v2 \+\d+: 99% chance that it is stronger than v1 .* has no forfeits.*36 forfeits", page

@@ -15,6 +15,7 @@ from tests.tournament.factories import (
     store_totals,
 )
 from tests.tournament.results.standings.reference import tallies
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import EntryState, JobState, JobWinner, TournamentState
 from tournament.results.ratings.leaderboard import leaderboard
@@ -140,10 +141,10 @@ def test_the_leaderboard_counts_finished_tournaments_that_count():
         tournament = make_tournament(name, state=state, counts=counts)
         finish_job(enter_teams(tournament, [team, *make_teams(1)])[0], JobWinner.FIRST)
         store_totals(tournament)
-    line = next(line for line in leaderboard() if line.team == team)
+    line = next(line for line in leaderboard(course=FIRST) if line.team == team)
     assert (line.tournaments, line.tally.jobs) == (2, 3)
-    assert len(leaderboard()) == 4
-    assert leaderboard(2) == leaderboard()[:2]
+    assert len(leaderboard(course=FIRST)) == 4
+    assert leaderboard(2, course=FIRST) == leaderboard(course=FIRST)[:2]
 
 
 def test_head_to_head_adds_up_both_sides_of_a_pair():
@@ -176,19 +177,21 @@ def test_statistics_add_up_over_sides_ends_faults_and_layouts():
     finish_job(jobs[0], JobWinner.FIRST, score=6, faults=["crash"])
     finish_job(jobs[1], JobWinner.SECOND, score=-3)
     finish_job(jobs[2], JobWinner.DRAW, score=0)
-    found = statistics(tournament)
+    found = statistics(tournament, course=FIRST)
     total = found.total
     assert (total.matches, total.moves) == (9, 360)
     assert (total.red, total.blue, total.drawn) == (1, 1, 7)
     assert total.margin == pytest.approx(1.0)
     assert (found.ends, found.faults) == ({"length": 9}, {"crash": 1})
     assert {name: sums.matches for name, sums in found.layouts.items()} == {"one": 6, "two": 3}
-    assert statistics() == found
+    assert statistics(course=FIRST) == found
 
 
 def test_statistics_without_matches_are_zero():
-    assert statistics() == Statistics()
-    assert statistics().total.margin == statistics().total.average_moves == 0
+    assert statistics(course=FIRST) == Statistics()
+    assert (
+        statistics(course=FIRST).total.margin == statistics(course=FIRST).total.average_moves == 0
+    )
 
 
 @pytest.mark.parametrize("state", [TournamentState.FINISHED, TournamentState.RUNNING])
@@ -201,14 +204,14 @@ def test_the_queries_do_not_grow_with_the_teams(state, django_assert_max_num_que
         with django_assert_max_num_queries(2):
             cross_table(tournament, lines)
         with django_assert_max_num_queries(4):
-            statistics(tournament)
+            statistics(tournament, course=FIRST)
         team = lines[0].entry.team
         with django_assert_max_num_queries(4):
             history(entries_of(team))
         with django_assert_max_num_queries(5):
             head_to_head(team)
         with django_assert_max_num_queries(1):
-            leaderboard()
+            leaderboard(course=FIRST)
 
 
 def test_a_later_version_does_not_change_what_a_tournament_shows():

@@ -17,6 +17,7 @@ from tournament.classroom.grades.selectors import export_rows
 from tournament.classroom.teams.membership import create_team
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import appoint
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 
 pytestmark = pytest.mark.django_db
@@ -177,7 +178,7 @@ def test_the_lists_make_no_more_queries_as_they_grow(staff, grading, cup, bob, m
     clients = {url: api_client(bob) if "my-" in url else staff for url in urls}
 
     def grow(name):
-        team = create_team(user=make_user(name), name=name)
+        team = create_team(user=make_user(name), name=name, course=FIRST)
         cup.extensions.create(team=team, until=timezone.now(), outcome="Ended.")
         add_scheme(staff, name=name, is_shown_to_students=True)
         Grading.objects.update(absent_get_zero=True)

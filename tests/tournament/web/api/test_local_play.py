@@ -26,7 +26,7 @@ from tests.tournament.pipeline.real_tournament import run_master, started_tourna
 from tests.tournament.web.api.clients import API, api_client
 from tournament.classroom.practice.selectors import trial_arguments
 from tournament.core.files import store
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.layouts.services import add_layout, retire
 from tournament.domain.tournaments.models import Job, Match, Tournament
@@ -52,7 +52,7 @@ def arena(db, tmp_path, monkeypatch):
     """Give the course its own layout, rules, length and limits, and work in an empty folder."""
     monkeypatch.chdir(tmp_path)
     make_tournament("Past", state="finished", length=20, rules="classic", limits={"move": 2.5})
-    return add_layout(name="Café arena", layout=Layout.parse(ARENA), actor=None)
+    return add_layout(name="Café arena", layout=Layout.parse(ARENA), actor=None, course=FIRST)
 
 
 @pytest.fixture
@@ -91,7 +91,9 @@ def conditions(*arguments):
 def test_the_settings_reveal_no_retired_layout_and_no_draft_s_limits(
     arena, bob, bobs_team, vic, ada, anonymous
 ):
-    old = add_layout(name="Old", layout=Layout.parse(ARENA.replace(".2", " 2")), actor=None)
+    old = add_layout(
+        name="Old", layout=Layout.parse(ARENA.replace(".2", " 2")), actor=None, course=FIRST
+    )
     retire(old)
     make_tournament("Secret", layouts=["Old", "meadow", arena.name], length=77)
     url = f"{API}/courses/{Course.objects.get().slug}/play-settings"

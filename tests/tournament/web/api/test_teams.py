@@ -15,7 +15,7 @@ from tests.tournament.pipeline.submissions.upload_factories import ready_agent, 
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.uploading import course_path
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.courses.models import FIRST, Course, Enrolment
 from tournament.results.ratings.leaderboard import leaderboard
 
 OWLS = f"{API}/teams/night-owls"
@@ -43,7 +43,7 @@ def test_ranks_are_those_of_the_leaderboard(bob, rivals, anonymous):
     cup = make_tournament(state="finished")
     finish_job(*enter_teams(cup, rivals))
     store_totals(cup)
-    ranks = {line.team.slug: line.rank for line in leaderboard()}
+    ranks = {line.team.slug: line.rank for line in leaderboard(course=FIRST)}
 
     listed = anonymous.get(course_path("teams")).json()["items"]
     own = api_client(bob).get(course_path("my-team")).json()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pacman_engine.layout import Layout
+from tournament.domain.courses.models import FIRST
 from tournament.domain.layouts.services import add_layout
 
 YARD = """\
@@ -14,4 +15,4 @@ YARD = """\
 
 
 def make_layout(name="Old yard", text=YARD):
-    return add_layout(name=name, layout=Layout.parse(text), actor=None)
+    return add_layout(name=name, layout=Layout.parse(text), actor=None, course=FIRST)

@@ -16,6 +16,7 @@ from tests.tournament.factories import (
 )
 from tests.tournament.simulated_term import update_ratings
 from tournament.domain.agents.models import Membership, Team
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.ratings.leaderboard import leaderboard
@@ -80,7 +81,7 @@ def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymou
     update_ratings()
     html = anonymous.get(url).content.decode()
     shown = re.findall(r"<b>(\d+)</b><small> ± \d+", html)
-    assert shown == [str(line.rating.points) for line in leaderboard()]
+    assert shown == [str(line.rating.points) for line in leaderboard(course=FIRST)]
     assert [int(number) for number in shown] == sorted(map(int, shown), reverse=True)
     assert "Rating</th>" in html
 
@@ -88,7 +89,7 @@ def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymou
 def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):
     make_played_tournament(4)
     shown = re.findall(r"avg ([\d.]+) points", anonymous.get(PAGES[0]).text)
-    assert shown == [f"{line.tally.average:.2f}" for line in leaderboard()]
+    assert shown == [f"{line.tally.average:.2f}" for line in leaderboard(course=FIRST)]
 
 
 def test_a_teams_tournament_history_is_paginated(anonymous):

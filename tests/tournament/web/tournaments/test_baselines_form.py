@@ -6,6 +6,7 @@ from django.utils import timezone
 from tests.tournament.factories import add_agent
 from tests.tournament.simulated_term import DAY, FORM, make_baselines, play_to_completion
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.errors import NO_BASELINE
 from tournament.web.tournaments.forms import TournamentForm
@@ -14,7 +15,7 @@ DATA = FORM | {"system": "baselines", "rounds": 3}
 
 
 def errors(**changes):
-    return TournamentForm(DATA | changes).errors
+    return TournamentForm(DATA | changes, course=FIRST).errors
 
 
 def test_selected_teams_must_include_a_student_team_and_a_baseline(rivals):

@@ -66,6 +66,6 @@ def test_a_draft_gives_back_every_setting(settings, rivals):
     settings.PYMW_INTERFACE = "boinc"
     choices = SettingChoices(FIRST)
     given = {"name": "Cup", "teams": [team.pk for team in rivals], "mazes": [7], "move": 2.5}
-    draft = create_tournament(actor=None, course_id=FIRST, **validate(given, choices))
+    draft = create_tournament(actor=None, course=FIRST, **validate(given, choices))
     stored = stored_settings(draft)
     assert stored | {"teams": sorted(stored["teams"])} == choices.defaults | given

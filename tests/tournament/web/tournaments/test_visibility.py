@@ -24,6 +24,7 @@ from tests.tournament.simulated_term import (
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.endpoints import readable_urls
 from tournament.core.files import store
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
 from tournament.results.ratings.leaderboard import leaderboard
@@ -141,13 +142,13 @@ def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
 def test_results_are_published_on_schedule_and_can_be_hidden_again(clock, rivals, bob, client_of):
     cup = started_tournament(rivals, shown_until=HIDDEN, public_at=timezone.now() + DAY)
     play_to_completion()
-    assert leaderboard() == notifications_of(bob) == []
+    assert leaderboard(course=FIRST) == notifications_of(bob) == []
     clock.shift(DAY)
     tick()
-    assert leaderboard()[0].team == rivals[0]
+    assert leaderboard(course=FIRST)[0].team == rivals[0]
     assert "1st of 2" in client_of(bob).get("/my-team/notices/").text
     controls.set_visibility(tournament=cup, actor=None, shown_until=HIDDEN)
-    assert leaderboard() == []
+    assert leaderboard(course=FIRST) == []
     assert "1st of 2" not in client_of(bob).get("/my-team/notices/").text
 
 

@@ -8,6 +8,7 @@ import pytest
 from django.utils import timezone
 
 from tests.tournament.factories import make_tournament
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.labels import (
     COMPUTED_BY_DESCRIPTIONS,
     COMPUTED_BY_PHRASES,
@@ -33,11 +34,11 @@ def test_every_choice_has_a_label_and_a_description():
 @pytest.mark.parametrize("choice", ComputedBy)
 def test_the_form_saves_computed_by(choice, settings, client_of, ada):
     settings.PYMW_INTERFACE = "official" if choice == ComputedBy.PROJECT else "boinc"
-    data = data_of(TournamentForm(), name="Moon cup", computed_by=choice)
+    data = data_of(TournamentForm(course=FIRST), name="Moon cup", computed_by=choice)
     client_of(ada).post("/tournaments/new/", data)
     draft = Tournament.objects.get()
     assert draft.computed_by == choice
-    assert TournamentForm(tournament=draft)["computed_by"].value() == choice
+    assert TournamentForm(tournament=draft, course=FIRST)["computed_by"].value() == choice
 
 
 def test_without_volunteers_the_field_is_hidden_and_its_value_is_kept(settings, client_of, ada):
@@ -46,7 +47,7 @@ def test_without_volunteers_the_field_is_hidden_and_its_value_is_kept(settings, 
     assert 'name="computed_by"' not in page
     assert "own servers" in page
     draft = make_tournament("Moon cup", computed_by="trusted", layouts=["glowworm", "fireflies"])
-    data = data_of(TournamentForm(tournament=draft), length=80)
+    data = data_of(TournamentForm(tournament=draft, course=FIRST), length=80)
     client_of(ada).post(f"/tournaments/{draft.slug}/edit/", data)
     draft.refresh_from_db()
     assert (draft.length, draft.computed_by) == (80, "trusted")
@@ -84,7 +85,7 @@ def test_an_official_project_gets_only_tournaments_assigned_to_it(settings, clie
     settings.PYMW_INTERFACE = "official"
     page = client_of(ada).get("/tournaments/new/").content.decode()
     assert "members can read and keep" in page
-    assert TournamentForm()["computed_by"].value() == ComputedBy.SERVER
+    assert TournamentForm(course=FIRST)["computed_by"].value() == ComputedBy.SERVER
     for choice in ComputedBy:
         tournament = Tournament(backend="wasm", computed_by=choice)
         is_project = choice == ComputedBy.PROJECT
@@ -99,4 +100,6 @@ def test_a_tournament_for_an_official_project_is_not_sent_to_volunteers(settings
     tournament = Tournament(backend="wasm", computed_by=ComputedBy.PROJECT)
     assert effective_computed_by(tournament) == ComputedBy.SERVER
     assert reach_of(tournament, timezone.now()) is None
-    assert TournamentForm(tournament=make_tournament(computed_by="project"))["computed_by"].value()
+    assert TournamentForm(tournament=make_tournament(computed_by="project"), course=FIRST)[
+        "computed_by"
+    ].value()

@@ -10,7 +10,7 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.platform_export.export import Source
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
-from tournament.core.plurals import counted
+from tournament.core.plurals import counted, listed
 from tournament.domain.courses.models import Course
 
 from .table import Columns, Gradebook, Row, rows_of, students
@@ -75,11 +75,10 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     ]
     warnings = list(_total_warnings(book, [row for row, _ in exported]))
     if incomplete:
-        names = ", ".join(str(row.person) for row in incomplete[:_NAMES_LISTED])
-        more = f" and {rest} more" if (rest := len(incomplete) - _NAMES_LISTED) > 0 else ""
+        names = listed([str(row.person) for row in incomplete], _NAMES_LISTED)
         effect = "count as 0" if missing_as_zero else "prevent a total"
         warnings.append(
-            f"Missing grades {effect} for {counted(len(incomplete), 'student')}: {names}{more}."
+            f"Missing grades {effect} for {counted(len(incomplete), 'student')}: {names}."
         )
     return Source(
         course_id=course.pk,

@@ -16,6 +16,7 @@ from django.core.management.base import CommandError
 
 from pymw_bridge.interpreter.images import Image
 from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import FIRST
 from tournament.processes import boinc_client, subprocesses
 from tournament.processes.child_process import describe_exit
 from tournament.processes.demo.site_process import SiteProcess
@@ -56,7 +57,7 @@ def running_clients(program: str, site: SiteProcess, instructor: User) -> Iterat
     with ExitStack() as stack:
         for username, computer in COMPUTERS.items():
             user = User.objects.get(username=username, is_demo=True)
-            admit(user=user, actor=instructor)
+            admit(user=user, actor=instructor, course=FIRST)
             key = device_key(devices.create_device(user=user, name=computer))
             client = _start(program, computer, key)
             stack.callback(_kill, client)

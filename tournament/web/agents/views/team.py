@@ -88,7 +88,7 @@ def no_team_page(
         "form": form or TeamForm(),
         "link_form": link_form or PastedLinkForm(),
         "invitations": selectors.invitations_for(
-            request.user, session_invitation_id(request), course
+            request.user, session_invitation_id(request), course=course
         ),
         "roster_places": unclaimed_entries_for(request.user),
         "may_enrol": not closed and not current_access(request).role,

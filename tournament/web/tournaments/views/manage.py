@@ -69,7 +69,7 @@ def edit(request: HttpRequest, slug: str) -> HttpResponse:
     if tournament.state != TournamentState.DRAFT:
         messages.error(request, "This tournament is no longer a draft, so it cannot be edited.")
         return redirect(tournament)
-    form = TournamentForm(request.POST or None, tournament=tournament)
+    form = TournamentForm(request.POST or None, course=tournament.course_id, tournament=tournament)
     if request.method == "POST" and form.is_valid():
         values = form.values()
         return _run_action(

@@ -154,7 +154,9 @@ def jobs(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.STANDINGS)
 def statistics_tab(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    context = statistics_context(tournament, page=request.GET.get("page"))
+    context = statistics_context(
+        tournament, course=tournament.course_id, page=request.GET.get("page")
+    )
     return render_tab(request, tournament, "numbers", "tournaments/statistics.html", **context)
 
 

@@ -9,7 +9,7 @@ from datetime import datetime
 from django.db.models import Count, Q, QuerySet, Sum
 
 from tournament.domain.accounts.models import User
-from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.courses.models import AnyCourse
 from tournament.volunteers.models import Device, Host, Result, Volunteer
 from tournament.volunteers.selectors import admitted_to, is_online
 from tournament.volunteers.states import ServerState, ValidateState
@@ -66,7 +66,7 @@ def volunteer_of(user: User) -> Volunteer | None:
     return Volunteer.objects.filter(user=user).select_related("user").first()
 
 
-def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse = FIRST) -> bool:
+def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse) -> bool:
     """Return True if the user's hosts are approved to get work from the course. One query.
 
     For a user who has not volunteered yet, return True if the approval will be automatic.

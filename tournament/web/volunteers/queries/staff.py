@@ -11,7 +11,7 @@ from typing import Any
 from django.db.models import Case, Count, Exists, Max, OuterRef, Q, QuerySet, When
 from django.urls import reverse
 
-from tournament.domain.courses.models import FIRST, TEACHING, AnyCourse, Enrolment
+from tournament.domain.courses.models import TEACHING, AnyCourse, Enrolment
 from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Job
@@ -41,7 +41,7 @@ from .result_rows import ResultRow, build_result_row, job_key, jobs_by_key
 # --- People ------------------------------------------------------------------------------------
 
 
-def people(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Volunteer]:
+def people(*, show: str = "", course: AnyCourse) -> QuerySet[Volunteer]:
     """Return the volunteers that the course may see, with those awaiting approval first.
 
     Each is annotated with a host count and the time of last contact. `show` is "waiting",
@@ -63,13 +63,13 @@ def people(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Volunteer]:
     return found.order_by("is_in", "-created_at", "-pk")
 
 
-def waiting_people(course: AnyCourse = FIRST) -> int:
+def waiting_people(course: AnyCourse) -> int:
     """Count the volunteers who have an account key but are not yet approved. One query."""
     has_device = Exists(Device.objects.filter(user=OuterRef("user"), revoked_at=None))
     return people(show="waiting", course=course).filter(has_device).count()
 
 
-def todo_items(course: AnyCourse = FIRST) -> list[TodoItem]:
+def todo_items(course: AnyCourse) -> list[TodoItem]:
     """Return an instructor's to-do item if volunteers are waiting for approval. At most
     one query.
     """
@@ -89,7 +89,7 @@ HOST_FILTERS = {
 }
 
 
-def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
+def all_hosts(*, show: str = "", course: AnyCourse) -> QuerySet[Host]:
     """Return the volunteers' hosts, most recently seen first.
 
     `show` is a key of `HOST_FILTERS`, or "" for all hosts.
@@ -137,7 +137,7 @@ def _results_of(course: AnyCourse) -> QuerySet[Result]:
     return Result.objects.exclude(workunit__batch__in=other_courses_batches(course))
 
 
-def open_workunits(course: AnyCourse = FIRST) -> QuerySet[Workunit]:
+def open_workunits(course: AnyCourse) -> QuerySet[Workunit]:
     """Return the BOINC workunits whose outcome has not been processed (assimilated) yet, oldest
     first.
     """
@@ -145,7 +145,7 @@ def open_workunits(course: AnyCourse = FIRST) -> QuerySet[Workunit]:
     return workunits_of(course).filter(assimilate_state__in=unfinished).order_by("pk")
 
 
-def workunit_counts(course: AnyCourse = FIRST) -> dict[str, int]:
+def workunit_counts(course: AnyCourse) -> dict[str, int]:
     """Return the numbers of "open", "done" and "failed" workunits. One query."""
     rows = workunits_of(course).aggregate(
         open=Count("pk", filter=~Q(assimilate_state=AssimilateState.DONE)),
@@ -155,7 +155,7 @@ def workunit_counts(course: AnyCourse = FIRST) -> dict[str, int]:
     return dict(rows)
 
 
-def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
+def result_counts(course: AnyCourse) -> dict[Phase, int]:
     """Count the course's BOINC results by `Phase`, such as unsent or valid. One query."""
     states = ("server_state", "outcome", "validate_state")
     rows = _results_of(course).order_by().values_list(*states).annotate(n=Count("pk"))
@@ -165,7 +165,7 @@ def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
     return dict(found)
 
 
-def queue_rows(workunits: list[Workunit], course: AnyCourse = FIRST) -> list[QueueRow]:
+def queue_rows(workunits: list[Workunit], course: AnyCourse) -> list[QueueRow]:
     """Build the queue's table rows, with each workunit's results, job and wait reason.
 
     Five queries.
@@ -210,7 +210,7 @@ def _waiting(workunit: Workunit, lines: list[ResultRow], apps: set[str]) -> Wait
     )
 
 
-def online_hosts(course: AnyCourse = FIRST) -> list[OnlineHost]:
+def online_hosts(course: AnyCourse) -> list[OnlineHost]:
     """Return the online hosts that may get work from the course. One query.
 
     A host counts as busy if it has a job for each of its cores.
@@ -222,7 +222,7 @@ def online_hosts(course: AnyCourse = FIRST) -> list[OnlineHost]:
     ]
 
 
-def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Result]:
+def results_in(phase: Phase | None, course: AnyCourse) -> QuerySet[Result]:
     """Return the course's BOINC results, newest first, optionally only those in one `Phase`."""
     found = _results_of(course).filter(in_phase(phase) if phase else Q())
     return found.select_related("workunit", "host", "user").defer("stderr").order_by("-pk")
@@ -231,7 +231,7 @@ def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Resul
 # --- Activity log --------------------------------------------------------------------------------
 
 
-def events(course: AnyCourse = FIRST) -> QuerySet[ProjectEvent]:
+def events(course: AnyCourse) -> QuerySet[ProjectEvent]:
     outsiders = Volunteer.objects.exclude(visible_to(course)).values("user")
     foreign = Q(user__in=outsiders) | Q(host__user__in=outsiders)
     # An event about a workunit names its tournament, even after the workunit has been deleted.
@@ -243,7 +243,7 @@ def events(course: AnyCourse = FIRST) -> QuerySet[ProjectEvent]:
     return found.select_related("actor", "user", "host__user", "workunit")
 
 
-def oldest_wait(course: AnyCourse = FIRST) -> float | None:
+def oldest_wait(course: AnyCourse) -> float | None:
     """Return the age in seconds of the oldest unsent result, or None if there is none.
     One query.
     """
