@@ -10,7 +10,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import TYPE_CHECKING
+from functools import cache
+from typing import TYPE_CHECKING, Any
 
 from django.core.exceptions import PermissionDenied
 from django.db.models import OuterRef, Subquery
@@ -177,6 +178,10 @@ class CourseAccess:
         return bool(self.role) or not self.course.is_private
 
 
+_USER = -1
+"""Stands for the user's primary key in `_access_query`."""
+
+
 def course_access(user: Person) -> dict[int, CourseAccess]:
     """Return the user's role and team in every course, by course primary key, oldest course first.
 
@@ -184,16 +189,24 @@ def course_access(user: Person) -> dict[int, CourseAccess]:
     """
     found: dict[int, CourseAccess] | None = getattr(user, "_course_access", None)
     if found is None:
-        own = {"course": OuterRef("pk"), "user": user.pk or 0}
-        courses = Course.objects.annotate(
-            role=Subquery(Enrolment.objects.filter(has_left=False, **own).values("role")),
-            team=Subquery(Membership.objects.filter(**own).values("team")),
-        )
+        sql, parameters = _access_query()
+        key = user.pk or 0
+        courses = Course.objects.raw(sql, [key if one == _USER else one for one in parameters])
         found = {one.pk: CourseAccess(one, one.role or "", one.team) for one in courses}
         if getattr(user, "_views_as_student", False):
             found = {pk: _as_student(access) for pk, access in found.items()}
         user._course_access = found  # type: ignore[union-attr]
     return found
+
+
+@cache
+def _access_query() -> tuple[str, tuple[Any, ...]]:
+    """Compile the query once: every request runs it, and compiling costs more than running."""
+    own = {"course": OuterRef("pk"), "user": _USER}
+    return Course.objects.annotate(
+        role=Subquery(Enrolment.objects.filter(has_left=False, **own).values("role")),
+        team=Subquery(Membership.objects.filter(**own).values("team")),
+    ).query.sql_with_params()
 
 
 def view_as_student(user: Person) -> None:

@@ -6,6 +6,7 @@ from typing import Any
 
 from gunicorn.workers.gthread import ThreadWorker
 
+from tournament.core.frame_stack import call_in_one_block
 from tournament.core.http.arrival_time import track_arrival
 
 
@@ -14,4 +15,4 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
 
     def handle(self, conn: Any) -> Any:
         with track_arrival(conn.sock):
-            return super().handle(conn)
+            return call_in_one_block(super().handle, conn)

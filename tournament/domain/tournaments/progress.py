@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from django.db.models import Count, Subquery, Sum
 
-from tournament.domain.courses.models import AnyCourse
+from tournament.domain.courses.models import AnyCourse, Course
 from tournament.domain.tournaments.labels import format_estimate
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
@@ -112,13 +112,14 @@ class LiveStrip:
 
 def live_strip(course: AnyCourse) -> LiveStrip | None:
     """Return the banner data for the course's oldest running tournament. At most five queries."""
-    running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("started_at", "pk")
-    tournament = running.filter(course=course).select_related("course").first()
+    # Every page asks, and the database's ordering would double the cost of building this query.
+    running = Tournament.objects.filter(state=TournamentState.RUNNING, course=course).order_by()
+    tournament = min(running, key=lambda one: (one.started_at, one.pk), default=None)
     if tournament is None:
         return None
     found = progress(tournament)
     return LiveStrip(
-        course_slug=tournament.course.slug,
+        course_slug=(course if isinstance(course, Course) else tournament.course).slug,
         name=tournament.name,
         url=tournament.get_absolute_url(),
         done=found.matches,
