@@ -2,7 +2,7 @@
 
 Start with `state` and `rules` for the game itself, `referee` for playing one match, and `job` for
 playing a series of three matches between two teams. `teams` loads and sandboxes students' code,
-which uses the API in `agent_api`. I/O is kept in separate modules from the game logic.
+which uses the API in `agent_api`.
 """
 
 ENGINE_VERSION = "3"

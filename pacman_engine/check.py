@@ -146,8 +146,7 @@ def check_in_turn(
 
 
 class _Check:
-    """Runs the steps of an upload check (loading, first moves, two short matches) and records their
-    results in the report.
+    """Runs the steps of an upload check and records their results in the report.
 
     If the reported fault is a timeout, `locate_timeout` is set to a function that finds its line.
     """
@@ -246,10 +245,7 @@ class _Check:
         return failures[0][1]
 
     def _all_steps(self, layout: Layout) -> TimeUsage:
-        """Run all steps of the check on one layout, stopping at the first fault.
-
-        Return the team's time usage in the last step.
-        """
+        """Run all steps on one layout until a fault. Return the last step's time usage."""
         candidate = self._contestant("your agent", self.archive)
         account = self._first_moves(candidate, layout)
         baseline = self._contestant("baseline", self.baseline)
@@ -313,8 +309,7 @@ class _Check:
         return account
 
     def _full_match(self, contestants: Contestants, layout: Layout) -> MatchRecord | None:
-        """Play a full-length match, and return its record only if the team fails in `final`, the
-        agent method that is called at the end of a match.
+        """Play a full-length match, and return its record only if the team fails in `final`.
 
         This confirms a failure in `final` that was seen after a shortened match. Other faults that
         appear late in a match are reported by the full-length trial matches that follow the check.
@@ -346,10 +341,7 @@ class _Check:
         return play_match(spec, *contestants, limits=self.limits, cut=cut)
 
     def _record_outcome(self, record: MatchRecord, step: str, seconds: float) -> bool:
-        """Copy the team's output and any fault from a match into the report.
-
-        Return True if there was no fault.
-        """
+        """Copy a match's output and fault into the report. Return True if it had no fault."""
         sides = list(Side) if step == "self" else [Side.RED]
         side = next((one for one in sides if record.logs[one]["fault"]), Side.RED)
         log = record.logs[side]

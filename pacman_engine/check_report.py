@@ -18,8 +18,7 @@ Report = dict[str, Any]
 
 
 class Reporter:
-    """Builds the report of an upload check, and passes a copy to the `changed` callback after every
-    change that users should see.
+    """Builds an upload check's report, and passes a copy to `changed` after each visible change.
 
     The report does not change after `close`. Its main fields are:
 
@@ -50,32 +49,23 @@ class Reporter:
         }
 
     def restart(self, backend: str, board: str, warnings: list[str]) -> None:
-        """Reset the report for a new attempt at the check with this backend and layout (`board`).
-
-        The report's warnings are replaced by `warnings`.
-        """
+        """Reset the report for a new attempt with this backend and layout (`board`)."""
         self.write(
             **{**_initial_results(), "backend": backend, "board": board, "warnings": warnings}
         )
 
     def restore(self, earlier: Report) -> None:
-        """Restore the step results and warnings from an `earlier` copy of the report."""
         self.write(**{field: earlier[field] for field in ("warnings", *_initial_results())})
 
     def write(self, **fields: Any) -> None:
-        """Update fields of the report, and send a copy of the report to the callback that was given
-        to the constructor.
-        """
+        """Update fields of the report, and call the `changed` callback."""
         with self._lock:
             if self._open:
                 self._report.update(fields)
         self._notify()
 
     def undecided(self) -> None:
-        """Set the verdict to "undecided" if there is no verdict yet.
-
-        The `changed` callback is called in either case.
-        """
+        """Set the verdict to "undecided" if there is no verdict yet."""
         with self._lock:
             if self._open and self._report["verdict"] is None:
                 self._report["verdict"] = "undecided"
@@ -95,24 +85,19 @@ class Reporter:
         self._notify()
 
     def store_output(self, log: LogDoc) -> None:
-        """Store the team's stdout and stderr in the report, without calling the
-        `changed` callback.
-        """
+        """Store the team's stdout and stderr, without calling the `changed` callback."""
         with self._lock:
             if self._open:
                 self._report.update(stdout=log["stdout"], stderr=readable_stderr(log["stderr"]))
 
     def warn(self, message: str) -> None:
-        """Add a warning to the report unless it is a duplicate, without calling the `changed`
-        callback.
-        """
+        """Add a warning unless it is a duplicate, without calling the `changed` callback."""
         with self._lock:
             warnings = self._report["warnings"]
             if self._open and message not in warnings and len(warnings) < MAX_WARNINGS:
                 warnings.append(message)
 
     def skip_remaining_steps(self, detail: str = "") -> None:
-        """Mark all steps of the check that are waiting or running as skipped."""
         with self._lock:
             for step in self._report["steps"] if self._open else ():
                 if step["state"] in ("waiting", "running"):
@@ -142,10 +127,7 @@ class Reporter:
 
 
 class FirstSteps:
-    """Reports the status and duration of the first three steps in the automatic check of an upload.
-
-    The steps are importing the team's module, calling `createTeam` and playing the first moves.
-    """
+    """Reports the first three steps of an upload check: import, `createTeam` and first moves."""
 
     _CALLS = {"load": ("load",), "create_team": ("create",), "moves": ("start", "act")}
 
@@ -161,7 +143,7 @@ class FirstSteps:
         """Mark the check's current step as passed, and start the next step.
 
         `call` is "load" if the team's module has just been imported, or "create" if its agents have
-        just been created. `account` is the team's time usage so far.
+        just been created.
         """
         self.account = account
         self.passed()
@@ -172,7 +154,6 @@ class FirstSteps:
         self._report.step(self.current, "passed", self.seconds(), detail=detail)
 
     def seconds(self) -> float:
-        """Return the seconds that the team has spent in the current step of the check."""
         return sum(self.account.calls.get(call, 0.0) for call in self._CALLS[self.current])
 
 

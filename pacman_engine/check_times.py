@@ -54,10 +54,7 @@ def _means(account: TimeUsage) -> Iterator[float]:
 
 
 def time_limit_warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
-    """Yield a warning for each time limit that the team comes close to.
-
-    `found` is a result of `summarise_times`.
-    """
+    """Yield a warning for each time limit that a `summarise_times` result comes close to."""
     if found is None:
         return
     slowest_start = max(found["startup"].values(), default=0.0)

@@ -32,7 +32,6 @@ class Clock:
         return max(self.limits.startup - self._startup[agent], MIN_CALL_SECONDS)
 
     def record_startup(self, agent: int, seconds: float) -> None:
-        """Add `seconds` to the agent's start-up time."""
         self._startup[agent] += seconds
 
     def move_left(self, agent: int) -> float:

@@ -72,9 +72,7 @@ class Plan:
 
     @property
     def cycle(self) -> int:
-        """The number of schedule entries needed to cover every combination of opponent, layout and
-        side.
-        """
+        """The number of entries that cover every combination of opponent, layout and side."""
         return 2 * self.opponents * self.boards
 
 
@@ -101,11 +99,9 @@ Pair = tuple[Result, Result]
 
 
 class Comparison:
-    """Accumulates match results for a team's old and new versions, and decides which version is
-    stronger.
+    """Accumulates the results of a team's old and new versions, and decides which is stronger.
 
-    `plan` is the schedule of match conditions. Both versions play each entry, which gives a pair of
-    results. Add the pairs in schedule order. Adding them as they finish would favour short matches.
+    Add the pairs in schedule order. Adding them as they finish would favour short matches.
     """
 
     def __init__(
@@ -242,8 +238,7 @@ class Comparison:
             )
 
     def _plot(self) -> dict[str, Any] | None:
-        """Return SVG points that plot the mean score and its confidence band as more matches are
-        played, or None if there is no estimate yet.
+        """Return SVG points for the mean score and its confidence band, or None if too early.
 
         The points are in a 100 x 100 box, with a score of 100% at the top.
         """

@@ -33,8 +33,7 @@ class Drawing:
 
 
 def normalise_drawing(text: str) -> str:
-    """Return a shorter, equivalent form of an agent's drawing commands, in which each cell appears
-    only once.
+    """Return a shorter, equivalent form of drawing commands, in which each cell appears once.
 
     Invalid commands are dropped.
     """

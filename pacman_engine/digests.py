@@ -32,7 +32,6 @@ def canonical_json(document: Any) -> bytes:
 
 
 def digest(replay: Mapping[str, Any]) -> str:
-    """Return the SHA-256 hex digest of the replay fields that define the match."""
     return hashlib.sha256(canonical_json({key: replay[key] for key in DIGEST_FIELDS})).hexdigest()
 
 

@@ -92,11 +92,7 @@ class MazeDistances(dict[Cell, Row]):
         return one ^ ((one ^ other) & larger)
 
     def _search(self, start: int) -> tuple[int, int]:
-        """Run a breadth-first search from `start`.
-
-        Return the distances to all cells, packed into one integer, and a bit mask of the unreached
-        cells.
-        """
+        """Return the packed distances from `start`, and a bit mask of the unreached cells."""
         up, side = 8 * self._size, 8 * self._size * self._stride
         frontier, unseen, total = start, self._free ^ start, 0
         for _ in range(1 << up - 1):  # the most that fits in a lane without its highest bit
@@ -110,18 +106,13 @@ class MazeDistances(dict[Cell, Row]):
         return self._search_wider(start)
 
     def _search_wider(self, start: int) -> tuple[int, int]:
-        """Switch to two bytes per distance, and repeat the breadth-first search from `start`.
-
-        `_search` calls this method when a distance does not fit in one byte.
-        """
+        """Switch to two bytes per distance because one overflowed, and search again."""
         cell = next(cell for cell, one in self._one.items() if one == start)
         self._use_lanes_of(2)
         return self._search(self._one[cell])
 
     def _read(self, lanes: int) -> tuple[int, ...]:
-        """Unpack the integer `lanes` into one distance per floor cell, in the order of
-        `self.floor`.
-        """
+        """Unpack `lanes` into one distance per floor cell, in the order of `self.floor`."""
         values: bytes | array[int] = lanes.to_bytes(self._lanes * self._size, "little")
         if self._size == 2:
             values = array("H", values)

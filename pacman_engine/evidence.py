@@ -104,11 +104,7 @@ def are_valid_options(options: Mapping[Any, Any]) -> bool:
 
 
 def evidence_mismatches(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
-    """Yield a message for each way in which `evidence` contradicts the replay.
-
-    `evidence` is the replay section with the data needed to re-run the match. It must already have
-    passed schema validation.
-    """
+    """Yield each way in which `evidence`, which must match its schema, contradicts the replay."""
     runtime, fuel = evidence["runtime"], evidence["fuel"]
     backend, starter = runtime["backend"], replay["starter"]
     if runtime["engine_version"] != replay["engine_version"]:

@@ -13,8 +13,6 @@ from enum import StrEnum
 
 
 class FaultKind(StrEnum):
-    """The reason why a team forfeits."""
-
     LOAD = "load"
     CREATE_TEAM = "create_team"
     START = "start"
@@ -44,7 +42,6 @@ class Side(StrEnum):
 
     @classmethod
     def of(cls, agent: int) -> Side:
-        """Return the side that the agent with this index plays for."""
         return cls.RED if agent % 2 == 0 else cls.BLUE
 
     @property
@@ -65,7 +62,6 @@ class Fault:
     kind: FaultKind
 
     def document(self) -> dict[str, str | int]:
-        """Return the fault in the JSON form used in replays and digests."""
         return {
             "team": str(self.team),
             "agent": self.agent,

@@ -35,17 +35,14 @@ match.
 
 
 def fuel_to_seconds(fuel: int) -> float:
-    """Convert fuel (a WebAssembly instruction count) to reference seconds, which approximate the
-    run time on a typical machine.
-    """
+    """Convert fuel to reference seconds, which approximate the run time on a typical machine."""
     return fuel / FUEL_PER_SECOND
 
 
 def fuel_document(startup: Sequence[int], moves: Sequence[int], starter: int) -> FuelDoc:
     """Return the record of the fuel (WebAssembly instructions) used in a match.
 
-    The record has the fuel per start-up, the fuel per move and a summary per team. `starter` is the
-    index of the agent that moved first. A team's summary includes these keys:
+    A team's summary includes these keys:
 
     - `total`: its fuel for start-up and all moves.
     - `largest`: the fuel of its most expensive move. The earliest move wins a tie.
@@ -59,11 +56,7 @@ def fuel_document(startup: Sequence[int], moves: Sequence[int], starter: int) ->
 
 
 def _moves_of(side: Side, moves: Sequence[int], starter: int) -> Iterator[tuple[int, int]]:
-    """Yield `(move number, fuel)` for each move made by `side`.
-
-    `moves` lists the fuel (WebAssembly instructions) used by every move of the match. `starter` is
-    the index of the agent that moved first.
-    """
+    """Yield `(move number, fuel)` for each move made by `side`."""
     for number, fuel in enumerate(moves):
         if Side.of((starter + number) % AGENTS) is side:
             yield number, fuel
@@ -93,20 +86,11 @@ class FuelRecorder:
         self._counted = True
 
     def record_startup(self, agent: int, before: int | None, after: int | None) -> None:
-        """Add the fuel (WebAssembly instructions) used by one start-up call to the agent's total
-        for start-up.
-
-        `before` and `after` are readings of the team's fuel counter, or None if fuel is not
-        counted.
-        """
+        """Add a start-up call's fuel. The readings are None if fuel is not counted."""
         self._startup[agent] += self._used(before, after)
 
     def record_move(self, before: int | None, after: int | None) -> None:
-        """Record the fuel (WebAssembly instructions) used by the latest move.
-
-        `before` and `after` are readings of the team's fuel counter, or None if fuel is not
-        counted.
-        """
+        """Record a move's fuel. The readings are None if fuel is not counted."""
         self._moves.append(self._used(before, after))
 
     def register_team(self, fuel: int | None) -> None:
@@ -124,21 +108,14 @@ class FuelRecorder:
         return after - before
 
     def document(self, starter: int) -> FuelDoc | None:
-        """Return a record of the fuel (WebAssembly instructions) used so far.
-
-        Return None if either team's fuel is not counted. `starter` is the index of the agent that
-        moved first.
-        """
+        """Return the fuel record so far, or None if either team's fuel is not counted."""
         return fuel_document(self._startup, self._moves, starter) if self._counted else None
 
 
 def fuel_inconsistencies(
     fuel: FuelDoc | None, *, backend: str, moves: int, starter: int
 ) -> Iterator[str]:
-    """Yield a message for each way in which a fuel record contradicts its match.
-
-    `fuel` must be None or match `FUEL_SCHEMA`.
-    """
+    """Yield each way in which a fuel record (None or `FUEL_SCHEMA`) contradicts its match."""
     if (fuel is not None) != (backend == METERED_BACKEND):
         yield (
             f"the backend is {backend}, but a match must have a fuel record if and only if the "
@@ -156,8 +133,7 @@ def fuel_limit_violations(
 ) -> Iterator[str]:
     """Yield messages for start-ups and moves that exceeded the time limits.
 
-    `fuel` records the WebAssembly instructions used in a match. These counts are converted to
-    seconds at a fixed rate. Only the first move that exceeded a limit is reported.
+    Only the first move that exceeded a limit is reported.
     """
     max_startup = limits.startup + _STARTUP_CALLS * MIN_CALL_SECONDS
     for agent, used in enumerate(fuel["startup"]):

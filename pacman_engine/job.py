@@ -204,10 +204,9 @@ def _are_string_options(options: Mapping[Any, Any]) -> bool:
 
 
 def _openers(spec: Mapping[str, Any]) -> list[Opener]:
-    """Return one function per team. Calling a function starts that team's code.
+    """Return one function per team, which starts that team's code.
 
-    `spec`, the job's JSON description, determines the backend and runtime image in which the teams
-    run. Raises `JobError` if this machine lacks that runtime.
+    Raises `JobError` if this machine lacks that runtime.
     """
     try:
         image = image_for(spec["backend"], spec["engine_version"], spec["runtime"])

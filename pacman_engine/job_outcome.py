@@ -22,10 +22,7 @@ class JobOutcome(TypedDict):
 
 
 def match_winner(match: MatchDoc) -> int | None:
-    """Return the winner of the match as an index (0 or 1) into the job's two teams.
-
-    Return None if the match was a draw or both teams forfeited.
-    """
+    """Return the winner's index in the job's teams, or None for a draw or a double forfeit."""
     if match["winner"] == "draw":
         return None
     won_as_red = match["winner"] == "red"
@@ -34,10 +31,7 @@ def match_winner(match: MatchDoc) -> int | None:
 
 
 def job_outcome(matches: Sequence[MatchDoc]) -> JobOutcome:
-    """Return the outcome of a job.
-
-    The team with more wins is the winner, and the total score breaks a tie.
-    """
+    """Return the outcome of a job. More wins decide, and the total score breaks a tie."""
     winners = [match_winner(match) for match in matches]
     wins = [winners.count(0), winners.count(1)]
     score = sum(match["score"] if match["red"] == 0 else -match["score"] for match in matches)

@@ -14,8 +14,6 @@ from pacman_engine.layout import MAX_MAZE_SEED, RANDOM_PREFIX, Layout, load_layo
 
 
 class JobRandom:
-    """Deterministic source of the random choices for one job."""
-
     def __init__(self, secret: str | bytes, tournament: str, job: str) -> None:
         self._key = secret.encode() if isinstance(secret, str) else secret
         self._domain = (tournament, job)
@@ -27,10 +25,7 @@ class JobRandom:
         return hmac.new(self._key, text.encode(), "sha256").hexdigest()
 
     def number(self, below: int, *purpose: str | int) -> int:
-        """Return an integer from 0 to `below` - 1.
-
-        The same `purpose` always gives the same integer.
-        """
+        """Return an integer from 0 to `below` - 1, always the same for the same `purpose`."""
         return int(self._digest(*purpose), 16) % below
 
     def seed(self, match: int) -> str:

@@ -59,10 +59,7 @@ class Layout:
     """
 
     def __init__(self, name: str, rows: list[str]) -> None:
-        """Build a layout from validated rows of equal length, top row first.
-
-        Callers should use `parse`.
-        """
+        """Build a layout from validated rows, top row first. Callers should use `parse`."""
         self.name = name
         self.text = "\n".join(rows)
         self.width = len(rows[0])
@@ -122,21 +119,15 @@ class Layout:
         return bits
 
     def bit(self, x: int, y: int) -> int:
-        """Return a bitboard (an integer with one bit per cell) that contains only the
-        cell (x, y).
-        """
+        """Return a bitboard that contains only the cell (x, y)."""
         return 1 << (x * self.height + y)
 
     def cell(self, number: int) -> Cell:
-        """Return the cell (x, y) for a bit position in a bitboard (an integer with one bit per
-        cell).
-        """
+        """Return the cell (x, y) for a bit position in a bitboard."""
         return divmod(number, self.height)
 
     def cells(self, bits: int) -> list[Cell]:
-        """Return the cells in a bitboard (an integer with one bit per cell), sorted by x and then
-        by y.
-        """
+        """Return the cells in a bitboard, sorted by x and then by y."""
         cells = numbered_cells(self.width, self.height)
         return [cells[number] for number in bit_numbers(bits)]
 
@@ -145,7 +136,6 @@ class Layout:
         return bool(self.walls >> (x * self.height + y) & 1)
 
     def is_red(self, x: int) -> bool:
-        """Return True if column x is in red's half."""
         return x < self.width // 2
 
     @cached_property
@@ -276,7 +266,6 @@ def _check_starts(rows: list[str]) -> None:
 
 
 def layout_names() -> list[str]:
-    """Return the sorted names of the built-in layouts."""
     folder = _builtin_folder()
     return sorted(f.name[: -len(".lay")] for f in folder.iterdir() if f.name.endswith(".lay"))
 

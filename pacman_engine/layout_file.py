@@ -30,10 +30,7 @@ _UTF16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 
 
 def read_layout_file(path: Path, name: str = "") -> Layout:
-    """Read a layout from a file.
-
-    Raises `LayoutError` if it is invalid, or `OSError` if it cannot be read.
-    """
+    """Read a layout file. Raises `LayoutError` if it is invalid, or `OSError` if unreadable."""
     with path.open("rb") as file:
         return read_layout(file.read(MAX_BYTES + 1), name)
 

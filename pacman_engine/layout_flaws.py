@@ -84,9 +84,7 @@ def _odd_width(layout: Layout) -> Iterator[str]:
 
 
 def _asymmetry(layout: Layout) -> Iterator[str]:
-    """Yield a message about the first asymmetry, unless the halves are mirror images or 180-degree
-    rotations.
-    """
+    """Report the first asymmetry, unless the halves are mirror images or 180-degree rotations."""
     rows = [row.translate(_SIDES) for row in layout.text.split("\n")]
     swapped = [row[::-1].translate(_SWAPPED) for row in layout.text.split("\n")]
     mirrored, turned = _differences(rows, swapped), _differences(rows, swapped[::-1])

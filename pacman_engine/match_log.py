@@ -16,8 +16,7 @@ _WHOLE_STREAM_KEYS = ("stdout", "stderr", "truncated")
 
 
 def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
-    """Return a team's match log in the form stored in job results, with only one copy of its
-    output.
+    """Return a team's match log as job results store it, with only one copy of its output.
 
     If `by_call` is true, the result keeps `calls`, which has the output of each call to an agent.
     Otherwise it keeps the whole match's `stdout` and `stderr`, as the older result format requires.
@@ -29,8 +28,8 @@ def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
 def log_for_display(log: LogDoc) -> LogDoc:
     """Return a copy of a team's stored match log, prepared for display.
 
-    Error messages from the sandbox are made readable. If the log stores its output per agent call,
-    that output is also joined into one `stdout` and one `stderr` for the whole match.
+    If the log stores its output per agent call, that output is also joined into one `stdout` and
+    one `stderr` for the whole match.
     """
     log = {**log, "fault": readable_fault(log.get("fault"))}
     if "calls" not in log:
@@ -79,11 +78,9 @@ class TeamLog:
         }
 
     def printed(self, output: Output) -> None:
-        """Store everything that the team has printed so far."""
         self._output = output
 
     def document(self) -> LogDoc:
-        """Return the log as plain JSON."""
         return {
             "stdout": self._output.stdout,
             "stderr": self._output.stderr,

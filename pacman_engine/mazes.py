@@ -125,10 +125,7 @@ def _divide(rng: _MazeRandom, half: Grid, room: tuple[int, int, int, int], verti
 
 
 def _should_divide(room: tuple[int, int, int, int], rng: _MazeRandom) -> bool:
-    """Return True if the room should be divided.
-
-    Some small rooms stay open, because a maze of only corridors is dull.
-    """
+    """Return False for some small rooms, because a maze of only corridors is dull."""
     top, left, bottom, right = room
     size = (bottom - top + 1) * (right - left + 1)
     return size > 12 or rng.below(4) > 0
@@ -221,10 +218,7 @@ def _open_front(rng: _MazeRandom, half: Grid) -> None:
 
 
 def _place_items(rng: _MazeRandom, half: Grid) -> None:
-    """Place the start cells, capsules and food.
-
-    Starts are farthest from the centre line, and food fills dead ends first.
-    """
+    """Place the starts farthest from the centre line, then capsules and food, dead ends first."""
     first, second = _start_spots(half)
     wanted = _dots_per_side(half)
     free = _away_from(half, (first, second), wanted)

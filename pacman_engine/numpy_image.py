@@ -48,8 +48,7 @@ for it.
 def newest_image(
     progress: Progress | None = None, *, build: bool = True, numpy: bool = True
 ) -> Image:
-    """Return the runtime image for new matches: the numpy image if it exists, otherwise the plain
-    image.
+    """Return the image for new matches: the numpy image if it exists, otherwise the plain one.
 
     If `numpy` is false, because the agents do not need it, the plain image is preferred instead. If
     neither image exists, the plain image is built. Raises `ImageError` if that is needed but
@@ -60,13 +59,11 @@ def newest_image(
 
 
 def find() -> Image | None:
-    """Return the numpy image, or None if it has not been built."""
     return store().of_recipe(numpy_recipe().key)
 
 
 @cache
 def numpy_recipe() -> Recipe:
-    """Return the build recipe of the numpy image."""
     return replace(recipe(), packages=numpy.key())
 
 
@@ -88,9 +85,7 @@ def want() -> BuildStatus:
 
 
 def forget() -> None:
-    """Clear the request to build the numpy image, and any recorded failure, so that the next
-    request retries.
-    """
+    """Clear the build request and any recorded failure, so that the next request retries."""
     _shared_build().reset()
 
 

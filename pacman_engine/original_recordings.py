@@ -64,10 +64,7 @@ def _short(value: object) -> str:
 
 
 def conform(path: Path) -> Report:
-    """Compare this engine with one recording of an original Pacman engine.
-
-    Raises `ConformError` if the file is invalid.
-    """
+    """Compare this engine with one recording. Raises `ConformError` if the file is invalid."""
     report = Report(path)
     documents = list(_read(path))
     first = documents[0] if documents else {}
@@ -107,9 +104,7 @@ def _positions(state: State) -> list[list[float]]:
 
 
 def _snapshot(state: State) -> Document:
-    """Return the score, capsules and agent details of `state`, in the format used by recordings of
-    the original Pacman engines.
-    """
+    """Return the score, capsules and agents of `state` in the format of the recordings."""
     agents = state.agents
     return {
         "score": state.score,
@@ -166,11 +161,9 @@ def _compare_move(report: Report, where: str, old: State, new: State, move: Docu
 def _compare_observations(
     report: Report, where: str, state: State, number: int, observations: Document
 ) -> None:
-    """Compare the agents' observations before move `number` with those recorded from an original
-    engine.
+    """Compare the agents' observations before move `number` with the recorded ones.
 
-    Observations include distances with random noise. The noise is seeded with
-    `4 * number + agent index`, as it was when the recording was made.
+    The noise is seeded with `4 * number + agent index`, as it was when the recording was made.
     """
     for key, recorded in observations.items():
         agent = int(key)

@@ -9,10 +9,7 @@ from threading import Thread
 
 
 def follow_parent() -> None:
-    """Make this `multiprocessing` child ignore Ctrl-C and exit when its parent dies.
-
-    Call it first in the child.
-    """
+    """Make a `multiprocessing` child ignore Ctrl-C and exit with its parent. Call it first."""
     # Ctrl-C reaches the whole process group, but the parent decides when its workers stop.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     Thread(target=_exit_with_parent, name="lifeline", daemon=True).start()

@@ -56,9 +56,7 @@ def is_sha256(text: str) -> bool:
 
 
 def version_for(runtime: Mapping[str, str]) -> str:
-    """Return the engine version in the runtime's image, or this engine's version if the image is
-    not available.
-    """
+    """Return the engine version in the runtime's image, or this engine's if it is unavailable."""
     if not runtime["image"]:
         return version_of(None)
     from pacman_engine.runtime import store

@@ -62,9 +62,7 @@ class MatchSpec:
 
 @dataclass(frozen=True)
 class Contestant:
-    """One team in a match: its display name, the function that starts it, and the options for its
-    `createTeam`.
-    """
+    """A team's display name, the function that starts it, and the options for its `createTeam`."""
 
     name: str
     open: Opener
@@ -86,7 +84,6 @@ class MatchRecord:
 
     @property
     def winner(self) -> Winner:
-        """The winner of the match, taking forfeits into account."""
         return Winner.by_score(self.replay["score"])
 
 
@@ -144,9 +141,7 @@ def _run_in_required_thread(match: _Match, play: Callable[[], None]) -> None:
 
 
 def _in_caller_thread(function: Callable[[A], R] | None) -> Callable[[A], R] | None:
-    """Wrap a callback so that it runs in the thread that called `play_match`, even if the match
-    runs in another thread.
-    """
+    """Wrap a callback so that it runs in the thread that called `play_match`."""
     if function is None:
         return None
     callback = function
@@ -280,10 +275,7 @@ class _Match:
         return self.record()
 
     def _timed_action(self, agent: int) -> str:
-        """Return the agent's next action.
-
-        Raises `TeamFault` if the agent fails or exceeds a time limit.
-        """
+        """Return the agent's action. Raises `TeamFault` if it fails or exceeds a time limit."""
         number = len(self.actions)
         noise = match_noise(self.spec.seed, number, agent)
         log = self.team_logs[Side.of(agent)]

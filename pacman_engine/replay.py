@@ -133,9 +133,7 @@ def actions_md5(replay: Mapping[str, Any]) -> str:
 
 
 def fingerprint(replay: Mapping[str, Any]) -> str:
-    """Return a short hash that is equal for matches with the same layout, moves and score, whatever
-    their seeds.
-    """
+    """Return a short hash of the layout, moves and score, which ignores the seed."""
     values = [replay[name] for name in ("layout", "starter", "moves", "score")]
     return hashlib.sha256(repr(values).encode()).hexdigest()[:16]
 
@@ -258,9 +256,7 @@ def faults_of(replay: Mapping[str, Any]) -> list[Fault]:
 
 
 def unsupported_rules_error(replay: Mapping[str, Any]) -> str | None:
-    """Return an error message if the replay uses another rules version and so cannot be verified,
-    otherwise None.
-    """
+    """Return an error message if the replay uses another rules version, otherwise None."""
     if replay["rules_version"] == RULES_VERSION:
         return None
     return (
@@ -271,10 +267,7 @@ def unsupported_rules_error(replay: Mapping[str, Any]) -> str | None:
 
 
 def initial_state(replay: Mapping[str, Any]) -> State:
-    """Return the state before the first move.
-
-    Raises `ReplayError` if the layout or rule set is invalid.
-    """
+    """Return the first state. Raises `ReplayError` if the layout or rule set is invalid."""
     try:
         layout = Layout.stored(replay["layout"], replay["layout_name"])
         return State.initial(layout, Rules.named(replay["rules"]), replay["length"])
@@ -348,11 +341,7 @@ def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, An
     """Raise `ReplayError` if a recorded fault (a forfeit) could not have happened.
 
     `moves` is the number of moves played, and `state` is the state after them. A fault ends the
-    match, so it must be recorded after the last move. In addition:
-
-    - A fault during start-up requires that no move was played.
-    - A `FINAL` fault requires that the game had ended.
-    - Any other fault requires an unfinished game in which it was the faulty agent's turn.
+    match, so it must be recorded after the last move.
     """
     ended = state.over or moves == replay["length"]
     if fault.kind is FaultKind.FINAL:
@@ -369,10 +358,7 @@ def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, An
 
 
 def verify(replay: Mapping[str, Any]) -> list[str]:
-    """Re-simulate a replay and return a message for each problem.
-
-    The list is empty if the replay is valid.
-    """
+    """Re-simulate a replay and return a message for each problem."""
     try:
         document = parse_replay(replay)
         outcome = resimulate(document)
@@ -382,10 +368,7 @@ def verify(replay: Mapping[str, Any]) -> list[str]:
 
 
 def replay_mismatches(document: Mapping[str, Any], outcome: MatchOutcome) -> list[str]:
-    """Return a message for each way in which a parsed replay's score, digest or evidence is wrong.
-
-    `outcome` is the result of `resimulate` for the replay.
-    """
+    """Return a message for each error in a parsed replay's score, digest or evidence."""
     problems = []
     if outcome.score != document["score"]:
         problems.append(

@@ -28,9 +28,7 @@ if TYPE_CHECKING:
 
 
 def unsupported_version_error(replay: Replay) -> str | None:
-    """Return an error message if this engine does not support the replay's rules or engine version,
-    otherwise None.
-    """
+    """Return an error message if the replay's rules or engine version is unsupported, or None."""
     rules, runtime = replay["rules_version"], replay["evidence"]["runtime"]
     if rules != RULES_VERSION:
         return f"The match needs rules version {rules!r}, but this engine has {RULES_VERSION!r}."
@@ -66,7 +64,6 @@ def rerun_match(
 
 
 def spec_of_replay(replay: Replay) -> MatchSpec:
-    """Return the spec of the match that a replay records."""
     return MatchSpec(
         layout=Layout.stored(replay["layout"], replay["layout_name"]),
         rules=Rules.named(replay["rules"]),
@@ -94,8 +91,7 @@ def _attach_evidence(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay
 def with_evidence(
     record: MatchRecord, teams: Sequence[TeamArchive], image: Image, limits: TimeLimits
 ) -> Replay:
-    """Return a match's replay with an added `evidence` key, which has the data needed to re-run the
-    match.
+    """Return a match's replay with the `evidence` that is needed to re-run the match.
 
     The match must have been played in the sandbox, with no extra options passed to either team's
     `createTeam`. `teams` lists red first, then blue.
@@ -115,11 +111,7 @@ def first_difference(recorded: Replay, played: Replay) -> str | None:
 
 
 def _differences(recorded: Replay, played: Replay) -> Iterator[str]:
-    """Yield a message for each difference between a replay and its re-run, earliest first.
-
-    The fuel (WebAssembly instructions) used for start-up is compared first, then each move and its
-    fuel, and finally the match's ending.
-    """
+    """Yield a message for each difference between a replay and its re-run, earliest first."""
     one, other = (replay["evidence"]["fuel"] for replay in (recorded, played))
     for agent in range(AGENTS if one and other else 0):
         if one["startup"][agent] != other["startup"][agent]:

@@ -36,12 +36,7 @@ _REPLAY_FROM_MATCH = ("layout_name", "layout", "seed", "starter")
 
 
 def check_result(spec: Doc, result: Any) -> list[str]:
-    """Return a message for each problem with a job result.
-
-    The list is empty if the result is valid.
-
-    This function never raises because of a malformed result.
-    """
+    """Return a message for each problem with a job result. A malformed result never raises."""
     found = list(schema_errors(result, RESULT_SCHEMAS[result_format(spec)], "The result"))
     if found:
         return found
@@ -53,10 +48,7 @@ def check_result(spec: Doc, result: Any) -> list[str]:
 
 
 def check_match(spec: Doc, match_spec: Doc, match: Any) -> list[str]:
-    """Return a message for each problem with one match of a job result.
-
-    The list is empty if the match is valid.
-    """
+    """Return a message for each problem with one match of a job result."""
     shape = MATCH_SCHEMAS[result_format(spec)]
     return list(schema_errors(match, shape, "The match")) or list(
         _match_errors(spec, match_spec, match)
@@ -64,12 +56,7 @@ def check_match(spec: Doc, match_spec: Doc, match: Any) -> list[str]:
 
 
 def evidence_of(spec: Doc, match: Doc, replay: Doc, fuel: FuelDoc | None) -> Evidence:
-    """Return the `evidence` section that a match's replay should have: the data needed to re-run
-    the match.
-
-    `spec` is the job's specification, and `match` describes one match of that job. `fuel` has the
-    WebAssembly instruction counts of the match, if they were measured.
-    """
+    """Return the `evidence` section that the replay of one match of a job should have."""
     teams = [spec["teams"][k] for k in (match["red"], 1 - match["red"])]
     return build_evidence(
         replay,

@@ -26,10 +26,7 @@ SIGHT_RANGE = 5
 
 
 class IllegalAction(Exception):
-    """Raised when an agent's action is not legal.
-
-    The message is the same as in the original engine.
-    """
+    """An agent's action is not legal. The message is the same as in the original engine."""
 
     def __init__(self, action: object) -> None:
         super().__init__(f"Illegal action {action}")
@@ -233,8 +230,7 @@ def _respawn(state: State, agent: int) -> None:
 
 
 def _drop_food(state: State, victim: int) -> None:
-    """Drop the food that the eaten agent `victim` carried onto nearby free cells in the same half
-    of the layout.
+    """Drop the food that `victim` carried onto nearby free cells in the same half.
 
     The cells are chosen by a breadth-first search that includes diagonal steps. The search passes
     through walls and beyond the border, so that it visits cells in the same order as the original
@@ -266,10 +262,7 @@ def _drop_food(state: State, victim: int) -> None:
 
 
 def _free_food_cells(state: State, x: int) -> int:
-    """Return the cells where a dying Pacman can drop food, as an integer with one bit per cell.
-
-    Only free cells in the same half of the layout as column `x` are included.
-    """
+    """Return a bitboard of the cells in the half of column `x` on which food can be dropped."""
     layout = state.layout
     columns = [
         c for c in range(1, layout.width) if _on_red_half(state, c) == _on_red_half(state, x)

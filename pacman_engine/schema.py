@@ -1,7 +1,4 @@
-"""A small, strict schema validator for untrusted JSON.
-
-It rejects missing keys, extra keys and oversized values.
-"""
+"""A small validator for untrusted JSON that rejects missing keys, extra keys and large values."""
 
 from __future__ import annotations
 
@@ -46,8 +43,6 @@ class ListOf:
 
 @dataclass(frozen=True)
 class Nullable:
-    """Schema for a value that is null or matches `shape`."""
-
     shape: Shape
 
 

@@ -126,10 +126,7 @@ class SharedRngGame:
             self.actions.append(action_text(action))
 
     def _call_agent(self, index: int, kind: FaultKind, call: Callable[[], Any]) -> Any:
-        """Run `call` in the context of the agent's team and return its result.
-
-        If it raises, record a fault and return None.
-        """
+        """Return the result of `call` in the team's context, or record a fault and return None."""
         try:
             with self._contexts[index % 2]():
                 return call()

@@ -1,5 +1,4 @@
-"""Sequential probability ratio test (SPRT) for whether a team is better than, worse than or equal
-to its opponent.
+"""Sequential probability ratio test (SPRT) for comparing a team with its opponent.
 
 Matches are played in pairs. The team's score for a pair is 0, 1/4, 1/2, 3/4 or 1, with a mean of
 1/2 if both teams are equally strong. The functions take `counts`, the number of pairs with each of
@@ -43,11 +42,9 @@ class Verdict(StrEnum):
 
 
 def verdict_of(counts: Sequence[int]) -> Verdict | None:
-    """Return whether a team is better than, worse than or equal to its opponent, or None if more
-    matches are needed.
+    """Return whether the team is better, worse or equal, or None if more matches are needed.
 
-    `counts[i]` is the number of pairs of matches in which the team scored `SCORES[i]`. Stop playing
-    at the first verdict, because the test's error rates assume that.
+    Stop playing at the first verdict, because the test's error rates assume that.
     """
     better, worse = (
         log_likelihood_ratio(counts, EQUAL, EQUAL + way)
@@ -59,20 +56,15 @@ def verdict_of(counts: Sequence[int]) -> Verdict | None:
 
 
 def log_likelihood_ratio(counts: Sequence[int], null: float, alternative: float) -> float:
-    """Return the log-likelihood ratio of two hypotheses about a team's true mean score.
-
-    `counts` has the number of match pairs that ended with each score in `SCORES`. A positive result
-    means that these counts fit a mean of `alternative` better than a mean of `null`.
-    """
+    """Return the log-likelihood ratio of two mean scores. A positive one favours `alternative`."""
     return _log_likelihood(counts, alternative) - _log_likelihood(counts, null)
 
 
 def _log_likelihood(counts: Sequence[int], mean: float) -> float:
-    """Return the log-likelihood of `counts` if the true mean score is `mean`, up to an additive
-    constant.
+    """Return the log-likelihood of `counts` for a true mean score, up to an additive constant.
 
-    `counts` has the number of match pairs that ended with each score in `SCORES`. Many probability
-    distributions over these scores have the given mean. The one that fits `counts` best is used.
+    Many probability distributions over these scores have the given mean. The one that fits `counts`
+    best is used.
     """
     cells = [
         (count or _PSEUDO_COUNT, score - mean) for count, score in zip(counts, SCORES, strict=True)
@@ -90,9 +82,8 @@ def _log_likelihood(counts: Sequence[int], mean: float) -> float:
 def estimate(counts: Sequence[int]) -> tuple[float, float]:
     """Return a team's mean score and the half-width of its 95% confidence interval.
 
-    `counts[i]` is the number of pairs of matches in which the team scored `SCORES[i]`. The variance
-    is computed with two extra pairs, scoring 0 and 1, so that a few identical results do not give a
-    zero-width interval.
+    The variance is computed with two extra pairs, scoring 0 and 1, so that a few identical results
+    do not give a zero-width interval.
     """
     pairs = sum(counts)
     if not pairs:
@@ -104,10 +95,7 @@ def estimate(counts: Sequence[int]) -> tuple[float, float]:
 
 
 def confidence_interval(counts: Sequence[int]) -> tuple[float, float] | None:
-    """Return the 95% confidence interval of a team's mean score, limited to the range 0 to 1.
-
-    Return None if `counts` has fewer than `MIN_PAIRS` pairs.
-    """
+    """Return the mean score's 95% interval within 0 to 1, or None below `MIN_PAIRS` pairs."""
     if sum(counts) < MIN_PAIRS:
         return None
     mean, margin = estimate(counts)

@@ -39,7 +39,6 @@ class AgentState(NamedTuple):
         return self.x, self.y
 
     def hidden(self) -> AgentState:
-        """Return a copy of this agent with its position hidden."""
         return AgentState(-1, -1, *self[2:8], False)
 
 
@@ -114,9 +113,7 @@ class State:
         return state
 
     def copy(self) -> State:
-        """Return an independent copy, including the game-over flag and the details of the last
-        move.
-        """
+        """Return an independent copy, including `over` and the details of the last move."""
         new = self.fresh_copy()
         new.over = self.over
         new.food_eaten = self.food_eaten
@@ -127,8 +124,7 @@ class State:
         return new
 
     def fresh_copy(self) -> State:
-        """Return a copy to which the next move can be applied, with `over` and the details of the
-        last move reset.
+        """Return a copy for the next move, with `over` and the last move's details reset.
 
         The copying is inlined because every simulated move calls this method.
         """

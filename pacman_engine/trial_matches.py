@@ -60,8 +60,7 @@ StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
 
 
 def new_trial(layouts: Sequence[Layout] = ()) -> Document:
-    """Return the JSON document for a team's trial matches, with all matches planned but not yet
-    played.
+    """Return the JSON document for a team's trial matches, all planned but not yet played.
 
     If `layouts` is given, only its first two layouts are used.
     """
@@ -100,7 +99,6 @@ def _planned(number: int, opponent: str, layout_fields: Document) -> Document:
 
 
 def unplayed_indices(trial: Mapping[str, Any]) -> list[int]:
-    """Return the indices of the trial's matches that have not been played yet."""
     return [n for n, match in enumerate(trial["matches"]) if match["state"] == "waiting"]
 
 
@@ -142,10 +140,7 @@ def play(
 
 
 class _Game:
-    """One trial match.
-
-    It runs in a background thread, because a call into a team cannot be interrupted.
-    """
+    """One trial match, in a background thread because a call into a team cannot be interrupted."""
 
     def __init__(
         self,
@@ -180,10 +175,7 @@ class _Game:
         self._abandoned = threading.Event()
 
     def play(self, nice: int, watch: ProgressCallback) -> MatchRecord | None:
-        """Play the match and return its record, or None if it exceeds `MAX_MATCH_SECONDS`.
-
-        The line of a timeout is added to the record.
-        """
+        """Play the match and return its record, or None if it exceeds `MAX_MATCH_SECONDS`."""
 
         def show_progress() -> None:
             watch(self._moves / LENGTH)
@@ -257,11 +249,7 @@ class _Game:
         }
 
     def _fault(self, side: Side, fault: Document) -> Document:
-        """Return a copy of `fault`, the record of an agent's error, with an added `own_move` key.
-
-        `own_move` is the number of the move that failed, counting only that agent's moves from 1.
-        It is None if the error did not occur during a move.
-        """
+        """Return a copy of `fault` with `own_move`, the result of `own_move_number`."""
         return {**fault, "own_move": own_move_number(fault, self._own[side].account.calls)}
 
     def _warnings(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:

@@ -59,11 +59,7 @@ def describe_outcome(match: Mapping[str, Any]) -> str:
 
 
 def describe_fault(fault: Mapping[str, Any]) -> str:
-    """Describe an agent's error in one line.
-
-    The text includes the agent's move number, the source location and the error message, if they
-    are known.
-    """
+    """Describe an agent's error in one line."""
     what = _FAULT_DESCRIPTIONS[FaultKind(fault["kind"])]
     if fault["own_move"]:
         what += f" on its {ordinal(fault['own_move'])} move"
@@ -75,10 +71,7 @@ def describe_fault(fault: Mapping[str, Any]) -> str:
 
 
 def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
-    """Yield the location and source code of each traceback frame.
-
-    Frames outside the team's files are labelled as engine or library code.
-    """
+    """Yield the location and source code of each traceback frame."""
     has_own = any(frame["own"] for frame in frames)
     for frame in frames:
         function = f" in {frame['function']}" if frame["function"] else ""
@@ -112,9 +105,7 @@ def some_layouts_failed_warning(boards: Sequence[str], fault: Mapping[str, Any])
 
 
 def all_layouts_failed_warning(layouts: Sequence[str]) -> str:
-    """Return the warning for a team that failed the check on `layouts` and passed only on a layout
-    without inner walls.
-    """
+    """Return the warning for a team that failed on `layouts` and passed without inner walls."""
     return (
         f"Your team failed on every real layout that was tried: {_join_names(layouts)}. It passed "
         "only on an open field without inner walls, which no tournament uses. Unless your code "
@@ -155,6 +146,5 @@ def format_count(number: int, noun: str, plural: str = "") -> str:
 
 
 def ordinal(number: int) -> str:
-    """Return a number as an English ordinal, such as "1st", "2nd" or "11th"."""
     ending = "th" if number % 100 in (11, 12, 13) else {1: "st", 2: "nd", 3: "rd"}.get(number % 10)
     return f"{number}{ending or 'th'}"

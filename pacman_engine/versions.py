@@ -1,5 +1,4 @@
-"""The supported engine versions: the current version, and older versions that run from their
-runtime images.
+"""The supported engine versions: the current one, and older ones that run from their images.
 
 A version's runtime images contain all of the engine that agents can see. This module holds each
 version's settings that apply outside the image. Those settings must not change while the version
@@ -62,9 +61,7 @@ VERSIONS = {
 
 
 def is_supported(version: str, backend: str) -> bool:
-    """Return True if this engine can reproduce matches of the given engine version exactly with
-    this backend.
-    """
+    """Return True if this backend can reproduce matches of that engine version exactly."""
     return version == ENGINE_VERSION or (backend == METERED_BACKEND and version in VERSIONS)
 
 

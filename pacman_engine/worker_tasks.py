@@ -84,9 +84,7 @@ def check(
 
 
 def report_at(share: float) -> Report:
-    """Return a partial upload check report in which the fraction `share` of the steps is marked as
-    passed.
-    """
+    """Return a partial check report in which the fraction `share` of the steps has passed."""
     passed = round(share * len(STEPS))
     states = ["passed"] * passed + ["running"] + ["waiting"] * len(STEPS)
     steps = [{"name": name, "state": state} for name, state in zip(STEPS, states, strict=False)]

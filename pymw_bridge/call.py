@@ -58,9 +58,7 @@ class Call:
 
     @property
     def code(self) -> Code:
-        """The code that a local worker process must run, such as `("ref", "module:name")` or
-        `("script", path)`.
-        """
+        """The code for a local worker, such as `("ref", "module:name")` or `("script", path)`."""
         return self.content if self.shipment is None else ("source", self.shipment.bundle())
 
 
@@ -82,10 +80,7 @@ class _Target:
 
 
 class CallFactory:
-    """Factory for a master's `Call` objects.
-
-    Source code that is sent to workers is written under `directory`.
-    """
+    """Factory for a master's `Call` objects."""
 
     def __init__(self, directory: Path) -> None:
         self._shipper = Shipper(directory)
@@ -101,10 +96,7 @@ class CallFactory:
         dep_funcs: Iterable[Any] = (),
         data_files: Iterable[DataFile] = (),
     ) -> Call:
-        """Build a `Call` that is ready to be sent to a worker.
-
-        Raise TaskException if the executable, input or files cannot be sent.
-        """
+        """Build a `Call`. Raises TaskException if the executable, input or files cannot be sent."""
         names, deps = _checked_module_names(modules) if modules else (), tuple(dep_funcs)
         called = executable
         if isinstance(executable, partial) and executable.func.__module__ == "__main__":

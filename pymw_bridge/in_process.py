@@ -74,10 +74,7 @@ def _perform_instead(call: Callable[[], Any]) -> tuple[Any, ...]:
 
 
 class _OutputCapture:
-    """Context manager that captures the current thread's stdout and stderr.
-
-    Output from other threads is not affected.
-    """
+    """Context manager that captures the stdout and stderr of the current thread only."""
 
     def __init__(self, limit: int) -> None:
         self._tails = [RingBuffer(bytearray(HEADER_SIZE + limit), 0, limit) for _ in range(2)]
@@ -103,15 +100,11 @@ class _OutputCapture:
             sys.stderr = self._original[1]
 
     def texts(self) -> tuple[str, str]:
-        """Return the captured `(stdout, stderr)`."""
         return self._tails[0].text(), self._tails[1].text()
 
 
 class _PerThreadStream(io.TextIOBase):
-    """A text stream that captures the output of the thread that created it.
-
-    Output from all other threads goes to the `others` stream.
-    """
+    """A stream that captures its creator's thread's output, and passes the rest to `others`."""
 
     def __init__(self, tail: RingBuffer, descriptor: int, others: TextIO) -> None:
         self._thread = threading.get_ident()
@@ -138,5 +131,4 @@ class _PerThreadStream(io.TextIOBase):
 
     @property
     def buffer(self) -> Any:
-        """The underlying binary stream."""
         return self._stream().buffer

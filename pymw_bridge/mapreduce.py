@@ -194,10 +194,7 @@ def split(data: Sequence[Any], number: int) -> list[Any]:
 
 
 def byte_ranges(files: Sequence[Any], number: int) -> list[list[list[Any]]]:
-    """Split the files into up to `number` groups of byte ranges with nearly equal total size.
-
-    `files` contains `(path,)` entries. Each group is a list of `[path, start, end]` ranges.
-    """
+    """Split the files into up to `number` groups of `[path, start, end]` of nearly equal size."""
     sizes = [(path, os.path.getsize(path)) for (path,) in files]
     total = sum(size for _, size in sizes)
     boundaries = [total * index // number for index in range(number + 1)]

@@ -157,9 +157,7 @@ def parse_options(parser: Any = None, args: list[str] | None = None) -> Any:
 
 
 def warn_ignored(setting: str, reason: str) -> None:
-    """Warn on stderr that a setting has no effect, unless a warning with the same `reason` was
-    already printed.
-    """
+    """Warn on stderr that a setting has no effect, once for each `reason`."""
     if reason not in _warned:
         _warned.add(reason)
         _warn(f"{setting} has no effect: {reason}")
@@ -230,11 +228,7 @@ def _add_optparse_option(
 
 
 def _check_project(parser: Any, options: Any) -> None:
-    """Check the `-p` option, which names the BOINC project.
-
-    Warn if the chosen interface ignores the option, and exit if it names a folder that does not
-    exist.
-    """
+    """Warn if the interface ignores `-p`, and exit if `-p` names a folder that does not exist."""
     project = options.project_home
     if project and options.interface not in _PROJECT_INTERFACES:
         _warn(f"-p has no effect: the {options.interface!r} interface does not use a project")
@@ -248,10 +242,7 @@ def _project_may_exist(project: str) -> bool:
 
 
 def _is_url(project: object) -> bool:
-    """Return True if `project` is an HTTP(S) URL.
-
-    A URL denotes an external project that runs BOINC's own server software.
-    """
+    """Return True for an HTTP(S) URL, which denotes a project on BOINC's own server software."""
     return isinstance(project, str) and project.startswith(("http://", "https://"))
 
 

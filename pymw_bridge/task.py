@@ -36,9 +36,7 @@ class TaskState(Enum):
 
     @property
     def in_flight(self) -> bool:
-        """True if the master has passed the task to its interface for execution, and the outcome is
-        still pending.
-        """
+        """True if the task was passed to the interface and its outcome is still pending."""
         return self in (TaskState.SENT, TaskState.RUNNING)
 
 

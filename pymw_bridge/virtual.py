@@ -24,10 +24,7 @@ class Timeline:
         self._ends: list[tuple[float, float]] = []  # (end time, available fraction) per segment
 
     def _segments_from(self, moment: float) -> Iterator[tuple[float, float, float]]:
-        """Yield the host's periods of constant availability, from the time `moment` onwards.
-
-        Each period is a `(start, end, fraction of the CPU that is available)` tuple.
-        """
+        """Yield the periods from `moment` on, as `(start, end, available fraction of the CPU)`."""
         begin = 0.0
         for number in itertools.count():
             if number == len(self._ends):
@@ -101,11 +98,10 @@ class VirtualHost:
 
 
 def flaky_trace(seed: int, name: str, availability: float, session: float) -> Iterator[Segment]:
-    """Yield endless `(seconds, fraction of the CPU available)` pairs for a simulated host that goes
-    online and offline at random.
+    """Yield endless `(seconds, CPU fraction)` pairs for a host that is online at random times.
 
     `availability` is the share of the time that the host is online. Each online period lasts
-    `session` seconds on average. `seed` and the host's `name` determine the random lengths.
+    `session` seconds on average.
     """
     rng = random.Random(f"{seed}/{name}/trace")  # noqa: S311 - only a simulation
     absence = session * (1 - availability) / availability

@@ -31,8 +31,7 @@ def find_archive(
     """Return the team archive with this SHA-256.
 
     `given` is a team that the user named on the command line, and `main` is that team's main file.
-    If `given` is None, `folder` is searched and then the built-in teams. `side` ("red" or "blue")
-    is used only in error messages.
+    If `given` is None, `folder` is searched and then the built-in teams.
 
     Raises `ArchiveMismatch` if `given` has a different SHA-256, or `UsageError` if no archive is
     found.

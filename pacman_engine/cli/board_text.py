@@ -36,7 +36,6 @@ class BoardText:
         self._wide = False
 
     def lines(self, state: State) -> list[str]:
-        """Return the lines that show a state, from top to bottom."""
         self._wide = 2 * state.layout.width <= self._columns
         return [self._head(state), *self._board(state), *(self._team(state, s) for s in Side)]
 
@@ -77,10 +76,7 @@ class BoardText:
         return " " + self._gap
 
     def _agents(self, state: State, numbers: list[int]) -> str:
-        """Return the text of a cell with agents in it.
-
-        A wide cell shows one agent's symbol and index, or the indices of two agents.
-        """
+        """Return one agent's symbol and index in a wide cell, or the indices of two agents."""
         first = numbers[0]
         if not self._wide:
             return self._agent(state, first, str(first))

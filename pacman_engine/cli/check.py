@@ -30,10 +30,7 @@ _NEEDS_NUMPY = (
 
 
 def run(options: argparse.Namespace) -> int:
-    """Check a team and print the report or save it as JSON.
-
-    Return 1 if the team is rejected, otherwise 0.
-    """
+    """Check a team and print or save the report. Return 1 if the team is rejected."""
     check_writable(options.json)
     archive = find_team(options.team, options.main)
     course = load_course(options)

@@ -1,6 +1,4 @@
-"""The `compare` command, which plays matches on all cores until it is clear which of two team
-versions is stronger.
-"""
+"""The `compare` command, which plays until it is clear which of two team versions is stronger."""
 
 from __future__ import annotations
 
@@ -80,10 +78,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _split_values(texts: Sequence[str]) -> list[str]:
-    """Split comma-separated option values and remove duplicates.
-
-    The name of an existing file is not split.
-    """
+    """Split comma-separated values, except names of existing files, and remove duplicates."""
     parts = (
         part for text in texts for part in ([text] if os.path.exists(text) else text.split(","))
     )
@@ -155,11 +150,10 @@ def _worst_match_lines(
     options: argparse.Namespace,
     course: CourseSettings | None,
 ) -> Iterator[str]:
-    """Yield a line with the command for watching the worst match of the newer of two compared
-    teams.
+    """Yield the command for watching the newer team's worst match, if there is one.
 
     A match counts only if the newer team forfeited, or had a worse outcome than the older team in
-    the same setup. Nothing is yielded if there is no such match.
+    the same setup.
     """
     behind = {
         number: (new.forfeited, old.score - new.score)

@@ -94,9 +94,7 @@ def _document(
 
 
 def _side_of(team: TeamArchive, match: LoadedMatch) -> Side:
-    """Return the user's side on the site, or else the only side that ran this code, or else the
-    only side that forfeited.
-    """
+    """Return the user's side on the site, or the only one that ran this code or forfeited."""
     replay, own = match.replay, match.on_site.own_sides if match.on_site else []
     archives = replay.get("evidence", {}).get("archives", ())
     same_code = [

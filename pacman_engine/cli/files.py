@@ -12,10 +12,7 @@ from pacman_engine.replay import MAX_BYTES, Replay, ReplayError, parse_replay
 
 
 def check_writable(*names: str | None) -> None:
-    """Raise `UsageError` if an output path is a folder or its parent is missing.
-
-    Call this before a long match, to fail early.
-    """
+    """Raise `UsageError` for an unusable output path. Call it early, before a long match."""
     for name in names:
         if name is None or name == "-":
             continue

@@ -34,10 +34,7 @@ def chosen_image(sandbox: str, text: str | None) -> Image | None:
 
 
 def given_image(text: str) -> Image:
-    """Return the image named by `--image` without compiling it.
-
-    Raises `UsageError` if it does not exist.
-    """
+    """Return the image named by `--image` without compiling it, or raise `UsageError`."""
     try:
         return named_image(text)
     except RuntimeMissing as error:
@@ -55,10 +52,7 @@ def _newest_image() -> Image:
 
 
 def ensure_compiled(image: Image) -> None:
-    """Compile an image for this machine unless it is already compiled.
-
-    Raises `UsageError` if the image is invalid.
-    """
+    """Compile an image for this machine if necessary. Raises `UsageError` if it is invalid."""
     from pymw_bridge.interpreter import wasm
     from pymw_bridge.interpreter.errors import ImageError
     from pymw_bridge.interpreter.progress import reporting

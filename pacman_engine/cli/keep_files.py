@@ -1,6 +1,4 @@
-"""Support for `--keep-files`, which copies the files that a team writes during a match into its
-source folder.
-"""
+"""Support for `--keep-files`, which copies the files that a team writes to its source folder."""
 
 from __future__ import annotations
 
@@ -44,12 +42,7 @@ class LocalTeam:
                 self.archive = _with_named_files(self.archive, self.folder)
 
     def wrap_opener(self, open_team: Open) -> Open:
-        """Wrap `open_team`, which starts a team, to collect the team's files just before the team
-        is shut down.
-
-        With `--keep-files`, the files that the team wrote are saved in its source folder. Otherwise
-        a message on stderr lists them as discarded.
-        """
+        """Wrap `open_team` to save or list the team's written files just before it is closed."""
         return (
             open_team if self.folder is None else BeforeClose(open_team, self._handle_written_files)
         )
@@ -65,9 +58,7 @@ class LocalTeam:
             )
 
     def keep(self, files: dict[str, bytes]) -> None:
-        """Save files written by the team in its source folder, skipping any path that leads outside
-        the folder.
-        """
+        """Save the team's written files in its source folder, skipping paths that lead outside."""
         kept = []
         for name, data in files.items():
             path = Path(self.folder or "", name)

@@ -49,7 +49,6 @@ def _print_layout(layout: Layout) -> None:
 
 
 def teams(options: argparse.Namespace) -> int:
-    """List the built-in teams."""
     for name in team_names():
         print(f"{name:16}{'forfeits on purpose' if name in BAD_TEAMS else ''}".rstrip())
     return 0

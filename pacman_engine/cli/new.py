@@ -41,10 +41,6 @@ def run(options: argparse.Namespace) -> int:
 
 
 def starter(style: str) -> str:
-    """Return the source code of the starter team.
-
-    `style` is "classic" for camelCase method names or "contest" for snake_case method names.
-    """
     return (_STARTERS / style / _FILE).read_text(encoding="utf-8")
 
 

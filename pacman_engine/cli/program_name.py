@@ -11,9 +11,7 @@ _SCRIPT = "pacman-engine"
 
 
 def command() -> str:
-    """Return the command that starts this program: `python -m pacman_engine`, or the installed
-    script's name or path.
-    """
+    """Return `python -m pacman_engine`, or the installed script's name or path."""
     called = Path(sys.argv[0]).with_suffix("")
     if called.name != _SCRIPT:
         return "python -m pacman_engine"

@@ -56,11 +56,7 @@ class Progress:
             self._write(f"{line}\n")
 
     def done(self) -> None:
-        """Finish the progress display.
-
-        By default, the progress line is erased. If the constructor was given a `log` stream, the
-        line stays visible and ends with a newline.
-        """
+        """Finish the progress display."""
         if self._width:
             self._write("\n" if self._log else "\r" + " " * self._width + "\r")
             self._width = 0

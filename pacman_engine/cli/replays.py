@@ -16,7 +16,6 @@ _MAX_LISTED_MISMATCHES = 10
 
 
 def gif(options: argparse.Namespace) -> int:
-    """Render a replay as an animated GIF."""
     from pacman_engine.render import render_gif  # Pillow is slow to import
 
     check_writable(options.out)

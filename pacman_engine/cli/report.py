@@ -119,7 +119,6 @@ def print_summary(replay: Replay) -> None:
 
 
 def print_forfeits(replay: Replay) -> None:
-    """Print the kind, agent and move of each forfeit recorded in a replay."""
     for fault in replay["faults"]:
         location = f"agent {fault['agent']}, move {fault['move']}"
         print(f"The {fault['team']} team forfeits: {fault['kind']} ({location}).")

@@ -33,10 +33,7 @@ def _build_plain() -> Image:
 
 
 def show(options: argparse.Namespace) -> int:
-    """Print the SHA-256, size and engine version of each runtime image stored on this machine.
-
-    The image built for the installed engine is marked "current".
-    """
+    """Print the SHA-256, size and engine version of each runtime image stored on this machine."""
     current, with_numpy = store().of_recipe(recipe().key), numpy_image.find()
     for image in store().all():
         version = version_of(image)
@@ -53,7 +50,6 @@ def show(options: argparse.Namespace) -> int:
 
 
 def path(options: argparse.Namespace) -> int:
-    """Print the path of the current runtime image."""
     try:
         print(current_image(build=False).path)
     except ImageError as error:

@@ -32,7 +32,6 @@ def play(
 ) -> tuple[Replay, dict[str, Any]]:
     """Play a match in this process, with both teams sharing the global random number generator.
 
-    This mode exists for comparing a match with the same match in the Berkeley contest's engine.
     Return the replay and a dict whose `rng_after` is the generator's next number after the match.
 
     Raises `UsageError` if a team cannot be started, because there is then no match to compare.

@@ -24,7 +24,6 @@ def parse_team_options(text: str) -> dict[str, str | int]:
 
 
 def display_names(options: argparse.Namespace) -> tuple[str, str]:
-    """Return the display names of the red and blue teams."""
     return _name(options.red_name, options.red), _name(options.blue_name, options.blue)
 
 

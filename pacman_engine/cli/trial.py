@@ -1,6 +1,4 @@
-"""The full-length trial matches of the `check` command, played one at a time and reported as they
-finish.
-"""
+"""The `check` command's trial matches, played one at a time and reported as they finish."""
 
 from __future__ import annotations
 
@@ -35,10 +33,7 @@ def play_trial(
     *,
     verbose: bool,
 ) -> dict[str, Any]:
-    """Play a team's full-length trial matches, and return a JSON document with their results.
-
-    Print the results too if `verbose` is true.
-    """
+    """Play a team's full-length trial matches, and return a JSON document with their results."""
     trial = new_trial(layouts)
     matches = trial["matches"]
     if verbose:

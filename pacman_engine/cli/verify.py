@@ -106,8 +106,7 @@ def _differences(options: argparse.Namespace, name: str, match: LoadedMatch) -> 
 
 
 def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
-    """Raise an error unless `backend`, the sandbox type named in a replay, is available and agrees
-    with the `--sandbox` option.
+    """Raise an error unless the replay's `backend` is available and agrees with `--sandbox`.
 
     An untrusted replay must not be able to run agents without a sandbox. The backend `none` is
     therefore accepted only if the user passes `--sandbox none`.

@@ -50,7 +50,6 @@ def _document(match: LoadedMatch) -> dict[str, Any]:
 
 
 def render_page(replay: Replay, logs: Logs) -> str:
-    """Return the HTML of the viewer page for a match, including the teams' logs."""
     return viewer_page(*_viewer_documents((replay, logs)))
 
 

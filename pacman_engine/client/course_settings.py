@@ -91,7 +91,6 @@ def saved_course_settings(site_url: str, course: str | None) -> CourseSettings |
 
 
 def forget_course_settings() -> None:
-    """Delete the saved settings of all courses."""
     for path in _folder().glob("*.json"):
         path.unlink(missing_ok=True)
 

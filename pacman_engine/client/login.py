@@ -50,7 +50,6 @@ def login_file() -> Path:
 
 
 def variable(name: str) -> str:
-    """Return the value of an environment variable, or "" if it is not set."""
     return strip_pasted(os.environ.get(name, ""))
 
 

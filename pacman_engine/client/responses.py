@@ -88,9 +88,7 @@ def _redirected(response: Response, url: str, site: str) -> ClientError:
 
 
 def _foreign_error(status: int, site: str, retry_after: int | None) -> tuple[str, str]:
-    """Return the code and message for an error that did not come from the API, but from a proxy,
-    an older site or other software.
-    """
+    """Return the code and message for an error from a proxy, an older site or other software."""
     later = f"in {retry_after} s" if retry_after else "in a few minutes"
     if status == 404:
         return "no-api", (

@@ -30,9 +30,7 @@ def strip_pasted(text: str) -> str:
 
 
 def parse_url(text: str) -> SiteUrl:
-    """Parse the URL of a site or of any of its pages. The default scheme is https, or http for
-    this computer.
-    """
+    """Parse a site's or a page's URL. The default scheme is https, or http for this computer."""
     text = strip_pasted(text)
     has_scheme = "://" in text
     try:
@@ -52,7 +50,6 @@ def parse_url(text: str) -> SiteUrl:
 
 
 def is_local(url: str) -> bool:
-    """Return True if the URL refers to this computer."""
     return is_loopback(urlsplit(url).hostname or "")
 
 

@@ -27,7 +27,6 @@ _DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
 def new_token(site_url: str) -> str:
-    """Return a random token for the site at `site_url`."""
     secret = "".join(secrets.choice(_ALPHABET) for _ in range(_RANDOM_LENGTH))
     start = PREFIX + _fingerprint(site_url) + secret
     return start + _checksum(start)

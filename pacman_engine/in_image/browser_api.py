@@ -127,8 +127,7 @@ def _check(request: Document, slot: RequestIO) -> Document:
 
 
 def _compare(request: Document, slot: RequestIO) -> Document:
-    """Play a few more matches to compare a team's old and new versions, and return the results so
-    far.
+    """Play a few more matches between a team's two versions, and return the results so far.
 
     Matches are played in pairs, one match per version. The web page gets an update before each
     pair.

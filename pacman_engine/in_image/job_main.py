@@ -1,5 +1,4 @@
-"""Entry point of the WebAssembly runtime image, which plays a job, handles a browser request or
-runs a team.
+"""Entry point of the runtime image, which plays a job, answers a browser or runs a team.
 
 To play a job, the sandbox runtime starts a first guest (an instance of the image) with extra host
 functions, listed in `world.wit`. That guest acts as referee and runs the teams in further guests.
@@ -45,12 +44,7 @@ def prepare(machine: Any) -> None:
 
 
 def answer(request: str) -> str:
-    """Handle a request sent to this sandbox instance, and return the response.
-
-    - If `request` equals `BROWSER_REQUEST`, handle a request from a web page.
-    - If `request` equals `TASK_NAME`, play the matches of the job in the task's input file.
-    - Pass any other request to `wasm_guest`, which runs a team's code.
-    """
+    """Handle a request sent to this sandbox instance, and return the response."""
     if request == BROWSER_REQUEST:
         return _run_with_status(_handle_browser_request)
     return _run_task() if request == TASK_NAME else wasm_guest.answer(request)

@@ -17,9 +17,7 @@ __all__ = ["WASMTIME_VERSION", "HostImage", "ImageError", "current_image", "find
 
 
 class HostImage(Image):
-    """Reference to a runtime image that is stored outside the sandbox, identified only by its
-    SHA-256.
-    """
+    """Reference, by SHA-256 only, to a runtime image that is stored outside the sandbox."""
 
     @property
     def label(self) -> str:
@@ -28,9 +26,7 @@ class HostImage(Image):
 
 
 def current_image() -> Image:
-    """Always raise `ImageError`, because a job that runs inside the sandbox must name its runtime
-    image explicitly.
-    """
+    """Always raise `ImageError`, because a job in the sandbox must name its runtime image."""
     raise ImageError("The runtime image must be specified by its SHA-256.")
 
 

@@ -75,10 +75,7 @@ def build_debug_log(
 def _times(
     replay: Mapping[str, Any], fuel: Mapping[str, Any] | None, log: LogDoc
 ) -> dict[int, float]:
-    """Return the known move times in seconds, by move number.
-
-    This includes a last, unfinished move that timed out.
-    """
+    """Return the known move times in seconds by move number, including a move that timed out."""
     known = {} if fuel is None else dict(enumerate(map(fuel_to_seconds, fuel["moves"])))
     taken = log["seconds"]
     if taken["slowest_move"] == len(replay["moves"]) or fuel is None:
@@ -106,9 +103,7 @@ def _agent(
 
 
 def _turns(replay: Mapping[str, Any]) -> int:
-    """Return the number of turns in the match, including a last turn in which an agent forfeited
-    instead of moving.
-    """
+    """Return the number of turns, including a last one in which an agent forfeited."""
     in_turn = any(fault.kind not in _NOT_IN_A_MOVE for fault in faults_of(replay))
     return len(replay["moves"]) + in_turn
 

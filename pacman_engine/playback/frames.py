@@ -44,8 +44,7 @@ def _agents(layout: Layout, tracks: Mapping[str, Any]) -> Iterator[AgentState]:
 
 
 def _boards(intervals: list[list[int]], count: int) -> Iterator[int]:
-    """Yield one integer per frame, with a bit set for each cell that contains an item in that
-    frame.
+    """Yield one integer per frame, with a bit set for each cell that has an item.
 
     `intervals` is a list of `[cell, first frame, end frame]`.
     """

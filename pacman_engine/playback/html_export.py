@@ -75,9 +75,7 @@ def _title(playback: Playback) -> str:
 def _match(
     prefix: str, playback: Playback, debug_logs: Iterable[DebugLog]
 ) -> tuple[str, dict[str, Any]]:
-    """Return the viewer's HTML element for a match, and the JSON documents that it needs, keyed by
-    element ID.
-    """
+    """Return the viewer's HTML element for a match, and its JSON documents by element ID."""
     by_side = {one["side"]: one for one in debug_logs}
     names = {side: f"{prefix}notes-{side}" for side in by_side}
     attributes = {
@@ -113,8 +111,6 @@ def _styles() -> str:
 
 
 def _inline(name: str, document: Mapping[str, Any]) -> str:
-    """Return a `<script>` element that contains a JSON document, escaped so that its content cannot
-    close the element.
-    """
+    """Return a `<script>` with a JSON document, escaped so that it cannot close the element."""
     text = json.dumps(document, separators=(",", ":")).replace("<", "\\u003c")
     return f'<script type="application/json" id="{name}">{text}</script>\n'

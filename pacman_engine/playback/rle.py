@@ -10,11 +10,9 @@ V = TypeVar("V", int, str)
 
 
 def encode_runs(values: Iterable[V]) -> list[V | int]:
-    """Run-length encode `values` as `[value, count, value, count, …]`."""
     return [part for value, run in groupby(values) for part in (value, len(list(run)))]
 
 
 def decode_runs(runs: Sequence[V | int]) -> Iterator[V]:
-    """Decode `[value, count, value, count, …]` by repeating each value `count` times."""
     pairs = zip(runs[::2], runs[1::2], strict=True)
     return chain.from_iterable(repeat(value, frames) for value, frames in pairs)  # type: ignore[arg-type]

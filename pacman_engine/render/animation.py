@@ -89,9 +89,7 @@ def _banner(picture: FrameRenderer, playback: Playback) -> Patch:
 
 
 class _Animation:
-    """Builds the GIF of a match frame by frame, reusing the compressed pixels of moves that look
-    alike.
-    """
+    """Builds a match's GIF frame by frame, reusing the compressed pixels of similar moves."""
 
     def __init__(self, first: Frame, playback: Playback) -> None:
         self._playback = playback
@@ -103,7 +101,6 @@ class _Animation:
         self._writer.add(self._renderer.draw(first, self._header, 0).as_patch(), START_DELAY)
 
     def show_move(self, before: Frame, after: Frame, number: int) -> None:
-        """Add the frame that shows the state after move `number`."""
         changed = changes(before, after)
         scored = before.score != after.score
         if scored or number % CLOCK_STEP == 0:
@@ -138,9 +135,7 @@ class _Animation:
         self._writer.add_packed((x + left, y + top, width, height), data, self._delay)
 
     def _pack(self, changed: list[Change]) -> tuple[Box, bytes]:
-        """Return the bounding box of the changed pixels, relative to the first changed cell, and
-        the compressed pixels in that box.
-        """
+        """Return the changed pixels' box, relative to the first changed cell, and their data."""
         size = self._renderer.cell
         olds = [self._renderer.patch(c.cell, draw_cell(size, c.before)) for c in changed]
         patch = crop_to_change(join(olds), join(self._cells(changed)))

@@ -25,25 +25,19 @@ class Line(NamedTuple):
     rest: str
 
     def fitted(self, size: int, max_width: int) -> str:
-        """Return the line with the team name shortened so that the line fits `max_width` pixels.
-
-        The text after the name is never shortened.
-        """
+        """Return the line with only the team name shortened to fit `max_width` pixels."""
         return (
             truncate_to_width(self.name, size, max_width - text_width(self.rest, size)) + self.rest
         )
 
 
 class BannerText(NamedTuple):
-    """The content of the result banner: the winning side (or None), the headline and the reason."""
-
     winner: Side | None
     headline: Line
     reason: Line
 
 
 def banner_text(playback: Mapping[str, Any]) -> BannerText:
-    """Return the banner text for the end of a playback document."""
     end = playback["end"]
     winner = Side(end["winner"]) if end["winner"] else None
     return BannerText(winner, _line(playback, end["headline"]), _line(playback, end["reason"]))

@@ -10,10 +10,7 @@ from pacman_engine.render.palette import Ink, colour_table
 
 
 class Patch(NamedTuple):
-    """A rectangle of pixels and its position on the canvas.
-
-    `pixels` holds palette indices, row by row from the top.
-    """
+    """A rectangle of palette indices, row by row from the top, and its position on the canvas."""
 
     left: int
     top: int
@@ -38,10 +35,7 @@ class Canvas:
             start += self.width
 
     def overlay(self, patch: Patch) -> None:
-        """Copy a patch onto the canvas, skipping its `UNCHANGED` pixels.
-
-        The patch must be entirely inside the canvas.
-        """
+        """Copy a patch, which must lie inside the canvas, skipping its `UNCHANGED` pixels."""
         for row in range(patch.height):
             start = (patch.top + row) * self.width + patch.left
             for column, index in enumerate(_row(patch, row), start):
@@ -49,11 +43,9 @@ class Canvas:
                     self._pixels[column] = index
 
     def as_patch(self) -> Patch:
-        """Return the whole canvas as one patch."""
         return Patch(0, 0, self.width, self.height, bytes(self._pixels))
 
     def image(self) -> Image.Image:
-        """Return the canvas as a Pillow image in palette mode."""
         image = Image.frombytes("P", (self.width, self.height), bytes(self._pixels))
         image.putpalette(colour_table())
         return image

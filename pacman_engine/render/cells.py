@@ -36,7 +36,6 @@ def cell_appearance(state: Position, cell: Cell) -> Appearance:
 
 
 def figure_of(agent: AgentState, index: int) -> Figure:
-    """Return the sprite parameters for the agent with this index."""
     form, stride = Form.GHOST, (agent.x + agent.y) & 1
     if agent.is_pacman:
         form = Form.PACMAN
@@ -48,8 +47,6 @@ def figure_of(agent: AgentState, index: int) -> Figure:
 
 
 class Change(NamedTuple):
-    """A floor cell with its appearance before and after a move."""
-
     cell: Cell
     before: Appearance
     after: Appearance

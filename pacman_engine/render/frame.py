@@ -52,28 +52,21 @@ class FrameRenderer:
         return self._left + x * self.cell, self._top + (self.layout.height - 1 - y) * self.cell
 
     def centre(self, cell: Cell) -> tuple[int, int]:
-        """Return the centre pixel (x, y) of a cell."""
         x, y = self.corner(cell)
         return x + self.cell // 2, y + self.cell // 2
 
     def middle(self) -> tuple[int, int]:
-        """Return the centre pixel (x, y) of the board."""
         return self.width // 2, self._top + self.board_height // 2
 
     def patch(self, cell: Cell, pixels: bytes) -> Patch:
-        """Return a patch that places `pixels` on the given cell."""
         left, top = self.corner(cell)
         return Patch(left, top, self.cell, self.cell, pixels)
 
     def cell_patch(self, state: Position, cell: Cell) -> Patch:
-        """Render one floor cell of a state as a patch."""
         return self.patch(cell, draw_cell(self.cell, cell_appearance(state, cell)))
 
     def draw(self, state: Position, header: Header, move: int, score: int | None = None) -> Canvas:
-        """Render a complete frame for a state.
-
-        If `score` is given, the header shows it instead of the state's score.
-        """
+        """Render a complete frame. If `score` is given, it replaces the state's score."""
         canvas = Canvas(self.width, self.height, Ink.GROUND)
         for x in range(self.layout.width):
             for y in range(self.layout.height):
@@ -94,10 +87,7 @@ class FrameRenderer:
 def render_frame(
     state: State, *, red: str = "Red", blue: str = "Blue", move: int = 0
 ) -> Image.Image:
-    """Render one state as a Pillow image in palette mode.
-
-    `move` is the number of moves played so far.
-    """
+    """Render one state, after `move` moves, as a Pillow image in palette mode."""
     picture = FrameRenderer(state.layout)
     header = Header(picture.width, red, blue, move + max(0, state.timeleft))
     return picture.draw(state, header, move).image()

@@ -44,10 +44,7 @@ class GifWriter:
         )
 
     def add_packed(self, box: tuple[int, int, int, int], data: bytes, delay: int) -> None:
-        """Append a frame that was already compressed with `image_data`.
-
-        `box` is (left, top, width, height).
-        """
+        """Append a frame compressed with `image_data`. `box` is (left, top, width, height)."""
         self._parts += [
             b"\x21\xf9\x04",
             bytes([_FRAME_FLAGS]),
@@ -59,5 +56,4 @@ class GifWriter:
         ]
 
     def finish(self) -> bytes:
-        """Return the bytes of the finished GIF file."""
         return b"".join([*self._parts, _TRAILER])

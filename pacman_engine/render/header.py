@@ -1,7 +1,4 @@
-"""The header above the board, with the team names, the score and the move counter.
-
-All sizes are in pixels.
-"""
+"""The header above the board, with the names, score and move counter. Sizes are in pixels."""
 
 from __future__ import annotations
 
@@ -29,7 +26,6 @@ def _mask_to_patch(
 
 
 def side_ink(side: Side) -> Ink:
-    """Return the palette colour of a side."""
     return Ink.RED if side is Side.RED else Ink.BLUE
 
 
@@ -48,9 +44,7 @@ def mark_mask(side: Side, size: int) -> Image.Image:
 
 
 def display_name(text: str, side: Side) -> str:
-    """Return a team's name in characters that the font supports, or "Red team" or "Blue team" if
-    none remain.
-    """
+    """Return a name in characters that the font supports, or else "Red team" or "Blue team"."""
     return printable(text) or f"{side.value.title()} team"
 
 
@@ -67,9 +61,7 @@ class Header:
         self._left = (width - SCORE_AREA_WIDTH) // 2
 
     def names(self) -> list[Patch]:
-        """Render both team names with their symbols, as patches of pixels that stay the same
-        throughout a match.
-        """
+        """Render both team names with their symbols, which stay the same throughout a match."""
         return [patch for side in Side for patch in self._name(side)]
 
     def _name(self, side: Side) -> list[Patch]:

@@ -57,10 +57,7 @@ class _Encoder:
             count = self._skip_known_run(pixel, count - 1)
 
     def _skip_known_run(self, pixel: int, count: int) -> int:
-        """Consume the longest part of a run that is already in the code table.
-
-        Return the number of pixels left.
-        """
+        """Consume the longest known part of a run, and return the number of pixels left."""
         chain = self._chains.get(pixel)
         if not chain:
             return count
@@ -70,12 +67,7 @@ class _Encoder:
         return count - known
 
     def _emit_prefix(self, pixel: int) -> None:
-        """Write the code of the pixel sequence matched so far, and start a new sequence with
-        `pixel`.
-
-        The old sequence followed by `pixel` is added to the code table. If the table is full, it is
-        reset instead.
-        """
+        """Write the code of the sequence matched so far, and start a new one with `pixel`."""
         prefix = self._prefix
         self._emit(prefix)
         if self._next < MAX_CODES:
@@ -104,7 +96,6 @@ class _Encoder:
             self._pending_bits -= 8
 
     def finish(self) -> bytes:
-        """Write the end code and return the stream."""
         if self._prefix >= 0:
             self._emit(self._prefix)
             self._grow_for_end()
@@ -114,8 +105,7 @@ class _Encoder:
         return bytes(self._out)
 
     def _grow_for_end(self) -> None:
-        """Increase the code width by one bit if the decoder will expect that for the end-of-stream
-        code.
+        """Widen the code by one bit if the decoder expects that for the end-of-stream code.
 
         The decoder adds a table entry after reading the last data code. If the table then outgrows
         the current width, the decoder reads the next code with one more bit.

@@ -124,10 +124,7 @@ def colour_table() -> bytes:
 
 @cache
 def nearest(colour: RGB) -> int:
-    """Return the index of the palette colour closest to `colour`.
-
-    The transparent index is never returned.
-    """
+    """Return the index of the closest palette colour, which is never the transparent one."""
     seen = [ink for ink in Ink if ink is not Ink.UNCHANGED]
     return min(seen, key=lambda ink: (_difference(rgb(ink), colour), ink))
 
@@ -149,8 +146,7 @@ _STEPS: dict[Ink, tuple[Ink, Ink]] = {
 
 @cache
 def ramp(ink: Ink, ground: Ink = Ink.GROUND) -> bytes:
-    """Return a `bytes.translate` table that maps mask values (0-255) to blends of the colour `ink`
-    with the background `ground`.
+    """Return a `bytes.translate` table from mask values to blends of `ink` with `ground`.
 
     `ink` must be `TEXT`, `SOFT`, `RED`, `BLUE` or `DOT`.
     """

@@ -32,10 +32,7 @@ DIRECTION_VECTORS: dict[str, Point] = {
 
 
 class Form(Enum):
-    """The shape in which an agent is drawn.
-
-    `CALMING` is a scared ghost whose timer is about to run out.
-    """
+    """The shape of an agent. `CALMING` is a scared ghost whose timer is about to run out."""
 
     PACMAN = "pacman"
     GHOST = "ghost"
@@ -44,8 +41,6 @@ class Form(Enum):
 
 
 class Item(Enum):
-    """The edible item in a cell, if any."""
-
     NOTHING = "nothing"
     DOT = "dot"
     CAPSULE = "capsule"
@@ -97,7 +92,6 @@ class Brush:
         return self._at((x - rx, y - ry)), self._at((x + rx, y + ry))
 
     def ellipse(self, centre: Point, rx: float, ry: float, ink: Ink) -> None:
-        """Draw a filled ellipse with the radii `rx` and `ry`."""
         self._draw.ellipse(self._box(centre, rx, ry), fill=rgb(ink))
 
     def block(self, centre: Point, rx: float, ry: float, ink: Ink, corner: float = 0.0) -> None:
@@ -106,13 +100,10 @@ class Brush:
         self._draw.rounded_rectangle(self._box(centre, rx, ry), radius=radius, fill=rgb(ink))
 
     def polygon(self, points: list[Point], ink: Ink) -> None:
-        """Draw a filled polygon."""
         self._draw.polygon([self._at(point) for point in points], fill=rgb(ink))
 
     def squares(self, places: list[tuple[int, int]], ink: Ink) -> None:
-        """Draw small, sharp squares at the given (column, row) offsets from the centre, on a grid
-        of sixteenths of the cell.
-        """
+        """Draw sharp squares at (column, row) offsets from the centre, in sixteenths of a cell."""
         side = SUPERSAMPLING * round(self._unit / SUPERSAMPLING / 16 * self._scale) or SUPERSAMPLING
         x, y = self._at((0.0, 0.0))
         for column, row in places:
@@ -187,16 +178,11 @@ def team_ink(is_red: bool, second: bool = False) -> Ink:
 
 
 def scared_ink(is_red: bool) -> Ink:
-    """Return the dimmed body colour of a team's scared ghosts."""
     return Ink.RED_FEAR if is_red else Ink.BLUE_FEAR
 
 
 def _rotate(ahead: Point, forward: float, sideward: float) -> Point:
-    """Convert an offset relative to an agent's heading into a point in the cell.
-
-    `ahead` is the agent's direction. `forward` is the distance along that direction, and `sideward`
-    is the distance to the agent's right.
-    """
+    """Convert an offset along the direction `ahead` and to its right into a point in the cell."""
     dx, dy = ahead
     return dx * forward - dy * sideward, dy * forward + dx * sideward
 
@@ -220,9 +206,7 @@ def _draw_pacman(brush: Brush, figure: Figure) -> None:
 
 
 def _draw_body(brush: Brush, figure: Figure, ink: Ink, inset: float = 0.0) -> None:
-    """Draw a ghost's body, domed for red and square for blue, with a hem that alternates with
-    `figure.stride`.
-    """
+    """Draw a ghost's body, domed for red and square for blue."""
     half, hem = 0.39 - inset, 0.42 - inset
     if figure.is_red:
         brush.ellipse((0, half - hem), half, half, ink)
@@ -249,10 +233,7 @@ _CROOKED_MOUTH = [(-3, 2), (-2, 1), (-1, 2), (0, 1), (1, 2), (2, 1), (3, 2)]
 
 
 def _draw_scared(brush: Brush, figure: Figure) -> None:
-    """Draw a scared ghost with a bright outline and a dim body.
-
-    Near the end of its timer it flickers to its team colour.
-    """
+    """Draw a scared ghost, which flickers to its team colour near the end of its timer."""
     flickers = figure.form is Form.CALMING and figure.stride == 1
     rim, body = Ink.SOFT, scared_ink(figure.is_red)
     if flickers:

@@ -31,7 +31,6 @@ def text_width(text: str, size: int) -> int:
 
 
 def truncate_to_width(text: str, size: int, width: int) -> str:
-    """Truncate the text with an ellipsis if it is wider than `width` pixels."""
     if text_width(text, size) <= width:
         return text
     while text and text_width(text + "…", size) > width:

@@ -22,9 +22,7 @@ OPT_IN_VARIABLE = "ALLOW_LIGHT_ISOLATION"
 
 
 def require_backend(name: str) -> None:
-    """Raise `BackendUnavailable`, naming the missing requirement, if this machine cannot use a
-    backend.
-    """
+    """Raise `BackendUnavailable`, naming what is missing, if this machine cannot use a backend."""
     if name not in BACKENDS:
         raise BackendUnavailable(f"Unknown backend {name!r}. Choose one of: {', '.join(BACKENDS)}.")
     _REQUIRE.get(name, _require_nothing)()

@@ -70,17 +70,14 @@ class TimeUsage:
     final_fault: TeamFault | None = None
 
     def start(self, agent: int, seconds: float) -> None:
-        """Add `seconds` to the agent's start-up time."""
         self.startup[agent] = self.startup.get(agent, 0.0) + seconds
 
     def call(self, name: str, seconds: float) -> None:
-        """Add `seconds` to the total time spent in the `Team` method called `name`."""
         self.calls[name] = self.calls.get(name, 0.0) + seconds
 
 
 class RecordingTeam:
-    """A `Team` wrapper that records each call's duration and fault in the `TimeUsage` object
-    `account`.
+    """A `Team` wrapper that records each call's duration and fault in `account`.
 
     `reached` is a progress callback. After `load` and after `create`, it is called with that
     method's name and `account`.
@@ -100,7 +97,6 @@ class RecordingTeam:
 
     @property
     def fuel(self) -> int | None:
-        """The fuel (WebAssembly instruction count) used so far, or None if it is not measured."""
         return self._team.fuel
 
     @property
@@ -109,17 +105,14 @@ class RecordingTeam:
         return self._team.tolerated
 
     def ready(self) -> None:
-        """Wait until the team can accept calls."""
         self._team.ready()
 
     def load(self, seconds: float) -> float:
-        """Import the team's main file and record the time taken."""
         taken = self._run_startup_step("load", self._team.load, seconds)
         self.account.tolerated = self._team.tolerated
         return taken
 
     def create(self, seconds: float) -> float:
-        """Call the team's `createTeam` or `create_team` and record the time taken."""
         return self._run_startup_step("create", self._team.create, seconds)
 
     def _run_startup_step(self, name: str, call: Callable[[float], float], seconds: float) -> float:
@@ -174,20 +167,14 @@ class RecordingTeam:
             raise
 
     def close(self) -> None:
-        """Stop the wrapped team."""
         self._team.close()
 
     def output(self) -> Output:
-        """Return the output that the team has printed so far."""
         return self._team.output()
 
 
 class RecordingOpener:
-    """A team factory that records how much time its teams use.
-
-    Each team is wrapped in a `RecordingTeam`. The times of all teams are collected in the factory's
-    `account` attribute, a `TimeUsage`.
-    """
+    """A team factory that collects the time usage of all its teams in `account`."""
 
     def __init__(
         self,

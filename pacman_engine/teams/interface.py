@@ -93,7 +93,6 @@ class TeamFault(Exception):
 
     @property
     def is_syntax_error(self) -> bool:
-        """True if the fault is a failure to compile source code."""
         return self.error in ("SyntaxError", "IndentationError", "TabError")
 
 
@@ -118,7 +117,6 @@ class TeamSetup:
 
     @property
     def agents(self) -> tuple[int, int]:
-        """The indices of the team's two agents."""
         return (0, 2) if self.red else (1, 3)
 
 

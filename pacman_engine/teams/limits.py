@@ -45,19 +45,13 @@ class TimeLimits:
         return 2 * (self.startup + self.total + self.move + self.final)
 
     def document(self) -> dict[str, float]:
-        """Return all limits as a JSON-compatible dict.
-
-        Times are floats, so 3 and 3.0 serialise alike.
-        """
+        """Return all limits for JSON. Times are floats, so 3 and 3.0 serialise alike."""
         seconds = {name: float(value) for name, value in asdict(self).items()}
         return {**seconds, "warnings": self.warnings}
 
     @classmethod
     def parse(cls, document: Mapping[str, object]) -> TimeLimits:
-        """Build limits from a dict, using defaults for missing keys.
-
-        Unknown keys raise `ValueError`.
-        """
+        """Build limits from a dict, with defaults. Unknown keys raise `ValueError`."""
         unknown = set(document) - {field.name for field in fields(cls)}
         if unknown:
             raise ValueError(f"Unknown limit: {', '.join(sorted(map(str, unknown)))}.")

@@ -21,9 +21,7 @@ FIRST_NUMBER = 100
 
 
 def next_number(numbers: Iterable[int]) -> int:
-    """Return the version number after the highest in `numbers`, or 100 (version 1.00) if there are
-    none.
-    """
+    """Return the number after the highest in `numbers`, or 100 (version 1.00) for the first."""
     return max(numbers, default=FIRST_NUMBER - 1) + 1
 
 

@@ -134,7 +134,6 @@ class AppVersion:
 
 
 def format_version(number: int) -> str:
-    """Format a version number for display, for example 102 as "1.02"."""
     return f"{number // 100}.{number % 100:02}"
 
 
@@ -258,9 +257,7 @@ class Result:
 
     @property
     def exceeded_swap_limit(self) -> bool:
-        """True if the host gave up the job for lack of swap space, so the workunit is
-        not at fault.
-        """
+        """True if the host gave up for lack of swap space, so the workunit is not at fault."""
         return self.exit_status == EXIT_OUT_OF_MEMORY
 
 

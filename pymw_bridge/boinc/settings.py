@@ -78,7 +78,6 @@ class ProjectSettings:
 
     @property
     def urls(self) -> tuple[str, str, str]:
-        """The scheduler URL, the upload URL prefix and the download URL prefix."""
         return (
             self.scheduler_url or f"{self.master_url}scheduler",
             self.upload_url or f"{self.master_url}file_upload_handler/",

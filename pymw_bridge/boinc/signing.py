@@ -55,10 +55,7 @@ class SigningKey:
         return cls(key)
 
     def dump(self) -> bytes:
-        """Return the private key as unencrypted PEM.
-
-        Store it in a file that only its owner can read.
-        """
+        """Return the private key as unencrypted PEM. Store it where only its owner can read it."""
         return self._key.private_bytes(
             serialization.Encoding.PEM,
             serialization.PrivateFormat.PKCS8,
@@ -77,7 +74,6 @@ class SigningKey:
         return _to_hex_block(self._key.sign(md5.encode("ascii"), PKCS1v15(), NoDigestInfo()))
 
     def sign_file(self, path: Path) -> str:
-        """Return the signature of the file's MD5 digest, in BOINC's text format."""
         return self.sign(_md5_of_file(path))
 
     def sign_successor(self, public_text: str) -> str:
@@ -99,16 +95,12 @@ def verify(public_text: str, md5: str, signature: str) -> bool:
 
 
 def verify_file(public_text: str, path: Path, signature: str) -> bool:
-    """Return True if `signature` is valid for the file. An invalid public key raises
-    UnusableKey.
-    """
+    """Return True if `signature` is valid for the file. An invalid key raises UnusableKey."""
     return verify(public_text, _md5_of_file(path), signature)
 
 
 def verify_successor(former_text: str, public_text: str, signature: str) -> bool:
-    """Return True if `signature` makes clients that trust the key `former_text` accept the key
-    `public_text`.
-    """
+    """Return True if `signature` makes clients that trust `former_text` accept `public_text`."""
     return verify(former_text, _md5_of_key(public_text), signature)
 
 
@@ -146,9 +138,7 @@ def _md5_of_file(path: Path) -> str:
 
 
 def _md5_of_key(public_text: str) -> str:
-    """Return the MD5 hex digest of the key text as clients store it, without surrounding
-    whitespace.
-    """
+    """Return the MD5 hex digest of the key as clients store it, without outer whitespace."""
     return _md5(public_text.strip().encode()).hexdigest()
 
 

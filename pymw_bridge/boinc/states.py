@@ -31,8 +31,6 @@ Older clients cannot read the download URLs in scheduler replies.
 
 
 class ServerState(IntEnum):
-    """The state of a result on the server."""
-
     INACTIVE = 1
     UNSENT = 2
     IN_PROGRESS = 4
@@ -68,8 +66,6 @@ LOST_OUTCOMES = frozenset(
 
 
 class ValidateState(IntEnum):
-    """The validator's verdict on a successful result."""
-
     INIT = 0
     VALID = 1
     INVALID = 2
@@ -79,8 +75,6 @@ class ValidateState(IntEnum):
 
 
 class ClientState(IntEnum):
-    """The state of a result as reported by the BOINC client."""
-
     NEW = 0
     FILES_DOWNLOADING = 1
     FILES_DOWNLOADED = 2
@@ -100,8 +94,6 @@ class AssimilateState(IntEnum):
 
 
 class FileDeleteState(IntEnum):
-    """Progress of deleting a workunit's files."""
-
     INIT = 0
     READY = 1
     DONE = 2

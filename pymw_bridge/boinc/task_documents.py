@@ -96,9 +96,7 @@ class WorkunitDocument:
 
     @classmethod
     def load(cls, data: bytes, limits: Limits = _LIMITS) -> WorkunitDocument:
-        """Parse and validate a serialised document. Raises CodecError if the document
-        is invalid.
-        """
+        """Parse a serialised document. Raises CodecError if it is invalid."""
         document = cls(**read_document(data, WORKUNIT_FORMAT, _SCHEMA, limits))
         document._check()
         return document
@@ -132,9 +130,7 @@ class WorkunitDocument:
 
 
 def _is_plain_name(name: object) -> bool:
-    """Return True if `name` is a file name without a path that is safe on every
-    operating system.
-    """
+    """Return True for a file name without a path that is safe on every operating system."""
     return (
         isinstance(name, str)
         and 0 < len(name) <= 200

@@ -39,9 +39,7 @@ _PROGRAM_NAME = re.compile(r"[\w.+-]{1,60}")
 
 @dataclass(frozen=True)
 class Broker:
-    """A message broker's URL, and the name of the queue on which workers are notified
-    of new tasks.
-    """
+    """A broker's URL, and the name of the queue on which workers are notified of new tasks."""
 
     url: str
     queue: str

@@ -75,9 +75,7 @@ class Executor:
         self._unresponsive: dict[str, float] = {}
 
     def app(self) -> Celery:
-        """Create a Celery application that calls `work` whenever a master announces a
-        waiting task.
-        """
+        """Create a Celery application that calls `work` whenever a master announces a task."""
         app = self._broker.app()
         app.task(name=WAKEUP_TASK, shared=False)(self.work)
         return app

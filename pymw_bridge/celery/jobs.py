@@ -83,14 +83,12 @@ def result_of(task: Task) -> ResultDocument:
 
 
 def error_result(kind: str, message: str, traceback: str = "") -> ResultDocument:
-    """Return a result document that reports an error of the exception type named `kind`."""
     return ResultDocument(
         ok=False, error={"type": kind, "message": message, "traceback": traceback}
     )
 
 
 def too_large_message(what: str, size: int, limit: int) -> str:
-    """Return the error message for data that is too large to send through the broker."""
     return (
         f"cannot send {what} through the broker: the size is {size} bytes and the limit is {limit}"
         " bytes"

@@ -68,7 +68,6 @@ class Message:
     content: dict[str, Any] = field(default_factory=dict)
 
     def dump(self) -> str:
-        """Serialise the message as canonical JSON."""
         return canonical({"format": _FORMAT, **{name: getattr(self, name) for name in _SCHEMA}})
 
     @classmethod
@@ -78,7 +77,6 @@ class Message:
 
 
 def encode_bytes(data: bytes) -> str:
-    """Compress the bytes and encode them as Base64 for use in a JSON message."""
     return base64.b64encode(zlib.compress(data, 1)).decode("ascii")
 
 

@@ -85,7 +85,6 @@ class RpcClient:
             request.answered.set()
 
     def raise_if_leaving(self) -> None:
-        """Raise `ShuttingDown` if `leave` has been called."""
         if self._leaving:
             raise ShuttingDown
 
@@ -103,7 +102,6 @@ class RpcClient:
                 request.answered.set()
 
     def has_ended(self, master: str) -> bool:
-        """Return True if the master has announced its shutdown."""
         return master in self._ended
 
 

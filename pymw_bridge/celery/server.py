@@ -159,14 +159,11 @@ class TaskServer:
         return pending is not None
 
     def is_waiting(self, task: Task) -> bool:
-        """Return True if the task is queued and not assigned to a worker."""
         pending = self._pending.get(task)
         return pending is not None and not pending.attempt
 
     def pop_cancelled(self) -> list[tuple[str, str]]:
-        """Return `(worker's queue name, attempt ID)` for each running task cancelled since the last
-        call.
-        """
+        """Return `(worker's queue, attempt ID)` per running task cancelled since the last call."""
         with self._lock:
             unwanted, self._cancelled = self._cancelled, []
             return unwanted
@@ -178,8 +175,7 @@ class TaskServer:
             return [inbox for inbox, heard in self._last_seen.items() if heard > latest]
 
     def requeue_expired(self, since: float, until: float) -> list[str]:
-        """Requeue the tasks of workers that have stopped responding, and return those workers'
-        queue names.
+        """Requeue the tasks of workers that stopped responding, and return their queue names.
 
         A worker is considered lost after `LEASE` seconds without a message. `since` and `until`
         delimit the period in which the broker connection is known to have worked. Silence outside
@@ -205,10 +201,7 @@ class TaskServer:
         return [attempt.worker for _, attempt in lost]
 
     def _requeue_lost(self, name: str, attempt: _Attempt) -> bool:
-        """Requeue the task of a worker that has stopped responding.
-
-        Return False, without requeuing, if too many workers have been lost while running the task.
-        """
+        """Requeue a lost worker's task, or return False if too many were lost while running it."""
         _log.warning(
             "a worker on %s has not responded for %g seconds; requeueing %s",
             attempt.host,
@@ -232,9 +225,7 @@ class TaskServer:
     # Handlers for workers' requests. They are all called from one thread.
 
     def answer(self, message: Message) -> dict[str, Any] | None:
-        """Handle a worker's request and return the reply's content, or None for an
-        unknown request.
-        """
+        """Return the content of the reply to a request, or None for an unknown request."""
         handler = self._handlers.get(message.kind)
         if handler is None:
             _log.warning("a worker sent an unknown request: %r", message.kind[:40])

@@ -21,11 +21,7 @@ _PING_TIMEOUT = 1.0
 
 
 class WakeupSender:
-    """Notifies workers of waiting tasks by keeping one wake-up message per task in the broker's
-    queue.
-
-    Not thread-safe.
-    """
+    """Keeps one wake-up message per waiting task in the broker's queue. Not thread-safe."""
 
     def __init__(self, broker: Broker, inbox: str) -> None:
         self._broker = broker

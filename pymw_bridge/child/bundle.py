@@ -1,7 +1,4 @@
-"""Loads bundles: functions and classes that the master has sent to a worker as source code.
-
-Each bundle is loaded as a separate module.
-"""
+"""Loads bundles: functions and classes that the master has sent to a worker as source code."""
 
 from __future__ import annotations
 
@@ -68,10 +65,7 @@ class Bundle:
 
     @classmethod
     def _cached(cls, path: str) -> Bundle:
-        """Load the source code bundle at `path` once per process.
-
-        Caching is safe because the file name contains the hash of the file's content.
-        """
+        """Load a bundle once per process, which is safe because its name contains its hash."""
         if path not in cls._loaded:
             if len(cls._loaded) >= _MAX_CACHED_BUNDLES:
                 del cls._loaded[next(iter(cls._loaded))]
@@ -79,8 +73,7 @@ class Bundle:
         return cls._loaded[path]
 
     def run(self, body: bytes, report: Report) -> bytes:
-        """Call the task's function with the pickled arguments in `body`, and return the pickled
-        result.
+        """Call the function with the pickled arguments, and return the pickled result.
 
         The result is the first value passed to `pymw_emit_result`, or else the return value.
         """

@@ -36,9 +36,7 @@ class LockPickler(pickle.Pickler):
         super().__init__(file, pickle.HIGHEST_PROTOCOL)
 
     def reducer_override(self, thing: Any) -> Any:
-        """Pickle a lock as a constructor call, such as `threading.Lock()`, that creates
-        a new lock.
-        """
+        """Pickle a lock as a call that creates a new one, such as `threading.Lock()`."""
         kind = type(thing)
         if kind in LOCKS:
             return getattr(threading, LOCKS[kind]), ()

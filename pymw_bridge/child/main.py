@@ -48,7 +48,6 @@ _SUBREAPER = 36  # PR_SET_CHILD_SUBREAPER
 
 
 def main() -> None:
-    """Run a worker with the file descriptors and the directory given on the command line."""
     work([int(word) for word in sys.argv[1:7]], sys.argv[7])
 
 
@@ -128,9 +127,7 @@ class _Worker:
         self._max_result: int = config["max_result"]
 
     def serve(self, tasks: int) -> bool:
-        """Run up to `tasks` tasks (0 means no limit). Return False if the master
-        disconnects first.
-        """
+        """Run up to `tasks` tasks (0 for no limit). Return False if the master disconnects."""
         os.write(self._outbox, dumps((READY, os.getpid())))
         completed = 0
         while completed < tasks or not tasks:

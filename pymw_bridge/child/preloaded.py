@@ -1,5 +1,4 @@
-"""Preloads PyMW in the fork server (the process from which workers are forked), so that tasks that
-import PyMW start quickly.
+"""Preloading of PyMW in the fork server, so that tasks that import PyMW start quickly.
 
 Importing PyMW takes ten times as long as forking a worker. Most tasks do not need PyMW, so the fork
 server waits until one worker reports that a task imported it. Workers that are forked after that
@@ -28,10 +27,7 @@ class Preloaded:
         self._modules: list[str] = []
 
     def load_if_requested(self) -> None:
-        """Import PyMW in the fork server if an earlier worker has imported PyMW.
-
-        Workers that are forked afterwards start with PyMW already loaded.
-        """
+        """Import PyMW in the fork server if an earlier worker has imported PyMW."""
         if self._tried or not self._requested[0]:
             return
         self._tried = True
@@ -60,9 +56,7 @@ class Preloaded:
             self._requested[0] = 1
 
     def _is_shadowed(self) -> bool:
-        """Return True if a `sys.path` entry before the standard library shadows a
-        preloaded module.
-        """
+        """Return True if a path entry before the standard library shadows a preloaded module."""
         library = os.path.dirname(os.__file__)
         before = sys.path[: sys.path.index(library)] if library in sys.path else sys.path
         names = {name.partition(".")[0] for name in self._modules} - {__name__.partition(".")[0]}

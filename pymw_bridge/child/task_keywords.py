@@ -13,10 +13,7 @@ if TYPE_CHECKING:
 def call_with_progress(
     function: Callable[..., Any], args: Any, kwargs: dict[str, Any], report: Report
 ) -> Any:
-    """Call `function` with `args` and `kwargs`.
-
-    If `function` has a keyword-only parameter named `progress`, also pass `progress=report`.
-    """
+    """Call `function`, with `progress=report` if it has that keyword-only parameter."""
     return call_with(function, args, kwargs, {"progress": report})
 
 

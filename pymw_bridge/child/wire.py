@@ -58,9 +58,7 @@ def dump_result(value: Any) -> bytes:
 
 
 def spill(body: bytes, path: str) -> bytes | str:
-    """Return `body` if it fits into a datagram. Otherwise write it to `path` and return
-    the path.
-    """
+    """Return `body` if it fits into a datagram, or else write it to `path` and return that."""
     if len(body) <= SPILL_ABOVE:
         return body
     with open(path, "xb") as file:
@@ -79,10 +77,7 @@ def read_body(body: bytes | str) -> bytes:
 
 
 def pack(message: tuple[Any, ...], path: str) -> bytes:
-    """Pickle a message as one datagram.
-
-    A message that is too large is written to `path`, and the datagram refers to that file.
-    """
+    """Pickle a message as one datagram, which refers to the file `path` if it is too large."""
     data = dumps(message)
     if len(data) <= _SPILL_MESSAGE_ABOVE:
         return data
@@ -92,10 +87,7 @@ def pack(message: tuple[Any, ...], path: str) -> bytes:
 
 
 def unpack(data: bytes | memoryview) -> Any:
-    """Return the message in a datagram that `pack` created.
-
-    For a large message, the datagram holds only a file path. That file is read and then deleted.
-    """
+    """Return the message in a datagram from `pack`, and delete its file if it has one."""
     message = loads(data)
     if isinstance(message, tuple) and message[0] == _SPILLED:
         return loads(read_body(message[1]))

@@ -57,10 +57,7 @@ __all__ = ["Interface"]
 
 @runtime_checkable
 class Interface(Protocol):
-    """Protocol for the backends that run a master's tasks.
-
-    Only `execute_task` is required. The module docstring lists the optional methods.
-    """
+    """Protocol for the backends that run a master's tasks."""
 
     def execute_task(self, task: Task, worker: Any) -> None:
         """Run the task on `worker`, or send it there to be run later."""

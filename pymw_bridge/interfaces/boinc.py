@@ -103,13 +103,10 @@ class BoincInterface(RemoteInterface):
         return super().kill_task(task) or self._server_host.kill(task)
 
     def stalled(self, task: Task, patience: float) -> str:
-        """Return the reason why the task is stuck, or "" if it is not stuck."""
         return self._watch.stalled(task, patience)
 
     def get_status(self) -> dict[str, Any]:
-        """Return counts of the BOINC hosts and results by state, and the work that the server is
-        computing itself.
-        """
+        """Return the counts of hosts and results by state, and the server's own work."""
         return {
             **self._resources.store.counts(),
             **super().get_status(),

@@ -69,7 +69,6 @@ class CeleryInterface(RemoteInterface):
         )
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Connect to the broker and start the background thread."""
         self._transport.open()
         super().attach(wake)
 
@@ -119,10 +118,7 @@ class CeleryInterface(RemoteInterface):
         self._wakes.replenish(self._tasks.waiting, self._tasks.request_count)
 
     def _check_for_workers(self) -> None:
-        """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long.
-
-        A worker is active when it runs a task or sends a request to the master.
-        """
+        """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long."""
         if not self._tasks.waiting or self._tasks.hosts:
             self._no_workers_since = time.monotonic()
         elif time.monotonic() - self._idle_since() > _NO_WORKER_TIMEOUT:

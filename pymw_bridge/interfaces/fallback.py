@@ -65,10 +65,7 @@ class FallbackInterface:
         self._watcher: threading.Thread | None = None
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Start a thread that watches the primary interface (`first`) for stuck tasks.
-
-        No thread is started if that interface has no `stalled` method.
-        """
+        """Start a thread that watches the primary interface (`first`) for stuck tasks."""
         if callable(getattr(self._inner[0], "stalled", None)):
             self._watcher = threading.Thread(target=self._watch, name="pymw-fallback", daemon=True)
             self._watcher.start()
@@ -87,10 +84,6 @@ class FallbackInterface:
             self.execute_task(task, None)
 
     def execute_task(self, task: Task, worker: Any) -> None:
-        """Send the task to the primary interface (`first`).
-
-        A task that has already been moved to the backup interface (`second`) is sent there instead.
-        """
         self._proxies.begin(task, self._second if task.moved else self._first)
 
     def kill_task(self, task: Task) -> bool:
@@ -113,10 +106,7 @@ class FallbackInterface:
                 master.shutdown(wait=True)
 
     def _move_if_failed(self, task: Task, proxy: ProxyTask, error: BaseException) -> bool:
-        """Move a task to the second interface if it failed on the first with `WorkunitFailed`.
-
-        Return True if it moved.
-        """
+        """Move a task that failed with `WorkunitFailed`. Return True if it moved."""
         if not isinstance(error, WorkunitFailed) or task.moved:
             return False
         self._move_to_second(task, proxy, error.message)

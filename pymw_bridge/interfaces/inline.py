@@ -26,10 +26,7 @@ class InlineInterface:
         self._busy = False
 
     def check_task(self, task: Task) -> None:
-        """Record the current values of the globals that the task's function uses.
-
-        The master calls this method at submission, so the task sees the values from that moment.
-        """
+        """Record the values that the task's globals have at submission."""
         if task.call.shipment is not None:
             task.call.shipment.take_snapshot()
 
@@ -48,5 +45,4 @@ class InlineInterface:
         self._runner.run(task).deliver()
 
     def get_status(self) -> dict[str, Any]:
-        """Return the total number of workers and the number of busy workers."""
         return {"num_total_workers": 1, "num_active_workers": int(self._busy)}

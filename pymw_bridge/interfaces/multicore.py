@@ -70,18 +70,12 @@ class MulticoreInterface:
     returns_at_once = True
 
     def check_task(self, task: Task) -> None:
-        """Capture the source code and global values that the task needs from the main program.
-
-        Called at submission.
-        """
+        """Capture the source code and globals that the task needs from the main program."""
         if task.call.shipment is not None:
             task.call.shipment.bundle()
 
     def get_available_workers(self) -> list[Any]:
-        """Return the indices of the idle workers.
-
-        The master calls this only when it assigns tasks one by one instead of in batches.
-        """
+        """Return the idle workers' indices. Used only when tasks are assigned one by one."""
         with self._matched:
             return [w for w in range(self._pool.size) if w not in self._reserved]
 
@@ -101,7 +95,6 @@ class MulticoreInterface:
         return self._pool.kill(task)
 
     def get_status(self) -> dict[str, Any]:
-        """Return counts of workers, busy workers and tasks in flight, and the workers' PIDs."""
         return self._pool.status()
 
     def close(self, force: bool = False) -> None:

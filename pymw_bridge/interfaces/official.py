@@ -108,10 +108,7 @@ class OfficialInterface(RemoteInterface):
         self._quorum_settings.change(quorum, max(quorum, copies))
 
     def stalled(self, task: Task, patience: float) -> str:
-        """Return the reason why the task is stuck, or "" if it is not stuck.
-
-        The answer is based on the latest poll of the task's job on the BOINC server.
-        """
+        """Return why the task is stuck according to the latest poll, or "" if it is not."""
         now = time.monotonic()
         backoff = self._oldest_failure()
         if backoff is not None and now - backoff.since >= patience:
@@ -124,18 +121,13 @@ class OfficialInterface(RemoteInterface):
         return f"no host has picked up a task from the project for {patience:g} seconds"
 
     def copies(self, task: Task) -> list[str]:
-        """Return the BOINC server's status text for each copy of the task that it created for
-        hosts.
-
-        The list is empty if the task has not been submitted to the server yet.
-        """
+        """Return the server's status text for each copy of the task, or [] if unsubmitted."""
         attempt = self._ledger.by_id(self._tasks.workunit_of(task))
         if attempt is None or attempt.batch is None:
             return []
         return self._client.copies(attempt.batch.id, attempt.name)
 
     def get_status(self) -> dict[str, Any]:
-        """Return the project's URL, the number of tasks in flight, and any blocking error."""
         return {"project": self._client.url, **super().get_status()}
 
     def poll_now(self) -> None:
@@ -159,11 +151,7 @@ class OfficialInterface(RemoteInterface):
             self._poll_interval.poll_now(self._poller.poll)
 
     def _finish(self) -> None:
-        """Clean up on the BOINC server before shutdown.
-
-        Cancel the jobs of tasks that are no longer wanted. Allow the server to delete each batch of
-        jobs whose outcomes have all been delivered.
-        """
+        """Cancel unwanted jobs and retire delivered batches before shutdown."""
         while (
             not self._global_backoff.reason
             and self._collector.end_dropped() | self._collector.retire()

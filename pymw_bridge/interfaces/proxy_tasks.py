@@ -15,9 +15,7 @@ __all__ = ["ProxyMaster", "ProxyTask", "ProxyTasks"]
 
 
 class ProxyTask(Task):
-    """A task that runs on a second master on behalf of the `outer` task, and forwards its start and
-    progress to that task.
-    """
+    """A task on a second master that forwards its start and progress to the `outer` task."""
 
     outer: Task | None = None
 
@@ -33,8 +31,6 @@ class ProxyTask(Task):
 
 
 class ProxyMaster(Master):
-    """A `Master` that creates `ProxyTask` objects."""
-
     task_class = ProxyTask
 
 
@@ -89,7 +85,6 @@ class ProxyTasks:
             return True
 
     def active(self) -> list[tuple[Task, ProxyTask]]:
-        """Return a `(task, proxy)` pair for every task that currently has a proxy."""
         with self._lock:
             return list(self._proxies.items())
 

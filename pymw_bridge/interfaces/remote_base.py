@@ -36,9 +36,7 @@ class TasksInFlight(Protocol):
 
 
 class Backoff:
-    """Exponential backoff for a background operation that keeps failing, along with the reason for
-    the failure.
-    """
+    """Exponential backoff for a failing background operation, with the reason for the failure."""
 
     def __init__(self, min_delay: float, max_delay: float) -> None:
         self._min_delay = min_delay
@@ -54,7 +52,6 @@ class Backoff:
         return max(0.0, self._until - time.monotonic())
 
     def retry_now(self) -> None:
-        """Allow the next retry immediately."""
         self._until = 0.0
 
     def record_failure(self, reason: str) -> None:
@@ -68,7 +65,6 @@ class Backoff:
         self.reason = reason
 
     def reset(self) -> None:
-        """Reset the backoff after a successful attempt."""
         if self.reason:
             _log.warning("tasks have resumed")
         self.reason, self._pause, self.since = "", 0.0, 0.0
@@ -108,7 +104,6 @@ class RemoteInterface:
         self._thread = threading.Thread(target=self._run, name=f"pymw-{name}", daemon=True)
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Start the background thread."""
         self._thread.start()
 
     def check_task(self, task: Task) -> None:
@@ -133,7 +128,6 @@ class RemoteInterface:
         return self._tasks.drop(task)
 
     def get_status(self) -> dict[str, Any]:
-        """Return the number of tasks in flight and any error that is blocking them."""
         backoff = self._oldest_failure()
         return {
             "tasks_in_flight": len(self._tasks),
@@ -159,15 +153,11 @@ class RemoteInterface:
     # Hooks for subclasses.
 
     def _idle_delay(self) -> float:
-        """Return the seconds that the background thread waits between iterations when there is no
-        work.
-        """
+        """Return the seconds to wait between iterations when there is no work."""
         return _POLL_INTERVAL
 
     def _blocks_all_steps(self, error: Exception) -> bool:
-        """Return True if this error from one of the background thread's operations means that all
-        others would fail too.
-        """
+        """Return True if this error from one step means that all others would fail too."""
         return False
 
     def _describe_error(self, error: Exception) -> str:
@@ -184,9 +174,7 @@ class RemoteInterface:
     # The background thread.
 
     def _oldest_failure(self) -> Backoff | None:
-        """Return the `Backoff` of the background operation that has been failing for longest, or
-        None if nothing is failing.
-        """
+        """Return the `Backoff` of the step that has been failing for longest, if any."""
         failing = [
             backoff for backoff in (self._global_backoff, *self._steps.values()) if backoff.reason
         ]
@@ -209,9 +197,7 @@ class RemoteInterface:
             )
 
     def _run_once(self) -> float:
-        """Run each of the background thread's operations once, and return the seconds to wait
-        before the next round.
-        """
+        """Run each step once, and return the seconds to wait before the next round."""
         if self._global_backoff.remaining:
             return self._global_backoff.remaining
         busy = False

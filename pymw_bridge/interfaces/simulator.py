@@ -88,10 +88,7 @@ class SimulatorInterface:
             self._wake()
 
     def check_task(self, task: Task) -> None:
-        """Record the current values of the globals that the task's function uses.
-
-        The master calls this method at submission, so the task sees the values from that moment.
-        """
+        """Record the values that the task's globals have at submission."""
         if task.call.shipment is not None:
             task.call.shipment.take_snapshot()
 

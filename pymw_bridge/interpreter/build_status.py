@@ -20,8 +20,6 @@ _STARTING_TEXT = "about to start"
 
 
 class Phase(StrEnum):
-    """The state of a build."""
-
     MISSING = "missing"
     WANTED = "wanted"
     BUILDING = "building"
@@ -108,19 +106,12 @@ class SharedBuild:
             self._write(BuildStatus(Phase.WANTED, _STARTING_TEXT))
 
     def reset(self) -> None:
-        """Set the status back to `Phase.MISSING` (not built), unless the build is running.
-
-        This clears a recorded failure, or an earlier request to start the build.
-        """
+        """Clear a recorded failure or request, unless the build is running."""
         if not self._is_locked():
             self._write(BuildStatus(Phase.MISSING))
 
     def status(self) -> BuildStatus:
-        """Return the build's current status.
-
-        If the building process was killed, the phase is `Phase.MISSING`, as if the build had never
-        started.
-        """
+        """Return the status, whose phase is `Phase.MISSING` if the builder was killed."""
         recorded = self._read()
         if self._is_locked():
             return BuildStatus(

@@ -71,9 +71,7 @@ def _is_owned(path: Path, kind: Callable[[int], bool]) -> bool:
 
 
 def _fingerprint(settings: str) -> str:
-    """Return a hash of the machine, its processor and the settings, which cached code
-    must match.
-    """
+    """Return a hash of the machine, its processor and the settings."""
     parts = [settings, platform.system(), platform.machine(), _read(_MACHINE_ID), _flags()]
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
 

@@ -28,10 +28,7 @@ _POLL_INTERVAL = 2.0  # seconds
 
 
 class _GuestThread:
-    """State shared by a thread that runs sandboxed guests and the thread that waits for it.
-
-    The state consists of two message queues and the current deadline.
-    """
+    """State shared by a thread that runs sandboxed guests and the thread that waits for it."""
 
     def __init__(self) -> None:
         self.messages: SimpleQueue[tuple[str, Any]] = SimpleQueue()
@@ -107,7 +104,6 @@ def start_deadline(seconds: float) -> None:
 
 
 def clear_deadline() -> None:
-    """Clear the deadline after a guest call has finished."""
     thread = current()
     if thread is not None:
         thread.deadline = None

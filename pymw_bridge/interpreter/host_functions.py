@@ -59,7 +59,6 @@ class HostFunctions:
         self.failure: Exception | None = None
 
     def link(self, linker: Linker) -> None:
-        """Register all host functions with the wasmtime linker."""
         with linker.root() as root:
             self._add(root, self._sandbox_functions())
             for name, functions in self._wasi_functions().items():
@@ -120,9 +119,7 @@ class HostFunctions:
         }
 
     def clock(self, context: object = None) -> int:
-        """Return the nanoseconds since the guest started, derived from the fuel that it
-        has used.
-        """
+        """Return the nanoseconds since the guest started, derived from its fuel."""
         self._charge(self._costs.host_call)
         return self._used() // TICK
 
@@ -141,9 +138,7 @@ class HostFunctions:
         return SimpleNamespace(seconds=0, nanoseconds=self.resolution(context))
 
     def sleep(self, context: object, nanoseconds: int) -> None:
-        """Simulate sleeping by charging as much fuel (instruction count) as the
-        duration is worth.
-        """
+        """Simulate sleeping by charging as much fuel as the duration is worth."""
         self._charge(self._costs.host_call + nanoseconds * TICK)
 
     def random_bytes(self, context: object, count: int) -> bytes:
@@ -158,9 +153,7 @@ class HostFunctions:
         return int.from_bytes(self.random_bytes(context, 8), "little")
 
     def random_text(self, context: object, count: int) -> str:
-        """Return `count` pseudo-random bytes as a Latin-1 string, which transfers faster than
-        bytes.
-        """
+        """Return `count` pseudo-random bytes as Latin-1 text, which transfers faster."""
         if count > self._costs.random_limit:
             raise Refused(f"more than {self._costs.random_limit} random bytes at once")
         self._charge(self._costs.host_call + self._costs.text_byte * count)
@@ -171,9 +164,7 @@ class HostFunctions:
         return shake_128(self._seed + self._random_calls.to_bytes(8, "little")).digest(count)
 
     def write(self, context: object, target: int, text: str) -> None:
-        """Pass on the guest's output. `target` is 1 for stdout, 2 for stderr or 3 for
-        debug data.
-        """
+        """Pass on output. `target` is 1 for stdout, 2 for stderr or 3 for debug data."""
         if len(text) > self._costs.text_limit:
             raise Refused(f"writing more than {self._costs.text_limit} bytes at once")
         self._charge(self._costs.host_call + self._costs.text_byte * len(text))
@@ -193,9 +184,7 @@ class HostFunctions:
         return ["agent"]
 
     def preopened_directories(self, context: object) -> list[Any]:
-        """Return an empty list of preopened directories, so that the guest can reach no
-        host files.
-        """
+        """Return no directories, so that the guest can reach no host files."""
         self._charge(self._costs.host_call)
         return []
 

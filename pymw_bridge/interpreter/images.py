@@ -30,18 +30,14 @@ class Image:
 
     @property
     def label(self) -> str:
-        """The label embedded in the image file, or "" if there is none or the file is
-        unreadable.
-        """
+        """The label embedded in the image file, or "" if it has none or is unreadable."""
         try:
             return read_label(self.path)
         except OSError:
             return ""
 
     def read(self) -> bytes:
-        """Return the file's content. Raise `ImageError` if it is unreadable or has the
-        wrong hash.
-        """
+        """Return the content. Raises `ImageError` if it is unreadable or has the wrong hash."""
         try:
             data = self.path.read_bytes()
         except OSError as error:
@@ -56,9 +52,7 @@ class Image:
 
 
 class ImageStore:
-    """A folder of runtime images, with an index from the hash of each image's build inputs to the
-    image.
-    """
+    """A folder of runtime images, indexed by the hash of each image's build inputs."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -70,7 +64,6 @@ class ImageStore:
         return [Image(path.stem, path) for path in paths]
 
     def get(self, sha256: str) -> Image | None:
-        """Return the image with this SHA-256 hex digest, or None if it is not stored."""
         path = self.folder / f"{sha256}.wasm"
         if not _NAME.fullmatch(path.name) or not path.is_file():
             return None
@@ -110,9 +103,7 @@ class ImageStore:
             return Image(hashlib.sha256(data).hexdigest(), path.absolute())
 
     def of_recipe(self, key: str) -> Image | None:
-        """Return the image built from the `Recipe` whose hash is `key`, or None if
-        there is none.
-        """
+        """Return the image built from the `Recipe` whose hash is `key`, if any."""
         try:
             sha256 = (self._recipes / key).read_text("ascii").strip()
         except OSError:

@@ -29,7 +29,6 @@ def find_imported(modules: Iterable[str], locate: Locate) -> dict[str, Path]:
 
 
 def module_file(root: Path, module: str) -> Path | None:
-    """Return the path of a module's source file under the import root, or None."""
     path = root / module.replace(".", "/")
     return next(filter(Path.is_file, (path.with_suffix(".py"), path / "__init__.py")), None)
 

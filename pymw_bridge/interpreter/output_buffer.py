@@ -17,7 +17,6 @@ class OutputBuffer:
         self.size = 0
 
     def feed(self, piece: bytes) -> None:
-        """Append bytes to the buffer."""
         self.size += len(piece)
         space = self._limit - len(self._head)
         self._head += piece[:space]
@@ -63,12 +62,10 @@ class SegmentedOutputBuffer(OutputBuffer):
         self.part = OutputBuffer(limit)
 
     def feed(self, piece: bytes) -> None:
-        """Append bytes to both the whole stream and the current segment."""
         super().feed(piece)
         self.part.feed(piece)
 
     def next_part(self) -> None:
-        """Start a new, empty segment."""
         if self.part.size:
             self.part = OutputBuffer(self._limit)
 

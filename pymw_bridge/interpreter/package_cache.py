@@ -25,8 +25,7 @@ class PackageCache:
         self._folder = folder
 
     def obtain(self, package: Path, make: Callable[[Progress], object], progress: Progress) -> None:
-        """Ensure that the folder `package` exists, by copying it from the cache or building it with
-        `make`.
+        """Ensure that the folder `package` exists, by copying it from the cache or with `make`.
 
         Only one process per user builds at a time. Other processes wait, report the build's
         progress to their `progress` callback, and then copy the result. An interrupted build starts

@@ -53,9 +53,7 @@ class Recipe:
 
     @property
     def world(self) -> bytes:
-        """The content of `world.wit`, which declares the functions that a guest imports and
-        exports.
-        """
+        """The content of `world.wit`, which declares a guest's imports and exports."""
         return (_GUEST / "world.wit").read_bytes()
 
     @cached_property

@@ -112,8 +112,7 @@ class Guest:
         return function
 
     def call(self, request: str, fuel: int) -> str:
-        """Send a request to the sandboxed guest with an instruction budget of `fuel`, and return
-        the reply.
+        """Send a request with an instruction budget of `fuel`, and return the reply.
 
         Raises `OutOfFuel`, `StackExhausted`, `OutOfMemory` or `Trapped` if the guest is at fault.
         The guest can then only be closed. Raises `InterpreterError` if the sandbox runtime failed.

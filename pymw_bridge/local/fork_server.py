@@ -1,7 +1,4 @@
-"""Client for the fork server, a helper process that starts new workers quickly by forking.
-
-The server itself is in `child.fork_server`.
-"""
+"""Client for the fork server, a helper process that starts new workers quickly by forking."""
 
 from __future__ import annotations
 
@@ -45,7 +42,6 @@ class ForkServer:
         return _ForkedProcess(self, pid)
 
     def close(self) -> None:
-        """Kill the fork server process."""
         if self._socket is not None:
             self._socket.close()
             self._socket = None

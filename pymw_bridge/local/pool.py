@@ -340,8 +340,7 @@ class Pool:
             self._mark_started(child)
 
     def _adjust_depth(self, seconds: float) -> None:
-        """Adjust how many tasks are sent to each worker in advance, based on the average task
-        duration.
+        """Adjust how many tasks each worker gets in advance to the average task duration.
 
         The average rises quickly after a long task and falls slowly after short ones.
         """
@@ -351,9 +350,7 @@ class Pool:
         self._depth = max(1, min(_MAX_IN_FLIGHT, int(ahead)))
 
     def _reclaim_stalled(self) -> list[Task]:
-        """Take back the tasks that are queued behind a long task while another worker is idle, and
-        return them.
-        """
+        """Take back and return the tasks queued behind a long task while a worker is idle."""
         now = time.monotonic()
         idle = self._spawnable() or any(not c.in_flight and not c.retired for c in self._children)
         if not idle or self._closing:

@@ -132,9 +132,7 @@ class ChildProcess:
             yield message
 
     def reclaim(self, keep: frozenset[Dispatch] = frozenset()) -> list[Dispatch]:
-        """Remove the unstarted tasks from the worker's input socket and return them, except those
-        in `keep`.
-        """
+        """Take back the unstarted tasks from the worker's inbox, except those in `keep`."""
         waiting: list[bytes] = []
         while True:
             try:
@@ -176,13 +174,10 @@ class ChildProcess:
             kill_tree(self.pid)
 
     def close_inbox(self) -> None:
-        """Close the worker's input socket, so that the worker exits after finishing its current
-        tasks.
-        """
+        """Close the inbox, so that the worker exits after finishing its current tasks."""
         self._inbox.close()
 
     def age(self) -> float:
-        """Return the seconds since the worker was started."""
         return time.monotonic() - self._started_at
 
     def ended(self) -> bool:

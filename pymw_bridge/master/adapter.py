@@ -15,8 +15,7 @@ _FAILED: Any = object()
 
 
 class InterfaceAdapter:
-    """The master's wrapper around an interface (the backend that runs tasks), with defaults for its
-    optional methods.
+    """The master's wrapper around an interface, with defaults for its optional methods.
 
     Exceptions from the optional methods are logged instead of raised. The constructor raises
     InterfaceException if the interface has no `execute_task` method.
@@ -35,7 +34,6 @@ class InterfaceAdapter:
         self.own_deadlines = bool(getattr(interface, "own_deadlines", False))
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Give the interface the callback that wakes the master's scheduler."""
         self._call_optional("attach", None, wake)
 
     def check(self, task: Task) -> None:
@@ -44,7 +42,6 @@ class InterfaceAdapter:
             self.interface.check_task(task)
 
     def free_slots(self) -> int:
-        """Return how many tasks the interface can take in the next batch."""
         slots = self._call_optional("free_slots", 0)
         return slots if isinstance(slots, int) else 0
 
@@ -73,11 +70,9 @@ class InterfaceAdapter:
         return workers
 
     def reserve(self, worker: Any) -> None:
-        """Notify the interface that the worker is about to get a task."""
         self._call_optional("reserve_worker", None, worker)
 
     def finished(self, worker: Any) -> None:
-        """Notify the interface that the worker's task has ended."""
         self._call_optional("worker_finished", None, worker)
 
     def check_again(self) -> bool:
@@ -85,11 +80,7 @@ class InterfaceAdapter:
         return self._call_optional("try_avail_check_again", False) is True
 
     def advance(self, waiting: bool) -> bool:
-        """Let an interface that simulates its workers advance virtual time.
-
-        `waiting` is True if the master has queued tasks. Return True if anything happened in the
-        simulation.
-        """
+        """Let a simulating interface advance virtual time. Return True if anything happened."""
         return self._call_optional("advance", False, waiting) is True
 
     def kill(self, task: Task) -> bool:
@@ -102,7 +93,6 @@ class InterfaceAdapter:
         return dict(status) if isinstance(status, dict) else {"interface_status": "error"}
 
     def close(self, force: bool = False) -> None:
-        """Shut the interface down with `close`, or else with the legacy `_cleanup` method."""
         if self._has("close"):
             self._call_optional("close", None, force)
         else:

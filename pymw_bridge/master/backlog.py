@@ -27,7 +27,6 @@ class Backlog:
         heapq.heappush(self._heap, (-task.priority, task.order, task))
 
     def pop(self) -> Task | None:
-        """Remove and return the next task, or return None if the queue is empty."""
         while self._heap:
             task = heapq.heappop(self._heap)[2]
             if task.state is TaskState.QUEUED:
@@ -35,7 +34,6 @@ class Backlog:
         return None
 
     def in_order(self) -> list[Task]:
-        """Return all queued tasks in the order in which they would run."""
         return [task for _, _, task in sorted(self._heap) if task.state is TaskState.QUEUED]
 
     def remove(self, task: Task) -> None:
@@ -81,9 +79,7 @@ class Deadlines:
         return due
 
     def _sweep(self) -> None:
-        """Drop the deadlines of attempts that have ended, so that their tasks' results can be
-        garbage-collected.
-        """
+        """Drop the deadlines of ended attempts, so that their results can be garbage-collected."""
         self._heap = [item for item in self._heap if self._is_running(item)]
         heapq.heapify(self._heap)
         self._sweep_threshold = max(_MIN_SWEEP_SIZE, 2 * len(self._heap))
@@ -93,8 +89,7 @@ class Deadlines:
             heapq.heappop(self._heap)
 
     def _is_running(self, item: tuple[float, int, int, Task]) -> bool:
-        """Return True if the task attempt that a deadline belongs to is still running and has not
-        been restarted.
+        """Return True if a deadline's attempt is still running and has not been restarted.
 
         `item` starts with the deadline and ends with the attempt number and the task. A pool can
         restart a task under the same attempt number, so the deadline is also compared with the

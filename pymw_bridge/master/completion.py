@@ -81,16 +81,13 @@ class Completion:
                 self._on_retry(task)
 
     def restore(self, task: Task, entry: Entry) -> None:
-        """Resolve the future of a task that is already FINISHED, using the result that an earlier
-        run saved in the journal.
-        """
+        """Resolve the future of a FINISHED task with the result that an earlier run saved."""
         task.set_output(entry.stdout, entry.stderr)
         task.times.started = entry.started
         self._resolve(task, value=entry.value)
 
     def withdraw(self, task: Task, state: TaskState) -> TaskState | None:
-        """Change a task's state to `state`: CANCELLED, or LEFT if a later master is to resume the
-        task.
+        """Change a task's state to CANCELLED, or to LEFT for a later master to resume.
 
         Return the previous state. Return None if that state does not allow the change, for example
         because the task has ended. After a successful change, call `Completion.drop` to notify the

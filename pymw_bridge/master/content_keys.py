@@ -1,6 +1,4 @@
-"""Keys that identify a task by its code, input and data files, so that a later run can find the
-task's saved result.
-"""
+"""Keys from a task's code, input and data files, by which a later run finds its saved result."""
 
 from __future__ import annotations
 
@@ -23,8 +21,7 @@ _CHUNK_SIZE = 1 << 20
 
 
 class ContentKeys:
-    """Generates the keys under which results are saved, for calls that were submitted without a
-    key.
+    """Generates the keys under which the results of calls without a key are saved.
 
     A key consists of a content hash and a counter. The nth submission of the same content gets the
     same key in every run of the program, but a different key from the other submissions. A program
@@ -37,11 +34,7 @@ class ContentKeys:
         self._hashes: dict[tuple[str, int, int, int], str] = {}
 
     def key(self, call: Call) -> str:
-        """Return a new key under which to save the call's result.
-
-        The key is a hash of the call's code, arguments and data files, plus a counter that
-        increases each time the same hash occurs. Raise OSError if a file is unreadable.
-        """
+        """Return a new key for the call's result. Raise OSError if a file is unreadable."""
         parts = [self._code(call), _input_hash(call)]
         parts += [f"{name}={self._file_hash(path)}" for path, name in call.files]
         content = hashlib.sha256("\n".join(parts).encode()).hexdigest()

@@ -17,9 +17,7 @@ _Item = tuple[Entry, Callable[[], None]]
 
 
 class JournalWriter:
-    """A background thread that saves task results to the journal, and then runs a callback for each
-    result.
-    """
+    """A background thread that saves results to the journal, and then runs a callback for each."""
 
     def __init__(self, journal: Journal) -> None:
         self._journal = journal
@@ -32,7 +30,6 @@ class JournalWriter:
         self._items.put((entry, callback))
 
     def close(self) -> None:
-        """Write all queued entries, and wait for the thread to exit."""
         self._items.put(None)
         self._thread.join()
 

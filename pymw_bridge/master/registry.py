@@ -39,20 +39,17 @@ class TaskRegistry:
         return None if known is None or known.state in _UNSUCCESSFUL else known
 
     def add(self, task: Task) -> None:
-        """Register a newly submitted task."""
         self._live[task] = None
         if task.key is not None:
             self._keyed[task.key] = task
 
     def mark_done(self, task: Task) -> None:
-        """Remove an ended task from the live tasks, and count its final state."""
         del self._live[task]
         self._ended[task.state] += 1
         if task.key is not None:
             self._remembered.append(task)
 
     def counts(self) -> dict[TaskState, int]:
-        """Return the number of tasks in each state, including tasks that have ended."""
         counts = Counter(task.state for task in self._live)
         counts.update(self._ended)
         return {state: counts[state] for state in TaskState}

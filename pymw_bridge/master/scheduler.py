@@ -90,7 +90,6 @@ class Scheduler:
             self._notify()
 
     def release(self, task: Task) -> None:
-        """Free the worker that was reserved for the task, if there is one."""
         with self._lock:
             if task not in self._worker_of:
                 return
@@ -205,8 +204,7 @@ class Scheduler:
         task.attempts += 1
 
     def _match(self, workers: list[Any]) -> tuple[Task | None, Any]:
-        """Choose a queued task and one of `workers`, remove the task from the queue, and return
-        `(task, worker)`.
+        """Take a task from the queue, choose one of `workers`, and return `(task, worker)`.
 
         The task is None if nothing can be assigned.
         """

@@ -51,16 +51,13 @@ def _pymw_seed(seeds):
 
 
 def reseed_statement(seeds: Mapping[int, int | None]) -> str:
-    """Return a Python statement that reseeds the random number generators in the source code sent
-    with a task.
-    """
+    """Return a statement that reseeds the random number generators in a task's source code."""
     new = {key: seed for key, seed in seeds.items() if seed != KEEP_STATE}
     return f"_pymw_seed({new})\n" if new else ""
 
 
 class Bundle:
-    """Builder that collects the source code of functions, classes and their dependencies, for
-    sending to a worker.
+    """Collects the source code of functions, classes and their dependencies for a worker.
 
     The constructor takes two callbacks:
 
@@ -93,7 +90,6 @@ class Bundle:
         self.generators = self._values.generators
 
     def add_import(self, module: str) -> None:
-        """Add an `import module` statement to the bundle."""
         self._import(module.partition(".")[0], f"import {module}")
 
     def add(self, obj: Any, site: tuple[str, dict[str, Any]] | None = None) -> None:
@@ -127,7 +123,6 @@ class Bundle:
         return "\n\n".join([*maker, *loader, *loads, *self.texts]) + "\n"
 
     def text(self) -> str:
-        """Return the bundle's complete source code, including the imports."""
         return "\n".join([_FUTURE, *self.imports]) + "\n\n" + self.definitions()
 
     def _add_text(self, name: str, text: str, namespace: dict[str, Any], module: str) -> None:

@@ -1,5 +1,4 @@
-"""The hash that identifies a function from the main program, so that a later run can find the
-function's saved results.
+"""The hash of a function from the main program, by which a later run finds its saved results.
 
 The hash covers the source code of the function and of any helper functions and classes that were
 submitted with it. It does not cover the rest of the program's file, which is hashed separately

@@ -91,15 +91,11 @@ class _FunctionCopier:
 def _closure_functions(
     function: types.FunctionType, module_globals: dict[str, Any]
 ) -> list[types.FunctionType]:
-    """Return the functions in `function`'s closure that use `module_globals` as their globals.
-
-    For example, the closure of a decorator's wrapper contains the decorated function.
-    """
+    """Return the functions in `function`'s closure that use `module_globals` as their globals."""
     return _functions_in(_cell_values(function.__closure__ or ()), module_globals)
 
 
 def _cell_values(cells: Iterable[types.CellType]) -> list[Any]:
-    """Return the values in the closure cells, skipping empty cells."""
     return [cell.cell_contents for cell in cells if cell != types.CellType()]
 
 

@@ -50,8 +50,7 @@ class Unsendable(ValueError):
 
 
 class ExpressionWriter:
-    """Converts values to Python expressions, for inclusion in the source code that is sent to a
-    worker.
+    """Converts values to Python expressions for the source code that is sent to a worker.
 
     The constructor takes two callbacks. `refer` returns an expression for a function, class or
     module. `is_importable` returns True if the worker can import an object.

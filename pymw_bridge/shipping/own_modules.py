@@ -75,8 +75,7 @@ class OwnModules:
                     self._follow(module, package, statement)
 
     def include_attributes(self, text: str, namespace: dict[str, Any]) -> None:
-        """Find each `module.name` in the source code `text`, and add its definition to the code for
-        the worker.
+        """Add the definition of each `module.name` in `text` to the code for the worker.
 
         `namespace` holds the globals in which `module` is looked up. Attributes that cannot be sent
         are skipped, and will be missing on the worker.

@@ -168,8 +168,7 @@ class _GeneratorFinder(LockPickler):
 
 
 def pickle_with_streams(content: Any, called: Any) -> bytes:
-    """Pickle a task's input, reseeding the random number generators in it so that each task gets
-    different numbers.
+    """Pickle a task's input, reseeding its random number generators for each task.
 
     A freshly seeded generator is an exception. It is left unchanged, because the program may intend
     several tasks to use the same numbers.

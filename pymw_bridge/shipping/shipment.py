@@ -53,8 +53,7 @@ class Payload:
     imports: tuple[str, ...] = ()
 
     def pack(self, bundle: Bundle) -> Bundle:
-        """Add the imports, functions and classes to the source code builder `bundle`, and return
-        the builder.
+        """Add the imports, functions and classes to `bundle`, and return it.
 
         Raise BadExecutable if an object cannot be sent as source code.
         """
@@ -79,10 +78,7 @@ class _DefinitionFinder(LockPickler):
         self._module = module
 
     def reducer_override(self, thing: Any) -> Any:
-        """Record `thing` if it is a function or class defined in the module named `self._module`.
-
-        This does not change how `thing` is pickled.
-        """
+        """Record the functions and classes of `self._module`, and pickle them as usual."""
         if isinstance(thing, type | types.FunctionType) and thing.__module__ == self._module:
             # A nested class is sent as part of its outer class.
             owner = thing.__qualname__.partition(".")[0]
@@ -142,10 +138,7 @@ class Shipment:
         return {key: self._seeds[id(generator)] for key, generator in packed.generators.items()}
 
     def take_snapshot(self) -> None:
-        """Record the current values of the submitted function's globals.
-
-        The callable that `Shipment.function` returns later uses these values.
-        """
+        """Record the current values of the function's globals, for `function` to use."""
         if isinstance(self._function, types.FunctionType) and self._snapshot is None:
             extra = {obj.__name__: obj for obj in self.payload.objects}
             for name in self.payload.imports:
@@ -155,17 +148,12 @@ class Shipment:
             self._snapshot = Snapshot(self._function, extra)
 
     def function(self) -> Any:
-        """Return the callable to run in the master's own process.
-
-        It sees the globals that `take_snapshot` recorded.
-        """
+        """Return the callable for the master's process, which sees the snapshot's globals."""
         self.take_snapshot()
         return self._function if self._snapshot is None else self._snapshot.function()
 
     def explain_name_error(self, message: str) -> str:
-        """If a NameError message names a global that could not be sent to the worker, append the
-        reason.
-        """
+        """If a NameError's message names a global that could not be sent, append the reason."""
         name = re.match(r"name '(\w+)' is not defined", message)
         for packed in (self._bundle, self._source):
             if name and packed and name[1] in packed.missing:
@@ -177,9 +165,7 @@ class Shipment:
 
 @dataclass(frozen=True, slots=True)
 class _BuiltBundle:
-    """Source code that is ready to be sent to workers, with the data needed to detect when it is
-    out of date.
-    """
+    """Source code for workers, with the data needed to detect when it is out of date."""
 
     text: str
     path: str
@@ -190,9 +176,7 @@ class _BuiltBundle:
     generators: dict[int, Any]
 
     def is_current(self) -> bool:
-        """Return True if no global that the bundled source code uses has been rebound
-        or modified.
-        """
+        """Return True if no global that the source code uses has been rebound or modified."""
         return all(names.get(name, _MISSING) is value for names, name, value in self.used) and (
             not self.mutable_values
             or _serialise_state(self.mutable_values) == self.serialised_state
@@ -200,10 +184,7 @@ class _BuiltBundle:
 
 
 class Shipper:
-    """Builds and caches bundles, the self-contained source code that a master sends to its workers.
-
-    Bundle files are written under `directory`.
-    """
+    """Builds and caches bundles, the self-contained source code that workers receive."""
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
@@ -264,11 +245,7 @@ class Shipper:
         )
 
     def _write_file(self, payload: Payload, bundle: Bundle, large: list[bytes]) -> str:
-        """Write the bundled source code to a file named after its content hash, and return the
-        path.
-
-        An existing file is reused.
-        """
+        """Write the bundle to a file named after its hash, unless it exists. Return the path."""
         content = pickle.dumps(
             {
                 "imports": "\n".join(bundle.imports),
@@ -290,10 +267,7 @@ class Shipper:
 
 
 def is_stdlib_module(module: str) -> bool:
-    """Return True if `module` is in the standard library.
-
-    A remote worker cannot be assumed to have any other module.
-    """
+    """Return True for the standard library. A remote worker may have no other module."""
     return module != "__main__" and module.partition(".")[0] in sys.stdlib_module_names
 
 

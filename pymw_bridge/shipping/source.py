@@ -78,10 +78,7 @@ def definition_site(obj: Any) -> tuple[str, dict[str, Any]]:
 
 
 def definition_of(obj: Any, site: tuple[str, dict[str, Any]] | None = None) -> str:
-    """Return the source code that defines a function or class, including its decorators.
-
-    Raise BadExecutable if the source is not available.
-    """
+    """Return a function's or class's source with its decorators, or raise BadExecutable."""
     obj = inspect.unwrap(obj) if callable(obj) else obj
     try:
         return source_of(obj)
@@ -97,10 +94,7 @@ def definition_of(obj: Any, site: tuple[str, dict[str, Any]] | None = None) -> s
 
 
 def enclosing_source(obj: Any) -> str:
-    """Return the whole source of the file, notebook cell or command that defines an object.
-
-    Return "" if the source is not available.
-    """
+    """Return the source of the file, notebook cell or command that defines an object, or ""."""
     _cache_program_source()
     file = getattr(sys.modules.get(obj.__module__), "__file__", None)
     for part in vars(obj).values() if isinstance(obj, type) else (obj,):

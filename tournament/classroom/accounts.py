@@ -13,10 +13,7 @@ class UnknownPerson(Refusal, LookupError):
 
 
 def sign_up(*, username: str, email: str, password: str) -> User:
-    """Create a student account.
-
-    Raises ValidationError if the username or email address is invalid or already taken.
-    """
+    """Create a student account. Raises ValidationError for an invalid or taken name or email."""
     user = User(username=username, email=email)
     user.set_password(password)
     user.full_clean()

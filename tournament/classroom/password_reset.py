@@ -1,7 +1,4 @@
-"""The password reset email.
-
-The reset link is generated on each delivery attempt and is never stored.
-"""
+"""The password reset email. Its link is generated on each delivery attempt and never stored."""
 
 from __future__ import annotations
 

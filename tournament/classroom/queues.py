@@ -156,7 +156,6 @@ class DisputeQueue(Queue):
 
 
 def all_queues() -> list[Queue]:
-    """Return every queue, including the empty ones."""
     used = {queue.name: queue for queue in background_queues(unfinished())}
     background = [used.get(kind.name, Queue(kind.name)) for kind in work.kinds()]
     return [*background, _jobs(), PracticeQueue(), DisputeQueue(), _volunteers(), _validation()]

@@ -116,7 +116,7 @@ def send_all_again(emails: list[Email]) -> int:
 
 
 def todo_items(course: Course) -> list[TodoItem]:
-    """Summarise the course's undelivered emails for the dashboard. Runs one query."""
+    """Summarise the course's undelivered emails for the dashboard."""
     first, *others = (
         source.rows(course).values_list("state", "handed_over") for source in MAIL_KINDS
     )

@@ -27,8 +27,9 @@ _timed_caches: WeakSet[TimedCache[Any, Any]] = WeakSet()
 
 
 def cached(name: str, version: object, compute: Callable[[], T]) -> T:
-    """Return the value cached under `name`, calling `compute` if it is missing or `version`
-    changed. Concurrent callers wait for the first one's result.
+    """Return the value under `name`, calling `compute` if it is missing or `version` changed.
+
+    Concurrent callers wait for the first one's result.
     """
     found = cache.get(name)
     if found is None or found[0] != version:
@@ -113,7 +114,6 @@ class TimedCache(Generic[K, T]):
 
 
 def clear_all() -> None:
-    """Empty every cache of this process."""
     cache.clear()
     for one in _timed_caches:
         one.clear()

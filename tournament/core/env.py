@@ -25,10 +25,7 @@ _variables: Mapping[str, str] = os.environ
 
 
 def use_only(variables: Mapping[str, str]) -> None:
-    """Read settings from `variables` and ignore the process's environment.
-
-    Call this before the settings are imported.
-    """
+    """Read settings from `variables` only. Call this before the settings are imported."""
     global _variables
     _variables = variables
 
@@ -71,7 +68,6 @@ def number(name: str, default: int, *, minimum: int = 0, maximum: int = 2**31) -
 
 
 def optional_number(name: str, *, minimum: int, maximum: int) -> int | None:
-    """Read an integer variable like `number`, or return None if it is unset or empty."""
     return number(name, minimum, minimum=minimum, maximum=maximum) if text(name).strip() else None
 
 
@@ -84,7 +80,6 @@ def choice(name: str, default: str, choices: Sequence[str]) -> str:
 
 
 def names(name: str, default: Sequence[str] = ()) -> list[str]:
-    """Read a variable as a comma-separated list, skipping empty items."""
     return [word.strip() for word in text(name, ",".join(default)).split(",") if word.strip()]
 
 
@@ -159,10 +154,7 @@ def bearer_token(name: str) -> str:
 
 
 def secret_key(name: str, path: Path) -> str:
-    """Read a secret key from the variable NAME, or from the file `path` if NAME is not set.
-
-    If the file does not exist, it is created with a random key.
-    """
+    """Read a secret key from the variable, or else from `path`, which is created if missing."""
     value = text(name)
     if value:
         if len(value) < 32:

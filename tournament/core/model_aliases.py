@@ -31,8 +31,7 @@ APP_PACKAGES = {
 class ModelAliasImporter:
     """Import hook that lets scripts import an app's models from a short path.
 
-    For example, `tournament.accounts.models` resolves to `tournament.domain.accounts.models`. The
-    parent, `tournament.accounts`, is created as an empty package.
+    For example, `tournament.accounts.models` resolves to `tournament.domain.accounts.models`.
     """
 
     def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:

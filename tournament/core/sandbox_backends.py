@@ -28,9 +28,7 @@ _LIGHT_ISOLATION_DISABLED = (
 
 @dataclass(frozen=True)
 class BackendStatus:
-    """Availability of one backend. `missing` explains what it lacks, and is empty if it
-    is usable.
-    """
+    """Availability of one backend. `missing` says what it lacks, and is empty if it is usable."""
 
     name: str
     missing: str
@@ -41,7 +39,6 @@ class BackendStatus:
 
 
 def backend_status(name: str) -> BackendStatus:
-    """Check whether the named backend is usable on this machine."""
     missing = {"wasm": _missing_for_wasm, "native": _missing_for_native}
     return BackendStatus(name, missing.get(name, _missing_for_process)())
 
@@ -77,7 +74,6 @@ def disallowed_reason(name: str) -> str:
 
 
 def offers_native() -> bool:
-    """Return True if the `native` backend is both allowed and usable on this server."""
     return bool(settings.NATIVE_TRUSTED) and backend_status("native").complete
 
 

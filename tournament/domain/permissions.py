@@ -28,9 +28,7 @@ if TYPE_CHECKING:
 
 
 class Audience(StrEnum):
-    """A group of visitors that can be granted permissions. A user can be in several
-    groups at once.
-    """
+    """A group of visitors that can be granted permissions. A user can be in several."""
 
     ANONYMOUS = "anonymous"
     STUDENT = "student"  # any signed-in user who is not on the course's staff
@@ -137,7 +135,6 @@ def is_member(user: Person, team: Team) -> bool:
 
 
 def may_see_members(user: Person, team: Team) -> bool:
-    """Return True if `user` may see the names of the team's members."""
     access = _access_to(user, team)
     if not access.is_visible:
         return False
@@ -185,7 +182,7 @@ _USER = -1
 def course_access(user: Person) -> dict[int, CourseAccess]:
     """Return the user's role and team in every course, by course primary key, oldest course first.
 
-    The result is cached on the user object, so it costs one query per request.
+    The result is cached on the user object.
     """
     found: dict[int, CourseAccess] | None = getattr(user, "_course_access", None)
     if found is None:

@@ -22,10 +22,7 @@ from tournament.domain.tournaments.transitions import move
 
 
 def blocking_reason(spec: Mapping[str, Any]) -> str:
-    """Return a message that explains why this server cannot play jobs with this spec.
-
-    Return an empty string if no problem is known.
-    """
+    """Return why this server cannot play jobs with this spec, or "" if no problem is known."""
     return _version_mismatch(spec) or disallowed_reason(spec["backend"]) or _missing_runtime(spec)
 
 

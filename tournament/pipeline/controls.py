@@ -102,10 +102,7 @@ def resume(*, tournament: Tournament, actor: Actor) -> None:
 
 
 def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
-    """Cancel the tournament permanently.
-
-    Unfinished jobs are cancelled. The results of finished jobs remain available.
-    """
+    """Cancel the tournament and its unfinished jobs permanently. Results remain available."""
     with locked_tournament(tournament) as row:
         move(row, TournamentState.CANCELLED, finished_at=timezone.now())
         dropped = _cancel_jobs(row.jobs.all(), OPEN_JOB_STATES)
@@ -299,10 +296,7 @@ def restore_job(*, job: Job, actor: Actor) -> None:
 
 
 def remove_entry(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> None:
-    """Withdraw or disqualify a team.
-
-    The team's results stop counting and its unfinished jobs are cancelled.
-    """
+    """Withdraw or disqualify a team. Its results stop counting and its open jobs are cancelled."""
     with locked_tournament(entry.tournament) as row:
         reject_if_cancelled(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)

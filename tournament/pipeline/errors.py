@@ -56,9 +56,7 @@ def backend_unavailable_message(backend: BackendStatus) -> str:
 
 
 def size_error(schedule: Schedule, teams: int, baselines: int) -> str:
-    """Return an error message if the tournament format does not allow this number of teams, or else
-    "".
-    """
+    """Return an error message if the format does not allow this number of teams, or else ""."""
     if schedule.system == System.ROUND_ROBIN:
         return (
             TOO_FEW_TEAMS

@@ -32,7 +32,6 @@ class Child:
 
     @property
     def age(self) -> float:
-        """Seconds since the process was started."""
         return time.monotonic() - self._started
 
     def fileno(self) -> int:
@@ -40,9 +39,7 @@ class Child:
         return self._output
 
     def exit_code(self) -> int | None:
-        """Return the exit code, or None while the process runs. A negative code is a
-        fatal signal.
-        """
+        """Return the exit code (negative for a signal), or None while the process runs."""
         return self._process.poll()
 
     def lines(self) -> tuple[list[str], bool]:
@@ -82,7 +79,6 @@ class Child:
 
 
 def describe_exit(code: int) -> str:
-    """Describe an exit code, for example "exited with code 1" or "was killed by SIGKILL"."""
     if code < 0:
         return f"was killed by {signal.Signals(-code).name}"
     return f"exited with code {code}"

@@ -47,11 +47,7 @@ _ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...
 
 
 class PeriodicTasks:
-    """Runs scheduled actions, such as starting tournaments and sending reminders.
-
-    The master process calls `step` from its main loop. Every `INTERVAL` seconds, `step` runs the
-    actions that are due.
-    """
+    """Runs the due actions every `INTERVAL` seconds. The master's main loop calls `step`."""
 
     def __init__(self) -> None:
         self._next = 0.0
@@ -64,10 +60,7 @@ class PeriodicTasks:
 
 
 def run_due_actions() -> None:
-    """Run every scheduled action that is due.
-
-    An action that fails is logged and retried on the next call. It does not block other actions.
-    """
+    """Run every due action. One that fails is logged and retried, and blocks no other."""
     staging.delete_expired()
     for find_due, action in _ACTIONS:
         for row in find_due():

@@ -89,7 +89,6 @@ class NumpyBuilder:
 
 
 def is_ready() -> bool:
-    """Return True if the current runtime image is built and compiled."""
     image = current_image_or_none()
     return image is not None and wasm.is_compiled(image)
 

@@ -51,10 +51,7 @@ class Supervisor:
         self._stop_signals = 0
 
     def run(self) -> None:
-        """Run until SIGINT, SIGTERM or SIGHUP, then stop all children.
-
-        Call this from the main thread.
-        """
+        """Run until SIGINT, SIGTERM or SIGHUP, then stop all children. Needs the main thread."""
         wake_reader, wake_writer = socket.socketpair()
         with wake_reader, wake_writer, self._selector:
             wake_reader.setblocking(False)

@@ -23,9 +23,8 @@ INTERVAL = 10.0
 def start_sweeper(stop: Event, numpy: NumpyBuilder) -> Thread:
     """Start and return a thread that resends pending tasks to Celery until `stop` is set.
 
-    The thread scans the database every `INTERVAL` seconds. Its first successful scan resends every
-    task that is ready to run. Later scans resend abandoned tasks, but only the oldest few queued
-    tasks of each kind.
+    Its first successful scan resends every task that is ready to run. Later scans resend abandoned
+    tasks, but only the oldest few queued tasks of each kind.
     """
     thread = Thread(target=_sweep_until, args=(stop, numpy), name="sweeper", daemon=True)
     thread.start()

@@ -54,10 +54,7 @@ def display_status(agent: Agent, failing: Collection[int]) -> str:
 
 
 def failing_ids(agents: Iterable[Agent]) -> frozenset[int]:
-    """Return the primary keys of the submissions that often forfeit trial or tournament matches.
-
-    Takes two queries, and three more while any of the submissions is in a live tournament.
-    """
+    """Return the primary keys of the submissions that often forfeit trial or tournament matches."""
     return failing_in_public([agent.pk for agent in agents if agent.state == AgentState.READY])
 
 
@@ -150,8 +147,5 @@ def _in_jobs(entries: dict[int, int], *, only_public: bool) -> Iterator[Counts]:
 
 
 def _count_by_entry(rows: QuerySet[Any], entry: str) -> Iterator[tuple[int, int]]:
-    """Yield `(tournament entry ID, row count)`, grouping `rows` by the field named in `entry`.
-
-    Takes one query.
-    """
+    """Yield `(tournament entry ID, row count)`, grouping `rows` by the field named in `entry`."""
     yield from rows.order_by().values_list(entry).annotate(Count("pk"))

@@ -82,10 +82,7 @@ class ForfeitSummary:
 
 
 def in_tournament(participation: Participation) -> ForfeitSummary | None:
-    """Summarise a team's forfeits in one tournament, or return None if it had none.
-
-    Takes one query.
-    """
+    """Summarise a team's forfeits in one tournament, or return None if it had none."""
     faults = Fault.objects.filter(
         COUNTED_FAULTS, public_jobs("match__job__"), entry=participation.entry
     ).exclude(match__job__one_sided=True, match__job__second=participation.entry)
@@ -102,8 +99,7 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
     """Summarise a submission's forfeits in the trial matches played after its upload.
 
     Returns None if the submission forfeited no trial match. Also returns None once it has forfeited
-    a tournament match whose result is public. Takes at most one query if `agent.trial` is already
-    loaded.
+    a tournament match whose result is public.
     """
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
@@ -154,10 +150,7 @@ def _forfeit(fault: Fault, entry: Entry) -> _Forfeit:
 
 
 def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
-    """Return the details of an agent error from the team's match logs.
-
-    If the logs are missing, only the kind of error is filled in.
-    """
+    """Return an error's details from the team's logs, or only its kind if they are missing."""
     job = fault.match.job
     logs = job.logs_of(entry.pk)
     try:

@@ -86,9 +86,6 @@ def _delete_entry_totals(tournament: Tournament) -> list[EntryTotals]:
 
 
 def _compute_entry_totals(tournament: Tournament) -> list[EntryTotals]:
-    """Return unsaved `EntryTotals` for the tournament's entries, computed from the
-    current results.
-    """
     entries = {entry.pk: entry for entry in tournament.entries.select_related("team")}
     jobs = aggregates.counted_results(tournament)
     places = {
@@ -117,8 +114,7 @@ def _update_team_totals(
 ) -> None:
     """Update each team's overall totals after its totals in one tournament have changed.
 
-    The rows in `before` are subtracted and the rows in `after` are added. `counts` is True if the
-    tournament counts towards the leaderboard.
+    `counts` is True if the tournament counts towards the leaderboard.
     """
     changes = [(row, sub) for row in before] + [(row, add) for row in after]
     wanted = {row.entry.team_id for row, _ in changes}

@@ -40,19 +40,13 @@ def device_key(device: Device) -> str:
 
 
 def device_id_from_key(key: str) -> int | None:
-    """Return the device ID encoded in an account key, or None if the key is malformed.
-
-    The key is not verified. Use `verify_key` for that.
-    """
+    """Return the device ID in an account key without verifying it, or None if it is malformed."""
     found = _KEY_PATTERN.fullmatch(key)
     return int(found[1], 16) if found else None
 
 
 def verify_key(key: str, *, number: int, nonce: str) -> bool:
-    """Return True if `key` is the BOINC account key of a `Device` row. Compares in constant time.
-
-    The expected key is derived from the row's primary key (`number`) and its random `nonce` field.
-    """
+    """Return True if `key` belongs to this `Device` ID and nonce. Compares in constant time."""
     return hmac.compare_digest(key.encode(), _key(number, nonce).encode())
 
 

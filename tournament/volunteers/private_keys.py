@@ -21,12 +21,10 @@ _OTHER_KEY_ADVICE = (
 
 
 def default_path() -> Path:
-    """Return the default location of a private key that is kept on the server."""
     return user_config_path("pacman-tournament", appauthor=False) / "signing-key"
 
 
 def public_path(path: Path) -> Path:
-    """Return the path of the public key that belongs to the private key at `path`."""
     return path.with_name(f"{path.name}.pub")
 
 

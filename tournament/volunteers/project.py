@@ -36,10 +36,7 @@ DAY = 86_400.0
 
 
 def project_settings() -> ProjectSettings:
-    """Return this site's settings for `pymw_bridge.boinc`.
-
-    Raise UnusableKeyring if the public key file is invalid.
-    """
+    """Return the settings for `pymw_bridge.boinc`. Raise UnusableKeyring for a bad key file."""
     keys = keyring()
     return ProjectSettings(
         name=settings.VOLUNTEER_PROJECT_NAME,
@@ -85,7 +82,7 @@ def playable_apps() -> set[str]:
     """Return the names of the BOINC apps whose jobs volunteers can currently compute.
 
     This requires either a published program for BOINC clients, or an online volunteer who computes
-    in a web browser. Runs one database query.
+    in a web browser.
     """
     tabs = Host.objects.filter(online_filter(), admitted("user"), platform=TAB, distrusted="")
     usable = AppVersion.objects.filter(~Q(platform=TAB) | Exists(tabs), deprecated=False).order_by()
@@ -94,25 +91,19 @@ def playable_apps() -> set[str]:
 
 
 def master_url() -> str:
-    """Return the URL that volunteers attach their BOINC clients to.
-
-    This is the site's home page, which they already know. `/boinc/` works as well.
-    """
+    """Return the URL that clients attach to: the familiar home page. `/boinc/` works as well."""
     return f"{settings.SITE_URL}/"
 
 
 def uploads_folder() -> Path:
-    """Return the folder that receives the output files uploaded by hosts."""
     return Path(settings.VAR) / "boinc" / "uploads"
 
 
 def uploads() -> Uploads:
-    """Return the handler for output files that hosts upload."""
     return Uploads(uploads_folder(), DjangoStore(), project_settings())
 
 
 def downloads() -> Downloads:
-    """Return the handler for files that hosts download."""
     return Downloads(DjangoStore(), project_settings(), locate)
 
 

@@ -52,7 +52,7 @@ def visible_to(course: AnyCourse) -> Q:
 
 
 def batches_for(user: int) -> frozenset[str]:
-    """Return the slugs of the live tournaments that the user's hosts may compute, in one query.
+    """Return the slugs of the live tournaments that the user's hosts may compute.
 
     A tournament's slug is the BOINC batch name of its workunits.
     """
@@ -81,7 +81,6 @@ def is_online(last_rpc: float) -> bool:
 
 
 def online_filter() -> Q:
-    """Return a filter for hosts that are online."""
     return Q(last_rpc__gt=_online_cutoff())
 
 

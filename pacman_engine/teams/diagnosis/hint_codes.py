@@ -16,8 +16,6 @@ MAX_HINT_LENGTH = 1_000
 
 
 class HintCode(StrEnum):
-    """The problem that a hint is about."""
-
     # Time and memory
     SLOW_LOAD = "slow-load"
     SLOW_START = "slow-start"
@@ -110,8 +108,6 @@ class HintCode(StrEnum):
 
 
 class Hint(NamedTuple):
-    """Advice for the author of an agent."""
-
     code: HintCode
     text: str
 
@@ -127,10 +123,7 @@ _BY_SUFFIX = {f"{code}]": code for code in HintCode}
 
 
 def format_hint(hint: Hint) -> str:
-    """Format a hint for storage as "text [code]".
-
-    If the result would exceed `MAX_HINT_LENGTH`, only the hint's text is shortened.
-    """
+    """Format a hint as "text [code]", shortening only the text to fit `MAX_HINT_LENGTH`."""
     suffix = f" [{hint.code}]"
     max_length = MAX_HINT_LENGTH - len(suffix)
     text = hint.text if len(hint.text) <= max_length else f"{hint.text[: max_length - 1]}…"

@@ -1,7 +1,4 @@
-"""Selection of a hint that tells a student how to fix the fault that their agent caused.
-
-`hint_for` tries the rules in `_RULES` in order and uses the first match.
-"""
+"""Selection of a hint that tells a student how to fix the fault that their agent caused."""
 
 from __future__ import annotations
 
@@ -107,9 +104,7 @@ _MISSING_MODULE_ATTRIBUTE = re.compile(
 
 
 def hint_for(fault: TeamFault) -> str:
-    """Return the advice for a fault, ending with its hint code, or an empty string if there is
-    none.
-    """
+    """Return the advice for a fault, ending with its hint code, or "" if there is none."""
     for rule in _RULES:
         if hint := rule(fault):
             return format_hint(hint)

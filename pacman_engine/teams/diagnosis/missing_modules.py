@@ -72,9 +72,7 @@ def missing_hint(fault: TeamFault) -> Hint | None:
 
 
 def unused_imports_note(spared: Iterable[MissingModule]) -> str:
-    """Return a note for the student about failed imports that no code uses, or "" if there are
-    none.
-    """
+    """Return a note about failed imports that no code uses, or "" if there are none."""
     lines: dict[str, list[str]] = {}
     for each in spared:
         places = lines.setdefault(each["module"], [])
@@ -90,10 +88,7 @@ def unused_imports_note(spared: Iterable[MissingModule]) -> str:
 
 
 def missing_in_sandbox_note(modules: list[str]) -> str:
-    """Return a message for a student whose submission needs `modules`, which the sandbox lacks.
-
-    The message explains which runtime image or kind of tournament can run the submission.
-    """
+    """Return a message for a student whose submission needs `modules`, which the sandbox lacks."""
     if modules == ["numpy"]:
         return (
             "This submission needs numpy, but this runtime image was built without it. The "

@@ -1,6 +1,4 @@
-"""Detection of submissions that need modules which only a native Python installation
-can provide.
-"""
+"""Detection of submissions that need modules which only a native Python can provide."""
 
 from __future__ import annotations
 
@@ -15,8 +13,7 @@ from pacman_engine.teams.upload.import_graph import imported_files
 
 
 def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
-    """Return the names of the packages that a team failed to import but that native Python could
-    provide.
+    """Return the packages that a team failed to import but that native Python could provide.
 
     A team that needs these packages can play only in tournaments that use native Python instead of
     the WebAssembly sandbox. Return [] unless all of the following are true:

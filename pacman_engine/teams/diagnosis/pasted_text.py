@@ -77,7 +77,6 @@ _LIKE_KEYWORDS = frozenset({*map(str.lower, keyword.kwlist), "print", "exec", "m
 
 
 def pasted_hint(fault: TeamFault) -> Hint | None:
-    """Return a hint that identifies pasted text as the cause of the fault, or None."""
     text = _describe(fault)
     return Hint(HintCode.PASTED_TEXT, text) if text else None
 

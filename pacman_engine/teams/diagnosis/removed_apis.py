@@ -1,6 +1,4 @@
-"""Hints for agents that use functions or attributes which have been removed from Python
-or numpy.
-"""
+"""Hints for agents that use names which have been removed from Python or numpy."""
 
 from __future__ import annotations
 
@@ -76,10 +74,7 @@ def removed_hint(fault: TeamFault) -> Hint | None:
 
 
 def _missing_names(message: str) -> list[tuple[str, str]]:
-    """Return `(name, replacement)` for each name that the error message reports as missing.
-
-    The replacement is an empty string if none is known.
-    """
+    """Return `(name, replacement or "")` for each name that the message reports as missing."""
     found = []
     if match := _MISSING_MODULE_ATTRIBUTE.search(message):
         name = f"{match['module'] or match['module2']}.{match['name'] or match['name2']}"

@@ -69,8 +69,7 @@ def _described(error: BaseException, folder: str) -> dict[str, Any]:
 
 
 def _with_student_module_names(text: str, line: str) -> str:
-    """Replace the engine's module paths in `text` with the names that students import, such as
-    `util`.
+    """Replace the engine's module paths with the names that students import, such as `util`.
 
     A module can have several such names. Prefer a name that appears in `line`, the student's line
     of code that failed. Otherwise use a name that is in `sys.modules`, or leave the path unchanged.
@@ -162,7 +161,5 @@ def _frame(filename: str, line: int, function: str, folder: str) -> Frame:
 
 @lru_cache
 def _name_in(folder: str, filename: str) -> str:
-    """Return a file's path relative to `folder`, resolving symlinks to get its name in
-    the archive.
-    """
+    """Return a file's path relative to `folder`, resolving symlinks to get its archive name."""
     return os.path.relpath(os.path.realpath(filename), folder)

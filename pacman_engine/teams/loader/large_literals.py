@@ -28,19 +28,14 @@ _TOKEN = re.compile(
 
 
 class Table:
-    """A large literal split into separately compiled chunks. Calling the object builds
-    the value.
-    """
+    """A large literal in separately compiled chunks. Calling the object builds the value."""
 
     def __init__(self, bracket: str, pieces: list[CodeType]) -> None:
         self._bracket = bracket
         self._pieces = pieces
 
     def __call__(self, names: dict[str, Any]) -> Any:
-        """Build the literal's value by evaluating its separately compiled chunks and merging them.
-
-        `names` is the global namespace of the module that contains the literal.
-        """
+        """Build the value. `names` is the global namespace of the literal's module."""
         first, *others = self._pieces
         whole = eval(first, names)  # noqa: S307 - the team's own code, in its own module
         add = whole.extend if isinstance(whole, list) else whole.update
@@ -71,8 +66,7 @@ def extract_large_literals(source: str) -> tuple[str, list[tuple[str, list[str]]
 
 
 def _split_offsets(source: str, begin: int) -> list[int]:
-    """Return the offsets at which to split the literal that opens at `begin`, or [] if it never
-    closes.
+    """Return the offsets at which to split the literal at `begin`, or [] if it never closes.
 
     The offsets are the opening bracket, some top-level commas and the closing bracket.
     """
@@ -94,9 +88,7 @@ class TableLoader(SourceFileLoader):
     """A source file loader that compiles large literals in chunks."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Execute the module as `SourceFileLoader` would, but with less memory for
-        large literals.
-        """
+        """Execute the module like `SourceFileLoader`, with less memory for large literals."""
         source = decode_source(self.get_data(self.path))
         try:
             short, found = extract_large_literals(source)
@@ -121,9 +113,7 @@ class TableFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return the spec from `PathFinder`, using `TableLoader` if the module is a large team
-        file.
-        """
+        """Return `PathFinder`'s spec, with `TableLoader` if the module is a large team file."""
         spec = PathFinder.find_spec(fullname, path, target)
         if spec is not None and (spec.origin or "").startswith(self._top):
             spec.loader = loader_of(fullname, str(spec.origin)) or spec.loader
@@ -131,15 +121,12 @@ class TableFinder:
 
 
 def loader_of(name: str, path: str) -> TableLoader | None:
-    """Return a `TableLoader` if `path` is a large Python file, otherwise None."""
     large = path.endswith(".py") and os.path.getsize(path) > LARGE_SOURCE_SIZE
     return TableLoader(name, path) if large else None
 
 
 def install(top: str) -> None:
-    """Add a `TableFinder` to `sys.meta_path` if the directory `top` contains a large
-    Python file.
-    """
+    """Add a `TableFinder` to `sys.meta_path` if `top` contains a large Python file."""
     found = (os.path.join(folder, name) for folder, _, names in os.walk(top) for name in names)
     if any(loader_of("", path) for path in found):
         finders = sys.meta_path

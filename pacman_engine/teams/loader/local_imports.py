@@ -1,5 +1,4 @@
-"""An `__import__` replacement that makes a team's imports work as they do on the student's
-computer.
+"""An `__import__` replacement that makes a team's imports work as on the student's computer.
 
 A team's file may have the same name as a module of the standard library or the agent API. The
 existing module normally takes precedence, so that an upload cannot change how the standard library
@@ -39,8 +38,7 @@ _METHOD = re.compile(r"^[ \t]+def[ \t]+([^\W_]\w*)", re.MULTILINE)
 
 
 class LocalImporter:
-    """Replacement for `__import__` that handles name clashes and relative imports in a team's
-    files.
+    """Replacement for `__import__` that handles a team's name clashes and relative imports.
 
     `main` is the path of the main file, under the team's root directory `top`. Create the instance
     before adding the team to `sys.path`, so that it can determine which modules exist without the
@@ -61,9 +59,7 @@ class LocalImporter:
         self._packages = dict(self._find_packages())
 
     def install(self) -> None:
-        """Replace `builtins.__import__`, but only if the team has name clashes or
-        relative imports.
-        """
+        """Replace `__import__`, but only if the team has name clashes or relative imports."""
         if (
             self._wanted
             or self._packages
@@ -79,9 +75,6 @@ class LocalImporter:
         fromlist: Sequence[str] | None = (),
         level: int = 0,
     ) -> Any:
-        """Import a module like `__import__`, with special handling for imports in the
-        team's files.
-        """
         file = str((globals or {}).get("__file__") or "")
         if globals is not None and file.startswith(self._top):
             package = str(globals.get("__package__") or "")
@@ -148,9 +141,7 @@ class LocalImporter:
         return module
 
     def _is_in_package(self, name: str, fromlist: Sequence[str]) -> bool:
-        """Return True if the import targets a module in a team folder named like a
-        standard module.
-        """
+        """Return True if the import is from a team folder named like a standard module."""
         first, _, rest = name.partition(".")
         inside = [rest.partition(".")[0]] if rest else fromlist
         folder = self._packages.get(first)
@@ -174,18 +165,14 @@ class LocalImporter:
             spec.loader.exec_module(module)
 
     def _find_packages(self) -> Iterator[tuple[str, str]]:
-        """Yield `(name, path)` for each team folder of Python files that is named like a standard
-        module.
-        """
+        """Yield `(name, path)` for each folder of code that is named like a standard module."""
         for path in sorted({os.path.dirname(path) for path in self._sources}):
             folder, name = os.path.split(path)
             if folder in self._folders and f"{name}." != _CONTEST and self._is_known(name):
                 yield name, path
 
     def _find_namesakes(self) -> Iterator[tuple[str, str]]:
-        """Yield `(module name, path)` for each team file whose name clashes with an existing
-        module.
-        """
+        """Yield `(module name, path)` for each team file named like an existing module."""
         for folder in reversed(self._folders):
             for prefix in ("", _CONTEST):
                 for path in _modules(os.path.join(folder, prefix.rstrip("."))):
@@ -200,8 +187,7 @@ class LocalImporter:
         return spec is not None and not str(spec.origin).startswith(self._top)
 
     def _needs_team_module(self, name: str, path: str) -> bool:
-        """Return True if importing `name` should give the team's file `path` instead of the
-        standard module.
+        """Return True if importing `name` should give the team's file `path`.
 
         That is the case if the team's code uses a name that only the team's file defines. Only
         files that the main file imports, directly or indirectly, are searched.
@@ -249,9 +235,7 @@ class LocalImporter:
 
 
 def names_used_from(module: str, text: str) -> set[str]:
-    """Return the names that the source `text` imports from `module` or accesses as its
-    attributes.
-    """
+    """Return the names that `text` imports from `module` or accesses as its attributes."""
     names: set[str] = set()
     called: set[str] = set()
     for source, what, modules in _IMPORT.findall(text):

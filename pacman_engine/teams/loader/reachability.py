@@ -24,9 +24,7 @@ _LOOKS_UP_NAMES = frozenset({"globals", "locals", "vars", "__dict__"})
 
 
 def strip(trees: Sequence[ast.Module]) -> None:
-    """Remove unreachable code and type annotations from the syntax trees of a team's files, in
-    place.
-    """
+    """Remove unreachable code and type annotations from a team's syntax trees, in place."""
     for tree in trees:
         _strip_file(tree)
     calls = _CallGraph()
@@ -57,9 +55,7 @@ def _strip_file(tree: ast.Module) -> None:
 
 
 def _false_constants(tree: ast.Module) -> Iterator[str]:
-    """Yield the module-level names that are assigned only once, to a falsy constant
-    (`DEBUG = False`).
-    """
+    """Yield the module-level names that are assigned only once, to a falsy constant."""
     stored = [
         node.id
         for node in ast.walk(tree)
@@ -97,9 +93,7 @@ class _Block:
 
 
 class _CallGraph:
-    """A name-based call graph that finds the functions and classes which reachable code
-    refers to.
-    """
+    """A name-based call graph of the functions and classes that reachable code refers to."""
 
     def __init__(self) -> None:
         self._named: set[str] = set()
@@ -111,9 +105,7 @@ class _CallGraph:
         self._scan(tree, None)
 
     def unreachable(self) -> list[Function | ast.ClassDef]:
-        """Return the unreachable functions and classes. Call this after `read` has seen
-        every file.
-        """
+        """Return the unreachable functions and classes, once `read` has seen every file."""
         while found := [block for block in self._blocks if not block.runs and self._runs(block)]:
             for block in found:
                 block.runs = True

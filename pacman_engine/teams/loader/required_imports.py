@@ -1,7 +1,4 @@
-"""Static analysis of which imports a team really uses, starting from its main file.
-
-When in doubt, an import is treated as required.
-"""
+"""Static analysis of which imports a team really uses. In doubt, an import is required."""
 
 from __future__ import annotations
 
@@ -19,10 +16,7 @@ from pacman_engine.teams.loader.source_scan import STAR, Import, Source
 
 
 class RequiredImports:
-    """The imports of a team and their uses.
-
-    `main` is the main file's path under the directory `top`.
-    """
+    """The imports of a team and their uses. `main` is the main file's path under `top`."""
 
     def __init__(self, top: str, main: str) -> None:
         self._top = top
@@ -45,8 +39,7 @@ class RequiredImports:
         return None
 
     def _use_of_star_import(self, source: Source) -> int:
-        """Return the number of the first line in `source` that reads a name of unknown origin, or
-        0.
+        """Return the number of the first line that reads a name of unknown origin, or 0.
 
         Such a name may come from an `import *` of a missing module. A name's origin is known if the
         name is built in, defined in the file, or exported by an available module that the file
@@ -67,9 +60,7 @@ class RequiredImports:
 
     @cached_property
     def _cross_file_uses(self) -> dict[str, dict[str, int]]:
-        """For each file, the names that it uses from the team's other files, mapped to line
-        numbers.
-        """
+        """For each file, the names that it uses from the team's other files, with their lines."""
         return {file: self._cross_file_uses_in(source) for file, source in self._sources.items()}
 
     def _cross_file_uses_in(self, source: Source) -> dict[str, int]:
@@ -86,9 +77,7 @@ class RequiredImports:
 
     @cached_property
     def _sources(self) -> dict[str, Source]:
-        """The main file and every team file that it imports directly or indirectly,
-        keyed by path.
-        """
+        """The main file and every team file that it imports, even indirectly, by path."""
         trees: dict[str, ast.Module] = {}
         waiting = [self._main]
         while waiting:
@@ -110,9 +99,7 @@ class RequiredImports:
 
     @cached_property
     def _modules(self) -> dict[str, str]:
-        """The relative path of each Python file under `top`, keyed by its module path
-        (`dir/name`).
-        """
+        """The relative path of each Python file under `top`, by module path (`dir/name`)."""
         found = {}
         for folder, _, names in os.walk(self._top):
             for name in sorted(names):

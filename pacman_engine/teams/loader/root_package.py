@@ -21,9 +21,7 @@ _INIT = "__init__.py"
 
 
 class RootPackageFinder:
-    """A finder that imports the team's root directory `top` under the package name that its files
-    use.
-    """
+    """A finder that imports the team's root `top` under the package name that its files use."""
 
     def __init__(self, top: str) -> None:
         self._top = top
@@ -31,8 +29,7 @@ class RootPackageFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return a package spec for the root directory if the team's files refer to it as
-        `fullname`.
+        """Return a package spec for the root if the team's files refer to it as `fullname`.
 
         This finder runs only after the standard finders have failed.
         """
@@ -95,14 +92,11 @@ def _imported(package: str, code: bytes) -> Iterator[str]:
 
 
 def sources(top: str) -> Iterator[bytes]:
-    """Yield the contents of every Python file under the directory `top`."""
     return (source for _, source in contents(top, ".py"))
 
 
 def contents(top: str, ending: str = "") -> Iterator[tuple[str, bytes]]:
-    """Yield `(relative path, contents)` for every file under `top` whose name ends with
-    `ending`.
-    """
+    """Yield `(relative path, contents)` for every file under `top` that ends with `ending`."""
     for folder, _, names in os.walk(top):
         for name in sorted(names):
             if name.endswith(ending):

@@ -47,9 +47,7 @@ def enter_team_folder(top: str, main: str, link: Link) -> None:
 
 
 def _link_top_level_paths(top: str, here: str, link: Link) -> None:
-    """Create symlinks so that paths relative to the team's root `top` also work from the folder
-    `here`.
-    """
+    """Create symlinks so that paths relative to the team's root `top` also work from `here`."""
     named = {name for source in sources(top) for name in _FIRST_PART.findall(source)}
     for name in sorted(os.listdir(top)):
         if os.fsencode(name) in named:
@@ -57,8 +55,7 @@ def _link_top_level_paths(top: str, here: str, link: Link) -> None:
 
 
 def _link_longer_paths(top: str, here: str, link: Link) -> None:
-    """Create symlinks so that file paths written for the student's computer work from the folder
-    `here`.
+    """Create symlinks so that paths written for the student's computer work from `here`.
 
     The paths are taken from string literals in the team's code. A path may use Windows backslashes,
     or start with folders that the upload lacks. For example, `project/weights.json` is linked to
@@ -93,9 +90,7 @@ def _link(target: str, path: str, link: Link) -> None:
 
 
 def _find_library_first() -> None:
-    """Install a `LibraryFinder`. This must run before the team's folders are added to
-    `sys.path`.
-    """
+    """Install a `LibraryFinder`. Call this before the team's folders are added to `sys.path`."""
     if sys.path:
         finders = sys.meta_path
         index = finders.index(PathFinder) if PathFinder in finders else len(finders)
@@ -114,8 +109,6 @@ class LibraryFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return the spec of a top-level library module, or None. Namespace packages
-        are ignored.
-        """
+        """Return the spec of a top-level library module, unless it is a namespace package."""
         spec = PathFinder.find_spec(fullname, self._path) if path is None else None
         return spec if spec is not None and spec.loader is not None else None

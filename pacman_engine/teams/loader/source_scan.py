@@ -38,9 +38,7 @@ class Import:
 
 
 class Source:
-    """The syntax tree of one file, usually after `reachability.strip` has removed
-    unreachable code.
-    """
+    """The syntax tree of one file, usually after `reachability.strip`."""
 
     def __init__(self, file: str, tree: ast.Module) -> None:
         self.file = file
@@ -83,8 +81,7 @@ def _lines_inside(scope: Scope, name: str) -> Iterator[int]:
 
 
 def _names(code: CodeType, opcode_prefix: str) -> Iterator[tuple[str, int]]:
-    """Yield `(name, line)` for each access to a non-local name in `code` and its nested code
-    objects.
+    """Yield `(name, line)` for each access to a non-local name in `code` and nested code.
 
     `opcode_prefix` is "LOAD_" for reads or "STORE_" for assignments.
     """

@@ -1,6 +1,4 @@
-"""Tolerance for failed imports: a missing module is replaced by a stub if the team
-never uses it.
-"""
+"""Replacement of a missing module by a stub if the team never uses the module."""
 
 from __future__ import annotations
 
@@ -28,9 +26,7 @@ _NO_NAME = re.compile(r"^cannot import name '(\w+)'")
 
 
 class UnusedImportFinder(Loader):
-    """A finder and loader that supplies a `StubModule` for a missing module which the team never
-    uses.
-    """
+    """A finder and loader that supplies a `StubModule` for a missing, unused module."""
 
     def __init__(self, top: str, main: str) -> None:
         self._top = top
@@ -40,8 +36,7 @@ class UnusedImportFinder(Loader):
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return a spec for a stub if the team never uses the missing module or its parent is a
-        stub.
+        """Return a stub's spec if the team never uses the module or its parent is a stub.
 
         This finder runs only after all other finders have failed.
         """
@@ -51,8 +46,7 @@ class UnusedImportFinder(Loader):
         return None
 
     def stub_missing_name(self, module: str, name: str) -> bool:
-        """Stub out a name that `module` lacks if the team never uses it, and return True on
-        success.
+        """Stub out a name that `module` lacks if it is unused, and return True on success.
 
         The stub is stored in `sys.modules` as `module.name`, where `from module import name` looks
         as a fallback.
@@ -82,7 +76,6 @@ class UnusedImportFinder(Loader):
         return True
 
     def create_module(self, spec: ModuleSpec) -> ModuleType:
-        """Return a new stub module for the spec."""
         return self._make_stub(spec.name)
 
     def _make_stub(self, name: str) -> StubModule:
@@ -95,8 +88,7 @@ class UnusedImportFinder(Loader):
         """Do nothing, because a stub has no code to run."""
 
     def _is_unused(self, names: list[str]) -> bool:
-        """Return True if the team imports at least one of the module names in `names` and uses none
-        of them.
+        """Return True if the team imports at least one of `names` and uses none of them.
 
         The unused imports are then appended to `self.tolerated`. Return False if one of the imports
         is guarded by `try`, because the team then handles the failure itself.
@@ -133,10 +125,7 @@ def _missing(module: str, each: Import, use: tuple[str, int] | None = None) -> M
 
 
 def missing_part(module: str) -> str:
-    """Return the shortest prefix of a dotted module name that cannot be found, or "" if all exist.
-
-    Nothing is imported.
-    """
+    """Return the shortest prefix of a module name that is missing, or "". Nothing is imported."""
     path: Sequence[str] | None = None
     name = ""
     for part in module.split("."):
@@ -163,18 +152,13 @@ def _finder() -> UnusedImportFinder | None:
 
 
 def tolerated_imports() -> list[MissingModule]:
-    """Return the missing modules that have been replaced with stubs so far.
-
-    A missing module gets a stub if the team imports it but never uses it.
-    """
+    """Return the missing modules that have been replaced with stubs so far."""
     finder = _finder()
     return finder.tolerated[:_MAX_REPORTED] if finder else []
 
 
 def stub_failed_import(error: ImportError) -> bool:
-    """Try to stub out the cause of an `ImportError`, and return True if loading should
-    be retried.
-    """
+    """Try to stub out the cause of an `ImportError`. Return True if loading should be retried."""
     finder, found = _finder(), _NO_NAME.search(str(error))
     if finder is None or not error.name:
         return False
@@ -185,9 +169,7 @@ def stub_failed_import(error: ImportError) -> bool:
 
 
 def missing(error: BaseException) -> list[MissingModule]:
-    """Return the modules that the team needs but lacks, or [] if `error` is not a
-    missing module.
-    """
+    """Return the modules that the team needs but lacks, or [] for any other kind of error."""
     finder = _finder()
     try:
         if finder is None or not isinstance(error, ModuleNotFoundError) or not error.name:

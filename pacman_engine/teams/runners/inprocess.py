@@ -73,9 +73,7 @@ class InProcessTeam(RpcTeam):
 
     @contextlib.contextmanager
     def _team_context(self) -> Iterator[None]:
-        """Switch to the team's process state, random state and output streams for the
-        `with` block.
-        """
+        """Switch to the team's process state, random state and output streams."""
         outside, note = random.getstate(), debug_draw.note
         random.setstate(self._random)
         debug_draw.note = lambda text: self._write(3, text)

@@ -98,9 +98,7 @@ class JailedTeam(RpcTeam):
             raise self._fault(request[0], error, self.cell.seconds) from error
 
     def _fault(self, call: str, error: Exception, taken: float) -> TeamFault:
-        """Return the `TeamFault` for a failed process, or raise `HostFault` if the team is not to
-        blame.
-        """
+        """Return the `TeamFault`, or raise `HostFault` if the team is not to blame."""
         if isinstance(error, TooFull):
             return call_fault(call, FaultKind.MEMORY, str(error), taken)
         if isinstance(error, BadFrame):
@@ -121,12 +119,10 @@ class JailedTeam(RpcTeam):
         return call_fault(call, FaultKind.EXIT, _exit_message(code), taken)
 
     def close(self) -> None:
-        """Stop the team's process."""
         self.cell.close()
 
 
 def _not_isolated(error: NotIsolated) -> BackendUnavailable:
-    """Convert an isolation failure into an error for the user who chose the backend."""
     return BackendUnavailable(
         f"A team's process could not be isolated: {error}. Use the wasm backend instead."
     )
@@ -154,8 +150,7 @@ def require_native() -> None:
 
 
 def packages_folder() -> Path | None:
-    """Return the `NATIVE_PACKAGES` folder, whose packages jailed agents can import, or None if
-    unset.
+    """Return the `NATIVE_PACKAGES` folder, whose packages jailed agents can import, if set.
 
     Raises `BackendUnavailable` if the environment variable does not name a folder.
     """

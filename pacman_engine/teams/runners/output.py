@@ -40,7 +40,6 @@ class OutputByCall:
         self._available += self._allowance_per_call
 
     def so_far(self) -> Output:
-        """Return all output captured so far."""
         self._finish_call()
         stdout, stderr = self.outputs.stdout, self.outputs.stderr
         truncated = stdout.truncated or stderr.truncated
@@ -98,8 +97,6 @@ def _truncate_to_fit(stream: OutputBuffer, max_size: int) -> _Kept:
 
 
 def _drawn(notes: OutputBuffer, max_size: int) -> _Kept:
-    """Return a call's debug drawings, or none if they do not fit. A partial drawing
-    would mislead.
-    """
+    """Return a call's drawings, or none if they do not fit, because a part would mislead."""
     kept = _Kept(normalise_drawing(notes.text()), notes.truncated)
     return kept if kept.cost <= max_size else _Kept("", truncated=True)

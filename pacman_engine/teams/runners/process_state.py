@@ -30,9 +30,7 @@ class ProcessState:
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
-        """Switch the process to this team's state for the `with` block, then restore the previous
-        state.
-        """
+        """Switch the process to this team's state for the `with` block."""
         outside, path, finders = os.getcwd(), sys.path[:], sys.meta_path[:]
         importing, main = builtins.__import__, sys.modules["__main__"]
         os.chdir(self._here)

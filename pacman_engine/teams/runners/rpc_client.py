@@ -25,9 +25,7 @@ _FRAME_TEXTS = {"file": 200, "function": 100, "code": 200}
 
 
 def action_in(reply: Any) -> str | None:
-    """Return the action in a team's reply, or None if the reply has no string of
-    acceptable length.
-    """
+    """Return the action in a reply, or None if it has no string of acceptable length."""
     action = reply.get("ok")
     if not isinstance(action, str) or len(action) > MAX_ACTION_LENGTH:
         return None
@@ -35,9 +33,7 @@ def action_in(reply: Any) -> str | None:
 
 
 def fault_in(reply: Any, kind: FaultKind, seconds: float) -> TeamFault | None:
-    """Return the `TeamFault` for an error reply or a malformed reply, or None for a successful
-    reply.
-    """
+    """Return the `TeamFault` for an error reply or a malformed reply, or else None."""
     if isinstance(reply, dict) and set(reply) == {"ok"}:
         return None
     try:
@@ -152,9 +148,7 @@ class RpcTeam(ABC):
 
     @property
     def fuel(self) -> int | None:
-        """The fuel (WebAssembly instruction count) used so far. None unless a subclass
-        measures it.
-        """
+        """The fuel used so far, or None unless a subclass measures it."""
         return None
 
     @property
@@ -170,9 +164,7 @@ class RpcTeam(ABC):
         """
 
     def ready(self) -> None:
-        """Wait until the team can accept calls. Returns immediately unless a subclass
-        overrides it.
-        """
+        """Wait until the team can accept calls."""
         return
 
     @abstractmethod
@@ -180,17 +172,13 @@ class RpcTeam(ABC):
         """Stop the team and everything that it started. Safe to call more than once."""
 
     def output(self) -> Output:
-        """Return the output that the team has printed so far."""
         return self._output.so_far()
 
     def load(self, seconds: float) -> float:
-        """Import the team's main file and return the seconds taken."""
         return self._load([], seconds)
 
     def _load(self, extra_arguments: list[Any], seconds: float) -> float:
-        """Send the `load` request with a subclass's `extra_arguments`, and return the seconds
-        taken.
-        """
+        """Send the `load` request and return the seconds taken."""
         request = ["load", setup_message(self._setup, self._main), *extra_arguments]
         reply, taken = self._call(request, seconds)
         self._spared = missing_in(reply["ok"])
@@ -201,16 +189,11 @@ class RpcTeam(ABC):
         return self._call(["create"], seconds)[1]
 
     def start(self, agent: int, state: State, seconds: float) -> float:
-        """Call the agent's `registerInitialState` with the full state and return the
-        seconds taken.
-        """
+        """Call the agent's `registerInitialState` and return the seconds taken."""
         return self._call(["start", agent, state_message(state)], seconds, state)[1]
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Return the agent's action and the seconds taken.
-
-        The action is a short string. The caller must check that it is a legal move.
-        """
+        """Return the action and the seconds taken. The caller must check that it is legal."""
         request = ["act", agent, observation_message(observation)]
         reply, taken = self._call(request, seconds, observation.state)
         action = action_in(reply)
@@ -219,14 +202,12 @@ class RpcTeam(ABC):
         return action, taken
 
     def final(self, agent: int, state: State, seconds: float) -> float:
-        """Call the agent's `final` method with the last state and return the seconds taken."""
         return self._call(["final", agent, state_message(state)], seconds, state)[1]
 
     def _call(
         self, request: list[Any], seconds: float, state: State | None = None
     ) -> tuple[Any, float]:
-        """Send a request and return `(reply, seconds taken)`, raising any fault that the reply
-        reports.
+        """Send a request and return `(reply, seconds taken)`, or raise the reply's fault.
 
         Pass `state` for calls to a single agent, so that output is attributed to the right agent
         and move.
@@ -257,10 +238,7 @@ def setup_message(setup: TeamSetup, main: str) -> dict[str, Any]:
 
 
 def call_fault(call: str, kind: FaultKind, message: str, seconds: float) -> TeamFault:
-    """Return a `TeamFault` for a failed call of the `Team` method named `call`.
-
-    If `call` is "final", `kind` is ignored and `FaultKind.FINAL` is used.
-    """
+    """Return a `TeamFault` for the `Team` method `call`. For "final", `kind` is ignored."""
     return TeamFault(FaultKind.FINAL if call == "final" else kind, message, seconds=seconds)
 
 

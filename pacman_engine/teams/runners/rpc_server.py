@@ -1,6 +1,4 @@
-"""The team's side of the protocol, which runs student code in response to the referee's
-requests.
-"""
+"""The team's side of the protocol, which runs student code at the referee's request."""
 
 from __future__ import annotations
 
@@ -114,9 +112,7 @@ def seed_all(key: str) -> None:
 
 
 def _flush_output() -> None:
-    """Flush stdout and stderr, so that an unfinished line is attributed to the call that printed
-    it.
-    """
+    """Flush, so that an unfinished line is attributed to the call that printed it."""
     for stream in (sys.stdout, sys.stderr):
         try:
             stream.flush()
@@ -136,9 +132,7 @@ def action_text(action: object) -> str:
 
 
 def load_module(folder: str, main: str, link: search_path.Link = os.symlink) -> ModuleType:
-    """Import the team's main file under its own module name, with its folder as working
-    directory.
-    """
+    """Import the team's main file under its own name, with its folder as working directory."""
     search_path.enter_team_folder(folder, main, link)
     path = os.path.join(folder, main)
     name = os.path.splitext(os.path.basename(path))[0]

@@ -26,9 +26,7 @@ _LAYOUTS = ("RANDOM1", "RANDOM2")  # Generated mazes, so cached data favours no 
 
 
 def warm_up(folder: str) -> None:
-    """Play the baseline team in `folder` against itself, through the same code path as
-    real teams.
-    """
+    """Play the baseline team in `folder` against itself, through the same code as real teams."""
     random_state, finders = random.getstate(), sys.meta_path[:]
     for name in _LAYOUTS:
         for rules in (CLASSIC, MODERN):

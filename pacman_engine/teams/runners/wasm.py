@@ -51,11 +51,7 @@ class WasmTeam(RpcTeam):
             raise HostFault(f"The sandbox could not be started: {error}") from error
 
     def _start_guest(self, image: Image) -> Guest:
-        """Start a sandbox from the runtime image `image`.
-
-        The memory limit and the method of counting instructions are those of the engine version
-        that built the image.
-        """
+        """Start a sandbox with the memory limit and metering of the image's engine version."""
         version = VERSIONS.get(version_of(image))
         if version is None:
             raise _incompatible_image(image)
@@ -75,7 +71,6 @@ class WasmTeam(RpcTeam):
 
     @property
     def fuel(self) -> int:
-        """The fuel (WebAssembly instruction count) that the team has used so far."""
         return self._guest.fuel
 
     @property
@@ -96,19 +91,14 @@ class WasmTeam(RpcTeam):
         return self._output.outputs.notes.text()
 
     def load(self, seconds: float) -> float:
-        """Send the team's files to the sandbox, import the main file, and return the
-        seconds taken.
-        """
+        """Send the team's files, import the main file, and return the seconds taken."""
         # Sorted by name, because a zip and a folder with the same files may list them differently.
         content = sorted(self._archive.files.items())
         files = {name: base64.b64encode(data).decode() for name, data in content}
         return self._load([files], seconds)
 
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Execute a request in the sandbox and return `(reply, seconds taken)`.
-
-        The time limit `seconds` is enforced as a budget of WebAssembly instructions (fuel).
-        """
+        """Return `(reply, seconds taken)`. The limit `seconds` is enforced as a fuel budget."""
         call = request[0]
         before = self._guest.fuel
         try:
@@ -137,7 +127,6 @@ class WasmTeam(RpcTeam):
         return call_fault(call, FaultKind.EXIT, str(error), 0)
 
     def close(self) -> None:
-        """Shut down the team's sandbox."""
         self._guest.close()
 
 

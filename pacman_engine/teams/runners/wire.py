@@ -27,9 +27,7 @@ _CACHE_SIZE = 512
 
 
 def state_message(state: State) -> Message:
-    """Encode a state as text: food, capsules, score, moves left, the four agents and
-    the last move.
-    """
+    """Encode a state as text: food, capsules, score, moves left, agents and the last move."""
     return ";".join(
         (
             f"{state.food:x}",
@@ -50,7 +48,6 @@ def state_message(state: State) -> Message:
 
 
 def read_state(message: Message, layout: Layout, rules: Rules) -> State:
-    """Decode a state that was encoded by `state_message`."""
     return _state(message.split(";"), layout, rules)
 
 
@@ -60,7 +57,6 @@ def observation_message(observation: Observation) -> Message:
 
 
 def read_observation(message: Message, agent: int, layout: Layout, rules: Rules) -> Observation:
-    """Decode an observation that was encoded by `observation_message`."""
     *parts, distances = message.split(";")
     seen = tuple(map(int, distances.split(",")))
     return Observation(_state(parts, layout, rules), agent, seen)

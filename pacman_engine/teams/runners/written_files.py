@@ -61,9 +61,7 @@ class _BeforeCloseTeam:
 
 
 def names_written(team: RpcTeam, archive: TeamArchive) -> list[str]:
-    """Return the paths of the files that a team created or changed, or [] if it no
-    longer responds.
-    """
+    """Return the paths that a team created or changed, or [] if it no longer responds."""
     known = {name: digest(data) for name, data in archive.files.items()}
     found = _try_request(team, ["written", known])
     names = found[:MAX_FILES] if isinstance(found, list) else []
@@ -71,9 +69,7 @@ def names_written(team: RpcTeam, archive: TeamArchive) -> list[str]:
 
 
 def files_written(team: RpcTeam, archive: TeamArchive) -> dict[str, bytes]:
-    """Return the contents of the files that a team created or changed, by path, up to
-    `MAX_BYTES`.
-    """
+    """Return the files that a team created or changed, by path, up to `MAX_BYTES`."""
     found: dict[str, bytes] = {}
     left = MAX_BYTES
     for name in names_written(team, archive):
@@ -109,9 +105,7 @@ def _is_safe_path(name: str) -> bool:
 def warn_about_written_files(
     open_team: Open, archive: TeamArchive, notify: Callable[[str], None]
 ) -> Open:
-    """Wrap a team factory so that `notify` receives a hint if a team writes files that will be
-    lost.
-    """
+    """Wrap `open_team` so that `notify` gets a hint if a team writes files that will be lost."""
 
     def visit(team: RpcTeam) -> None:
         names = names_written(team, archive)
@@ -127,8 +121,5 @@ def warn_about_written_files(
 
 
 def format_file_list(names: list[str]) -> str:
-    """Return the first few file names, comma-separated, followed by the number of
-    remaining names.
-    """
     more = len(names) - _MAX_LISTED
     return ", ".join(names[:_MAX_LISTED]) + (f" and {more} more" if more > 0 else "")

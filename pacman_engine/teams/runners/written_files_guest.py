@@ -14,8 +14,7 @@ MAX_FILES = 200
 
 
 def changed_files(top: str, known: Mapping[str, str]) -> list[str]:
-    """Return the relative paths of up to `MAX_FILES` new or changed files under the directory
-    `top`.
+    """Return the relative paths of up to `MAX_FILES` new or changed files under `top`.
 
     `known` maps the relative path of each original file to its SHA-256 digest.
     """
@@ -36,7 +35,6 @@ def _digest(path: str) -> str:
 
 
 def digest(data: bytes) -> str:
-    """Return the SHA-256 hex digest of `data`."""
     return hashlib.sha256(data).hexdigest()
 
 

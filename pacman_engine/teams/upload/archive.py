@@ -179,9 +179,7 @@ def _trim_to_needed(
 
 
 def _no_python_error(found: list[Member]) -> ArchiveError:
-    """Return the error for an upload without a `.py` file, pointing out any notebook or nested
-    archive.
-    """
+    """Return the error for an upload without a `.py` file, naming a notebook or inner archive."""
     for member in found:
         if member.path.lower().endswith(".ipynb"):
             return ArchiveError("notebook", f"{quote_name(member.path)} {_NOTEBOOK}")
@@ -254,9 +252,7 @@ def _member(path: Path, name: str, limits: Limits) -> Member:
 
 
 def _read(path: Path, limit: int) -> bytes:
-    """Return a file's contents, reading at most `limit + 1` bytes so that oversize can
-    be detected.
-    """
+    """Read at most `limit + 1` bytes, so that an oversized file can be detected."""
     with path.open("rb") as file:
         return file.read(limit + 1)
 
@@ -267,8 +263,7 @@ def builtin_team(name: str) -> TeamArchive:
 
 
 def find_team(text: str, main: str = "") -> TeamArchive:
-    """Return the team that `text` refers to: a folder, a zip, a `.py` file or a built-in team's
-    name.
+    """Return the team that `text` names: a folder, a zip, a `.py` file or a built-in team.
 
     `main` selects the main file if the choice is ambiguous.
     """

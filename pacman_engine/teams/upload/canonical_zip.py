@@ -68,9 +68,7 @@ class TeamArchive:
         return (*self.remarks, *old)
 
     def extract(self, folder: Path) -> None:
-        """Write all files under `folder`, which must be empty and not shared with any other
-        process.
-        """
+        """Write all files under `folder`, which must be empty and private to this process."""
         for name, data in self.files.items():
             target = folder / name
             target.parent.mkdir(parents=True, exist_ok=True)

@@ -21,9 +21,7 @@ class ArchiveError(ValueError):
 
 
 def quote_name(name: str, limit: int = 80) -> str:
-    """Quote an untrusted path for a message, shortening it in the middle so the file
-    name survives.
-    """
+    """Quote an untrusted path for a message, shortened in the middle to keep the file name."""
     plain = repr(name)
     head = limit // 3
     return plain if len(plain) <= limit else f"{plain[:head]}…{plain[head - limit :]}"

@@ -92,9 +92,7 @@ class FileReferences:
         self._known: dict[bytes, bool] = {}
 
     def mentions_file(self, path: str) -> bool:
-        """Return True if the code mentions the file's name, or the hidden folder that contains the
-        file.
-        """
+        """Return True if the code mentions the file's name, or the hidden folder around it."""
         parts = path.split("/")
         return self._has(next((part for part in parts if part[:1] == "."), parts[-1]))
 
@@ -104,16 +102,13 @@ class FileReferences:
         return self._has(f'{suffix}"') or self._has(f"{suffix}'")
 
     def mentions_folder(self, name: str) -> bool:
-        """Return True if the code appears to import from the folder `name` or to use it
-        in a path.
-        """
+        """Return True if the code appears to import from the folder or to use it in a path."""
         return any(
             self._has(text)
             for text in (f"{name}.", f"{name}/", f"{name} import", f'{name}"', f"{name}'")
         )
 
     def imports_module(self, name: str) -> bool:
-        """Return True if the code appears to import a module called `name`."""
         return any(self._has(f"{word} {name}") for word in ("import", "from"))
 
     def _has(self, text: str) -> bool:
@@ -134,9 +129,7 @@ def _split(
 
 
 def normalise_paths(members: Sequence[Member]) -> list[Member]:
-    """Return the members with relative, forward-slash paths and `.py` as the source
-    file extension.
-    """
+    """Return the members with relative, forward-slash paths and `.py` as the source extension."""
     paths = [unicodedata.normalize("NFC", m.path.replace("\\", "/")) for m in members]
     roots = [_ROOT.match(path) for path in paths]
     if all(roots):
@@ -183,10 +176,7 @@ def _common_folders(members: Sequence[Member]) -> list[str]:
 
 
 def _is_needed(references: FileReferences, member: Member) -> bool:
-    """Return True if the agent's code mentions the file's name.
-
-    A compiled module also counts as needed if the code imports it.
-    """
+    """Return True if the code mentions the file's name, or imports it as a compiled module."""
     stem = member.path.rpartition("/")[2].partition(".")[0]
     return references.mentions_file(member.path) or (
         is_program(member.path, b"") and references.imports_module(stem)

@@ -84,8 +84,6 @@ def _requested_modules(text: str) -> Iterator[str]:
 
 
 class _Modules:
-    """Index of a submission's Python files by module path."""
-
     def __init__(self, paths: Collection[str], main: str) -> None:
         self._home = posixpath.dirname(main)
         self._files = {

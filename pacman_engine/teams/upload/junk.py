@@ -64,9 +64,7 @@ def without_junk(paths: Iterable[str]) -> set[str]:
 
 
 def is_junk_folder(name: str, neighbours: Collection[str]) -> bool:
-    """Return True if a folder can be skipped entirely, judging by its name and the files next to
-    it.
-    """
+    """Return True if a folder can be skipped, judging by its name and the files next to it."""
     path = f"{name}/_"
     return _is_tool_artefact(path) or (_VENV_MARKER in neighbours and _is_installed(path, ""))
 
@@ -94,9 +92,7 @@ def is_hidden(path: str) -> bool:
 
 
 def is_attachment(path: str) -> bool:
-    """Return True if the extension suggests a document, media file, log or archive, not
-    agent data.
-    """
+    """Return True if the extension suggests a document, media file, log or archive."""
     return path[path.rfind(".") :].lower() in ATTACHMENT_SUFFIXES or bool(
         _PACKED_FOLDER.fullmatch(path)
     )

@@ -55,7 +55,6 @@ def defines_team(source: bytes) -> bool:
 
 
 def has_star_import(source: bytes) -> bool:
-    """Return True if the source contains a `from … import *` line."""
     return _STAR_IMPORT.search(source) is not None
 
 

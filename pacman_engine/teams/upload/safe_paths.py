@@ -43,9 +43,7 @@ def check_name(name: str, depth: int) -> None:
 
 
 def is_unportable(name: str, depth: int) -> bool:
-    """Return True if a path is invalid on some operating system or is nested more than `depth`
-    deep.
-    """
+    """Return True if a path is invalid on some operating system or deeper than `depth`."""
     try:
         check_name(name, depth)
     except ArchiveError as error:
@@ -82,7 +80,6 @@ def _check_part(name: str, part: str) -> None:
 
 
 def path_traversal_error(name: str) -> ArchiveError:
-    """Return the error for a path that uses `..` to point outside the team's folder."""
     return ArchiveError(
         "parent",
         f"The path {quote_name(name)} uses '..' to point outside the archive. Create the archive "
@@ -91,8 +88,7 @@ def path_traversal_error(name: str) -> ArchiveError:
 
 
 def check_clashes(names: Iterable[str]) -> None:
-    """Raise `ArchiveError` if two paths are equal or would collide on a case-insensitive file
-    system.
+    """Raise `ArchiveError` if two paths would collide on a case-insensitive file system.
 
     Folders count too. `Lib/a.py` clashes with `lib/b.py`, and a file `a` clashes with `a/b`.
     """

@@ -91,10 +91,7 @@ def _check_kind(name: str, data: bytes) -> None:
 
 
 def _decode_utf16_or_utf32(data: bytes) -> str | None:
-    """Decode a UTF-16 or UTF-32 file, with or without a byte order mark.
-
-    Return None for other files.
-    """
+    """Decode UTF-16 or UTF-32, with or without a byte order mark. Return None for other files."""
     for mark, encoding in _BYTE_ORDER_MARKS:
         if data.startswith(mark):
             text = _decoded(data[len(mark) :], encoding)

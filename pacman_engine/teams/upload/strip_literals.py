@@ -25,10 +25,7 @@ def source_text(data: bytes) -> str:
 
 
 def without_literals(text: str) -> str:
-    """Return the text with comments removed and every string replaced by `""`.
-
-    Line numbers do not change.
-    """
+    """Remove comments and replace every string by `""`, without changing line numbers."""
     return _LITERAL.sub(_placeholder, text)
 
 

@@ -58,16 +58,9 @@ def find_main_and_sources(
 def selections(
     members: Sequence[Member], main_path: str, sources: Mapping[str, bytes], limits: Limits
 ) -> Iterator[list[Member]]:
-    """Yield progressively smaller subsets of a rejected upload's files, for the caller to try in
-    turn.
+    """Yield ever smaller subsets of a rejected upload's files, for the caller to try in turn.
 
-    Every subset includes the files that the agent needs. The subsets are:
-
-    - all valid files;
-    - the agent's folder;
-    - the files that the code names, and all data files with an extension that appears in the code;
-    - the files that the code names, and the data files with an extension that the code uses to
-      build file names at run time.
+    Every subset includes the files that the agent needs.
     """
     home = _folder(main_path)
     code = _mentioned_sources(main_path, sources)
@@ -99,9 +92,7 @@ def selections(
 
 
 def _without_case_clashes(members: Sequence[Member], taken: set[str]) -> Iterator[Member]:
-    """Yield the members whose paths do not clash, by case alone, with `taken` or an
-    earlier member.
-    """
+    """Skip the members whose paths clash, by case alone, with `taken` or an earlier member."""
     spelled: dict[str, str] = {}
     for path in (*sorted(taken), *(member.path for member in members)):
         for end in (match.start() for match in re.finditer("/|$", path)):
@@ -127,16 +118,7 @@ def read_sources(members: Sequence[Member], limits: Limits) -> dict[str, bytes]:
 
 
 def _mentioned_sources(main_path: str, sources: Mapping[str, bytes]) -> set[str]:
-    """Return the paths of the main file and of the Python files that it mentions, transitively.
-
-    A file mentions a module if the module's name appears as a word in the file's text. The module
-    must also be in one of these places:
-
-    - next to the mentioning file;
-    - next to the main file;
-    - at the top level;
-    - in a folder whose name also appears in the text.
-    """
+    """Return the paths of the main file and of the Python files that it mentions, transitively."""
     by_name: dict[str, list[str]] = {}
     for path in sources:
         folder, _, name = path.removesuffix(".py").rpartition("/")

@@ -24,7 +24,6 @@ _BROKEN = (tarfile.TarError, ValueError, OverflowError, EOFError, OSError)
 
 
 def is_tar(data: bytes) -> bool:
-    """Return True if `data` is a tar file or a gzipped tar file."""
     if data.startswith(_GZIP):
         data = _unpacked(data, 512)
     return data[_MAGIC] == b"ustar"

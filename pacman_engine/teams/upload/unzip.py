@@ -84,7 +84,6 @@ def members(data: bytes, limits: Limits, names: Names = as_written) -> list[Memb
 
 
 def too_many(count: int, limits: Limits, hint: str = "") -> ArchiveError:
-    """Return the error for an upload with too many files."""
     return ArchiveError(
         "count",
         f"The upload contains {count} files{hint}, and the limit is {limits.files} files. Remove "

@@ -63,11 +63,7 @@ def _has_codec(page: str) -> bool:
 
 
 def _declared_name(info: ZipInfo) -> str | None:
-    """Return the entry's name if its encoding is certain, otherwise None.
-
-    The encoding is certain if the UTF-8 flag is set, Info-ZIP's extra field has the name, or the
-    bytes are valid UTF-8.
-    """
+    """Return the entry's name if its encoding is declared or it is valid UTF-8, otherwise None."""
     if info.flag_bits & _UTF8 or info.orig_filename.isascii():
         return info.orig_filename
     raw = _bytes(info)

@@ -1,5 +1,4 @@
-"""Code that runs inside the sandbox: receives data files and a function's source, and calls the
-function.
+"""Code inside the sandbox that receives data files and a function's source, and calls it.
 
 Requests and replies are JSON. `["file", name, chunk]` appends a base64 chunk to a data file.
 `["run", {source, function, args, kwargs}]` calls the function. The reply is `{"ok":
@@ -64,7 +63,6 @@ def rehearse(machine: _Machine) -> None:
 
 
 def answer(request: str) -> str:
-    """Handle one JSON request and return the JSON reply."""
     try:
         kind, *content = json.loads(request)
         if kind == "file":

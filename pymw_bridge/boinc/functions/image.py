@@ -23,16 +23,11 @@ _ENTRY = "pymw_bridge.boinc.functions.program"
 
 @cache
 def recipe() -> Recipe:
-    """Return the build recipe (entry point and source files) of the runtime image that runs
-    submitted functions.
-    """
     return Recipe(entry=_ENTRY, sources=sources([_ENTRY], _locate), label="pymw functions")
 
 
 def _locate(module: str) -> Path | None:
-    """Return the source file of a module to include in the runtime image, or None if this package
-    does not provide the module.
-    """
+    """Return a module's source file for the image, or None if this package does not provide it."""
     if module in REPLACEMENTS:
         return REPLACEMENTS[module]
     return module_file(_ROOT, module) if module.startswith("pymw_bridge.") else None
@@ -51,10 +46,7 @@ def function_image(store: ImageStore, progress: Progress | None = None) -> Image
 
 
 def user_images_folder() -> Path:
-    """Return the current user's folder for runtime images.
-
-    The folder is `$IMAGES_DIR` if that is set, and is otherwise in the user's cache directory.
-    """
+    """Return `$IMAGES_DIR`, or else a folder in the user's cache directory."""
     # Imported late, because PyMW's local interfaces must work without third-party packages.
     from platformdirs import user_cache_path
 

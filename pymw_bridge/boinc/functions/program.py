@@ -46,8 +46,7 @@ def answer(request: str) -> str:
 
 
 def _task() -> str:
-    """Run the task in the BOINC job's working directory, and return a status word, a newline and a
-    payload.
+    """Run the job's task, and return a status word, a newline and a payload.
 
     - "done" is followed by the content of the output file.
     - "refused" is followed by the reason why this app can never run the task.

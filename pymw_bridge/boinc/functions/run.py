@@ -1,6 +1,4 @@
-"""Execution of a submitted function in a sandboxed guest. Every outcome becomes a
-`ResultDocument`.
-"""
+"""Execution of a submitted function in a guest. Every outcome becomes a `ResultDocument`."""
 
 from __future__ import annotations
 
@@ -61,9 +59,7 @@ def _ignore(share: float) -> None:
 
 
 class _Call:
-    """One call of a function in a separate sandbox instance, with the captured stdout
-    and stderr.
-    """
+    """One call of a function in a separate guest, with its captured stdout and stderr."""
 
     def __init__(
         self, image: Image, document: WorkunitDocument, files: Mapping[str, Path], report: Report
@@ -145,9 +141,7 @@ def _chunks(path: Path) -> Iterator[bytes]:
 
 
 def _parse_reply(reply: str) -> dict[str, Any]:
-    """Parse the guest's untrusted reply into the `ok` and `value` or `error` fields of a
-    `ResultDocument`.
-    """
+    """Parse the guest's untrusted reply into a `ResultDocument`'s `ok`, `value` and `error`."""
     if len(reply) > MAX_REPLY_LENGTH:
         return _failure(
             "BadReply", f"The function's result is longer than {MAX_REPLY_LENGTH} characters."

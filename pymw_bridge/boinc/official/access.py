@@ -1,6 +1,4 @@
-"""Access to an official BOINC project: its URL, the account key, and advice when access
-is denied.
-"""
+"""Access to an official BOINC project: its URL, the account key, and advice when it is denied."""
 
 from __future__ import annotations
 
@@ -88,9 +86,7 @@ def check_access(client: Client, app: str) -> None:
 
 
 def advice(refusal: RequestRejected, app: str) -> str:
-    """Return advice on how to fix a rejected request, or the server's own message for an unknown
-    error.
-    """
+    """Return advice on a rejected request, or the server's own message for an unknown error."""
     text = str(refusal)
     for prefix, template in _ADVICE.items():
         if text.startswith(prefix):

@@ -1,6 +1,4 @@
-"""Client for the official BOINC server's remote job submission API, with one method per
-operation.
-"""
+"""Client for the official BOINC server's remote job submission API."""
 
 from __future__ import annotations
 
@@ -33,8 +31,6 @@ _NO_BATCH = ("batch_id", 0)
 
 
 class JobStatus(Enum):
-    """The result of looking up a job by name on the server."""
-
     UNKNOWN = "there is none"
     DONE = "it has a result"
     NO_RESULT = "it has none, or none yet"
@@ -57,18 +53,13 @@ class Client:
         return job_prefix(self._key, task_key)
 
     def ping(self) -> bytes:
-        """Ping the server and return the raw reply, which callers can inspect for
-        set-up problems.
-        """
+        """Return the raw reply to a ping, which callers can inspect for set-up problems."""
         data = self._transport.post(_JOBS, "<ping>x</ping>")
         replies.read(data, "ping")
         return data
 
     def create_batch(self, app: str, name: str) -> int:
-        """Create a batch and return its ID.
-
-        Calling this twice with the same name creates two batches.
-        """
+        """Create a batch and return its ID. The same name twice creates two batches."""
         fields = [("app_name", app), ("batch_name", name), ("expire_time", 0)]
         number = replies.read(self._call("create_batch", fields), "create_batch").integer_of(
             "batch_id"
@@ -87,20 +78,16 @@ class Client:
         return replies.read_batches(self._call("query_batches"))
 
     def changes(self, batches: Iterable[str], since: float) -> Changes:
-        """Return the states of the jobs in the named batches that changed after the server time
-        `since`.
-        """
+        """Return the states of the batches' jobs that changed after the server time `since`."""
         fields: list[tuple[str, object]] = [("batch_name", name) for name in batches]
         fields.append(("min_mod_time", int(since)))
         return replies.read_changes(self._call("query_batch2", fields))
 
     def failures(self, batch: int) -> dict[str, Failure]:
-        """Return the failures of a batch's jobs, keyed by job name."""
         fields = [("batch_id", batch), ("get_job_details", 1)]
         return replies.read_failures(self._call("query_batch", fields))
 
     def names(self, batch: int) -> list[str]:
-        """Return the names of a batch's jobs."""
         return list(self.job_ids(batch))
 
     def copies(self, batch: int, job: str) -> list[str]:
@@ -108,19 +95,14 @@ class Client:
         return self.copies_by_id(self.job_ids(batch)[job])
 
     def copies_by_id(self, number: int) -> list[str]:
-        """Return the server's status text for each copy (BOINC result) of the job with this ID."""
         return replies.read_copies(self._call("query_job", [("job_id", number)]))
 
     def job_ids(self, batch: int) -> dict[str, int]:
-        """Return the IDs of a batch's jobs, keyed by job name."""
         fields = [("batch_id", batch), ("get_job_details", 0)]
         return replies.read_job_ids(self._call("query_batch", fields))
 
     def job_status(self, job: str) -> JobStatus:
-        """Look up whether the named job exists and has a result.
-
-        This also works for retired batches.
-        """
+        """Look up whether the named job exists and has a result, even in a retired batch."""
         operation = "query_completed_job"
         try:
             replies.read(self._call(operation, [("job_name", job)]), operation)
@@ -136,14 +118,10 @@ class Client:
         return JobStatus.DONE
 
     def abort_jobs(self, names: Collection[str]) -> None:
-        """Cancel the named jobs.
-
-        The server stops at the first unknown name and rejects the request.
-        """
+        """Cancel jobs. The server stops at the first unknown name and rejects the request."""
         replies.read(self._call("abort_jobs", [("job_name", name) for name in names]), "abort_jobs")
 
     def abort_batch(self, batch: int) -> None:
-        """Cancel all jobs in a batch."""
         replies.read(self._call("abort_batch", [("batch_id", batch)]), "abort_batch")
 
     def retire_batch(self, batch: int) -> None:
@@ -181,10 +159,7 @@ class Client:
         return self._output(cmd="workunit_file", wu_name=job, auth_str=self._key)
 
     def output_of_copy(self, job: str, number: int) -> bytes:
-        """Download the output of one copy of a job, numbered from 0.
-
-        Raises RequestRejected if there is no output.
-        """
+        """Download the output of a job's copy, numbered from 0, or raise RequestRejected."""
         copy = f"{job}_{number}"
         key = hashlib.md5(f"{self._key}{copy}".encode(), usedforsecurity=False).hexdigest()
         return self._output(cmd="result_file", result_name=copy, auth_str=key)

@@ -1,6 +1,4 @@
-"""Conversion of PyMW tasks into jobs for an official BOINC server, with their input files and
-limits.
-"""
+"""Conversion of PyMW tasks into jobs for an official BOINC server."""
 
 from __future__ import annotations
 
@@ -44,10 +42,7 @@ class JobRequest:
 def build_job_request(
     packer: Packer, task: Task, attempt: Attempt, terms: Terms, votes: QuorumSettings
 ) -> JobRequest:
-    """Build the job request for one attempt at a task.
-
-    Raises OSError if a data file cannot be read.
-    """
+    """Build the request for an attempt. Raises OSError if a data file cannot be read."""
     document = packer.document(task, terms, attempt.name)
     # The seed makes every job's document unique. Identical inline files would be shared, and the
     # project would delete the shared file when the first of those jobs ends.

@@ -1,6 +1,4 @@
-"""The master's in-memory record of its jobs on an official BOINC server, with their states and
-batches.
-"""
+"""The master's in-memory record of its jobs and batches on an official BOINC server."""
 
 from __future__ import annotations
 
@@ -67,7 +65,6 @@ class Attempt:
 
     @property
     def name(self) -> str:
-        """The name of this attempt's job on the server."""
         return job_name(self.prefix, self.number)
 
 
@@ -99,11 +96,7 @@ class Ledger:
         return Attempt(next(self._numbers), prefix, number or last + 1, None)
 
     def spend(self, prefix: str, number: int) -> None:
-        """Record that a task's attempt numbers up to `number` are used up, so that its next attempt
-        gets a higher number.
-
-        `prefix` identifies the task, and is the start of all its job names.
-        """
+        """Record that a task's attempt numbers up to `number` are used up."""
         if len(self._spent) >= _MAX_SPENT_ENTRIES:
             self._spent.clear()  # safe, because the server rejects reused job names
         self._spent[prefix] = number
@@ -121,9 +114,7 @@ class Ledger:
             batch.open_jobs.add(attempt.name)
 
     def import_batch(self, batch: Batch, states: dict[str, str]) -> None:
-        """Add the jobs of a batch that was created by another master or by an earlier run of this
-        master.
-        """
+        """Add the jobs of a batch that another master, or an earlier run of this one, created."""
         for name, state in states.items():
             parsed = parse_job(name)
             if parsed is not None and name not in self._by_name:
@@ -134,10 +125,7 @@ class Ledger:
                 self.add(attempt, batch)
 
     def update_state(self, name: str, state: str) -> Attempt | None:
-        """Record a job state reported by the server.
-
-        Return the attempt if it is known and its state changed.
-        """
+        """Record a job's state. Return the attempt if it is known and its state changed."""
         attempt = self._by_name.get(name)
         if attempt is None or attempt.state == state:
             return None
@@ -149,11 +137,9 @@ class Ledger:
         return attempt
 
     def latest(self, prefix: str) -> Attempt | None:
-        """Return the latest attempt whose job name has this prefix, or None."""
         return self._latest.get(prefix)
 
     def known(self, name: str) -> Attempt | None:
-        """Return the attempt with this job name, or None."""
         return self._by_name.get(name)
 
     def by_id(self, number: int) -> Attempt | None:
@@ -167,18 +153,13 @@ class Ledger:
             self.ended[attempt.id] = attempt
 
     def stop_waiting(self, attempt: Attempt) -> None:
-        """Record that no task is waiting for the attempt, because its outcome was delivered or the
-        task will be retried.
-        """
+        """Record that the attempt's outcome was delivered, or that its task will be retried."""
         self.ended.pop(attempt.id, None)
         if attempt.batch is not None:
             attempt.batch.wanted.discard(attempt.name)
 
     def end(self, attempt: Attempt) -> Batch | None:
-        """Record that the attempt's job is no longer needed.
-
-        Return the job's batch if none of the batch's jobs is needed any more, and otherwise None.
-        """
+        """Mark the attempt's job as unneeded. Return its batch if no job in that is needed."""
         self.stop_waiting(attempt)
         batch = attempt.batch
         if batch is None:
@@ -188,7 +169,6 @@ class Ledger:
         return None if batch.open_jobs else batch
 
     def batch(self, name: str) -> Batch | None:
-        """Return the batch with this name, or None."""
         return self._batches.get(name)
 
     def wanted(self) -> list[Batch]:

@@ -17,10 +17,7 @@ _BATCH = re.compile(r"pymw_[0-9a-f]{32}")
 
 
 def job_prefix(account_key: str, key: str | None) -> str:
-    """Return the prefix of all job names for the task with this key.
-
-    A task without a key gets a random prefix.
-    """
+    """Return the prefix of a task's job names. A task without a key gets a random prefix."""
     if key is None:
         return f"pymw_{secrets.token_hex(16)}"
     return f"pymw_{hashlib.sha256(f'{account_key} {key}'.encode()).hexdigest()[:32]}"
@@ -32,9 +29,7 @@ def job_name(prefix: str, attempt: int) -> str:
 
 
 def parse_job(name: str) -> tuple[str, int] | None:
-    """Split a job name into (prefix, attempt number), or return None if PyMW did not create the
-    job.
-    """
+    """Split a job name into (prefix, attempt number), or return None if it is not PyMW's."""
     match = _JOB.fullmatch(name)
     return (match[1], int(match[2])) if match else None
 
@@ -49,5 +44,4 @@ def batch_name() -> str:
 
 
 def is_pymw_batch(batch: str) -> bool:
-    """Return True if the batch name has the format that PyMW masters use."""
     return _BATCH.fullmatch(batch) is not None

@@ -1,5 +1,4 @@
-"""Delivery of finished jobs' outcomes to their tasks, and cancellation of jobs that are no longer
-needed.
+"""Delivery of finished jobs' outcomes to their tasks, and cancellation of unneeded jobs.
 
 Each outcome is delivered once.
 """
@@ -47,8 +46,7 @@ _FAILURE_MESSAGES = {
 
 
 class Collector:
-    """Completes the PyMW tasks whose BOINC jobs have ended, and cancels the jobs of tasks that are
-    no longer wanted.
+    """Completes the tasks whose jobs have ended, and cancels the jobs of unwanted tasks.
 
     A batch of jobs is retired (released for deletion) only after the results of all its tasks are
     final. If the master has a journal, a result is final once it is written there. Until then, a
@@ -76,10 +74,7 @@ class Collector:
         )  # failed copies per task
 
     def end_dropped(self) -> bool:
-        """Cancel a limited number of jobs whose tasks are no longer wanted.
-
-        Return True if there were any.
-        """
+        """Cancel a limited number of unwanted jobs. Return True if there were any."""
         numbers = self._tasks.dropped(_JOBS_PER_STEP)
         dropped = [one for number in numbers if (one := self._ledger.by_id(number)) is not None]
         self._abort([attempt.name for attempt in dropped if attempt.state not in ("DONE", "ERROR")])
@@ -89,9 +84,7 @@ class Collector:
         return bool(numbers)
 
     def collect(self) -> bool:
-        """Deliver the outcomes of a limited number of finished jobs. Return True if
-        there were any.
-        """
+        """Deliver a limited number of outcomes. Return True if there were any."""
         ended = list(self._ledger.ended.values())[:_JOBS_PER_STEP]
         tasks = self._tasks.known([attempt.id for attempt in ended])
         waited_for = [attempt for attempt in ended if attempt.id in tasks]
@@ -103,10 +96,7 @@ class Collector:
         return bool(ended)
 
     def retire(self) -> bool:
-        """Retire (release for deletion) the batches whose outcomes have all been delivered.
-
-        Return True if there were any.
-        """
+        """Retire the batches whose outcomes are all delivered. Return True if there were any."""
         delivered, self._delivered = self._delivered, []
         for attempt in delivered:
             self._end(attempt, spent=attempt.spent)
@@ -185,9 +175,7 @@ class Collector:
             raise unavailable
 
     def _outcome(self, pair: tuple[Task, Attempt]) -> TaskOutcome | UnusableOutput | ServerAway:
-        """Download the outcome of a task's job, or return the exception that prevented the
-        download.
-        """
+        """Download the outcome of a task's job, or return the exception that prevented this."""
         task, attempt = pair
         try:
             return outcome_of_document(self._quorum.result(task, attempt.name))
@@ -228,7 +216,6 @@ class Collector:
 
 @contextmanager
 def _ignore_missing_batch() -> Iterator[None]:
-    """Ignore the server's "no such batch" error."""
     try:
         yield
     except RequestRejected as refusal:

@@ -124,10 +124,7 @@ class PollInterval:
         self._hurried = True
 
     def poll_now(self, query: Callable[[], bool]) -> None:
-        """Run one poll by calling `query`, and schedule the next poll.
-
-        `query` must return True if any job's state has changed.
-        """
+        """Poll now and schedule the next poll. `query` must return True if any job changed."""
         self._hurried = False
         started = time.monotonic()
         changed = query()

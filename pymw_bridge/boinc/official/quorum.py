@@ -99,9 +99,7 @@ class Quorum:
         raise UnusableOutput(problem or "the hosts' results do not agree")
 
     def _outputs(self, job: str) -> Iterator[bytes]:
-        """Yield the job's canonical (accepted) output if the quorum is 1, and otherwise the output
-        of each of its copies (BOINC results).
-        """
+        """Yield the job's canonical output if the quorum is 1, otherwise that of each copy."""
         if self._quorum_settings.quorum == 1:
             try:
                 yield self._client.output(job)

@@ -1,6 +1,4 @@
-"""Discovery of the jobs that already exist on an official BOINC server, and clean-up of abandoned
-batches.
-"""
+"""Discovery of existing jobs on an official BOINC server, and clean-up of abandoned batches."""
 
 from __future__ import annotations
 
@@ -19,9 +17,7 @@ _UNCLAIMED_RETENTION = 7 * _DAY  # how long unclaimed outcomes are kept
 
 
 class Reconciler:
-    """Updates the master's record of jobs (the `Ledger`) with the batches that PyMW masters have
-    created under this BOINC account.
-    """
+    """Updates the `Ledger` with the batches that PyMW masters created under this account."""
 
     def __init__(self, client: Client, ledger: Ledger) -> None:
         self._client = client
@@ -29,8 +25,7 @@ class Reconciler:
         self._incomplete: dict[str, float] = {}  # batch name -> time first seen incomplete
 
     def reconcile(self) -> None:
-        """Add the server's jobs that are missing from the master's `Ledger`, and retire abandoned
-        batches.
+        """Add the server's jobs that the `Ledger` lacks, and retire abandoned batches.
 
         Raises ServerAway while a batch is still being submitted, because its job list is
         incomplete.

@@ -1,6 +1,4 @@
-"""Parsers for an official BOINC server's replies. They tolerate PHP warnings anywhere
-in a reply.
-"""
+"""Parsers for an official BOINC server's replies, which tolerate PHP warnings anywhere."""
 
 from __future__ import annotations
 
@@ -74,8 +72,6 @@ class AccessDenied(RequestRejected):
 
 
 class BatchState(IntEnum):
-    """The state of a batch of jobs on the server."""
-
     NEW = 0
     IN_PROGRESS = 1
     COMPLETE = 2
@@ -131,7 +127,6 @@ def read(data: bytes, operation: str) -> Element:
 
 
 def has_php_messages(data: bytes) -> bool:
-    """Return True if the reply contains PHP errors, warnings or notices."""
     return _PHP.search(data) is not None
 
 
@@ -191,11 +186,9 @@ def _exit_statuses(job: Element) -> Iterator[int]:
 
 
 def read_job_ids(data: bytes) -> dict[str, int]:
-    """Parse a `query_batch` reply and return the job IDs, keyed by job name."""
     jobs = read(data, "query_batch").all("job")
     return {job.text_of("name"): job.integer_of("id") for job in jobs}
 
 
 def read_copies(data: bytes) -> list[str]:
-    """Parse a `query_job` reply and return the server's status text for each copy of the job."""
     return [copy.text_of("state") for copy in read(data, "query_job").all("instance")]

@@ -11,8 +11,7 @@ __all__ = ["MAX_ERRORS", "InputFile", "Job", "Template", "request", "submission"
 
 @dataclass(frozen=True, slots=True)
 class InputFile:
-    """An input file of a job, given either as inline `text` or as the name of a `staged` (uploaded)
-    file.
+    """An input file of a job: inline `text`, or the name of a `staged` (uploaded) file.
 
     The project keeps a staged file for other jobs. A `sticky` file also stays on the hosts.
     """
@@ -25,8 +24,7 @@ class InputFile:
 
 @dataclass(frozen=True, slots=True)
 class Template:
-    """The resource limits and replication of a job, in seconds, floating-point operations and
-    bytes.
+    """A job's replication and resource limits, in seconds, floating-point operations and bytes.
 
     Hosts compute `copies` copies, and `quorum` of the copies must agree. The copies go to different
     users only if the project is configured to enforce that.

@@ -34,10 +34,7 @@ _LOCAL_HOSTS = ("127.0.0.1", "::1", "localhost")
 
 
 def find_problems(client: Client, app: str) -> Iterator[str]:
-    """Yield a message for each problem with the project's set-up.
-
-    Yield nothing if tasks can be submitted.
-    """
+    """Yield a message for each problem with the project's set-up."""
     if urlsplit(client.url).scheme == "http" and urlsplit(client.url).hostname not in _LOCAL_HOSTS:
         yield "Your account key is being sent unencrypted. Use the project's https:// URL."
     try:
@@ -76,9 +73,7 @@ def _submission_problems(client: Client, app: str) -> Iterator[str]:
 
 
 def explain_delay(copies: Sequence[str], app: str) -> str:
-    """Explain why a job has not finished, given the server's status texts for its copies (BOINC
-    results).
-    """
+    """Explain why a job has not finished, given the server's status texts for its copies."""
     if any(state.startswith("Completed") for state in copies):
         return (
             "A host has computed the task, but no validator is checking results. Ask the"
@@ -106,9 +101,6 @@ _RETENTION_WAIT = 30  # seconds by which a project that deletes outputs early ha
 
 
 def check(options: argparse.Namespace) -> int:
-    """Run the `check` command: print the project's set-up problems, and return 1 if
-    there are any.
-    """
     client = create_client(options.project, None)
     try:
         found = list(find_problems(client, options.app))

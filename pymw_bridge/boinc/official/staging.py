@@ -1,7 +1,4 @@
-"""Upload of input files to an official BOINC server.
-
-A file that many jobs share is uploaded only once.
-"""
+"""Upload of input files to an official BOINC server. A shared file is uploaded only once."""
 
 from __future__ import annotations
 
@@ -21,10 +18,7 @@ _MAX_BYTES = 7_000_000
 
 
 def staged_name(md5: str) -> str:
-    """Return a file's name on the server.
-
-    The name is derived from the content, so it is never reused.
-    """
+    """Return a file's name on the server, which is derived from the content and never reused."""
     return f"jf_{md5}"
 
 
@@ -69,10 +63,7 @@ class Staging:
 
 
 def _upload_groups(files: Mapping[str, Path]) -> Iterator[list[tuple[str, bytes]]]:
-    """Yield lists of (name, content) that each fit into one request.
-
-    Every list has at least one file.
-    """
+    """Yield non-empty lists of (name, content) that each fit into one request."""
     group: list[tuple[str, bytes]] = []
     size = 0
     for name, path in files.items():

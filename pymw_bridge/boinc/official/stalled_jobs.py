@@ -1,5 +1,4 @@
-"""Cancellation of stalled jobs, in which a copy (BOINC result) has failed and no host takes its
-replacement.
+"""Cancellation of stalled jobs, in which a copy has failed and no host takes its replacement.
 
 The server replaces a job's failed copies until too many have failed, but gives each user at most
 one copy of the job. A small project can run out of users first, and the replacement then waits
@@ -26,8 +25,7 @@ _NOT_FAILED = ("Unsent", "Inactive", "In progress", "Completed", "Didn't need")
 
 
 class StalledJobCanceller:
-    """Checks a few jobs every `interval` seconds, and cancels a job that is stalled in two
-    consecutive checks.
+    """Checks a few jobs every `interval` seconds, and cancels those stalled twice in a row.
 
     `Attempt.failed` then holds the number of the job's failed copies.
     """
@@ -62,8 +60,7 @@ class StalledJobCanceller:
         self._next = time.monotonic() + self._interval
 
     def _passed_over(self, waiting: Sequence[Attempt], started: Sequence[Attempt]) -> list[Attempt]:
-        """Return the attempts in `waiting` whose replacement copy (BOINC result) the hosts have
-        skipped.
+        """Return the attempts in `waiting` whose replacement copy the hosts have skipped.
 
         `started` contains the attempts whose jobs are in progress. `waiting` contains those with a
         failed copy whose replacement has not been sent.

@@ -91,10 +91,7 @@ class BatchSubmitter:
         self._reconciled = False  # the ledger contains all of the server's jobs
 
     def submit_new(self) -> bool:
-        """Submit one pending batch, or plan batches for new tasks.
-
-        Return True if there was any work.
-        """
+        """Submit one pending batch, or plan new ones. Return True if there was any work."""
         if self._plans:
             if self._submit(self._plans[0]):
                 self._plans.popleft()
@@ -127,10 +124,7 @@ class BatchSubmitter:
         return self._prefixes[task]
 
     def _reattach(self, task: Task) -> bool:
-        """Attach the task to an existing job with the same key.
-
-        Return False if there is no usable job.
-        """
+        """Attach the task to a job with the same key. Return False if there is no usable job."""
         latest = self._ledger.latest(self._prefix(task))
         if latest is None or latest.spent:
             return False
@@ -164,9 +158,7 @@ class BatchSubmitter:
         return attempts
 
     def _requests(self, attempts: dict[Task, Attempt]) -> Iterator[JobRequest]:
-        """Yield a job request for each attempt. If a request cannot be built, only that
-        task fails.
-        """
+        """Yield a request for each attempt. If one cannot be built, only that task fails."""
         terms_of = self._terms(list(attempts)) if attempts else ()
         for (task, attempt), terms in zip(attempts.items(), terms_of, strict=True):
             try:
@@ -184,10 +176,7 @@ class BatchSubmitter:
     # Sending batches to the server.
 
     def _submit(self, plan: _Plan) -> bool:
-        """Submit the jobs in `plan` to the server as one batch.
-
-        Return False if the caller must submit the same `plan` again.
-        """
+        """Submit `plan` as one batch. Return False if the caller must submit it again."""
         if not plan.sent:
             plan.requests = [
                 request for request in plan.requests if not request.task.state.terminal
@@ -238,12 +227,7 @@ class BatchSubmitter:
             self._bind(request.task, request.attempt)
 
     def _handle_rejection(self, plan: _Plan, refusal: str) -> bool:
-        """Handle the server's rejection of the batch of jobs in `plan`.
-
-        `refusal` is the server's error message.
-
-        Return False if the caller must submit the same `plan` again.
-        """
+        """Handle a rejected batch. Return False if the caller must submit `plan` again."""
         if "not in init state" in refusal:  # an earlier request was accepted
             existing = set(self._client.names(plan.batch))
             self._accept(
@@ -297,8 +281,7 @@ class BatchSubmitter:
 
 
 def _first_free(client: Client, attempt: Attempt) -> tuple[int, JobStatus]:
-    """Find the task's first attempt, from `attempt` on, whose job has a result or does not exist
-    yet.
+    """Find the first attempt, from `attempt` on, whose job has a result or does not exist yet.
 
     Return the attempt number and the job's status.
     """

@@ -1,6 +1,4 @@
-"""HTTP transport to an official BOINC server, with persistent connections and a limit on the reply
-size.
-"""
+"""HTTP transport to an official BOINC server, with persistent connections and a reply limit."""
 
 from __future__ import annotations
 
@@ -52,11 +50,9 @@ class Transport:
         return self._request("POST", page, body, {"Content-Type": kind})
 
     def get(self, page: str, **query: object) -> bytes:
-        """GET a page of the project and return the response body."""
         return self._request("GET", f"{page}?{urlencode(query)}", None, {})
 
     def close(self) -> None:
-        """Close all idle connections."""
         with self._lock:
             idle, self._idle = self._idle, []
         for connection, _ in idle:

@@ -46,8 +46,6 @@ class BoincError(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Platform:
-    """A platform for which the project has an app version."""
-
     name: str
     friendly_name: str
 
@@ -71,7 +69,6 @@ class ProjectConfig:
 
 
 def write_project_config(config: ProjectConfig) -> bytes:
-    """Return the XML reply for `get_project_config.php`."""
     out = XmlWriter()
     with out.element("project_config"):
         out.text("name", config.name)
@@ -93,9 +90,6 @@ def write_project_config(config: ProjectConfig) -> bytes:
 
 
 def write_account(authenticator: str) -> bytes:
-    """Return the XML reply for a successful `lookup_account.php` or
-    `create_account.php` request.
-    """
     out = XmlWriter()
     with out.element("account_out"):
         out.name("authenticator", authenticator)
@@ -112,8 +106,7 @@ def write_error(number: BoincError, text: str) -> bytes:
 
 
 def write_master_page_lines(scheduler_url: str) -> str:
-    """Return the two HTML lines from which clients read the scheduler URL on the project's master
-    page.
+    """Return the two HTML lines from which clients read the scheduler URL on the master page.
 
     Each must be placed at the start of its own line. Raises ValueError if the URL is too long,
     because clients read only 255 bytes per line.
@@ -129,9 +122,7 @@ def write_master_page_lines(scheduler_url: str) -> str:
 
 
 def passwd_hash(password: str, email: str) -> str:
-    """Return the hash that clients send instead of a password: the MD5 of the password plus the
-    lower-case email address.
-    """
+    """Return the hash that clients send instead of a password."""
     text = password + email.lower()
     return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
 

@@ -27,10 +27,7 @@ SCHEDULER_VERSION = 820
 
 @dataclass(frozen=True, slots=True)
 class ServerMessage:
-    """A message for the client's log, truncated to 1023 bytes.
-
-    A `notice` is also shown to the volunteer.
-    """
+    """A message for the client's log, cut to 1023 bytes. A `notice` is shown to the volunteer."""
 
     text: str
     notice: bool = False
@@ -79,9 +76,7 @@ class SentFile:
 
 @dataclass(frozen=True, slots=True)
 class ExpectedFile:
-    """An output file that the client must upload. The job fails if the file exceeds
-    `max_nbytes`.
-    """
+    """An output file that the client must upload. The job fails if it exceeds `max_nbytes`."""
 
     name: str
     max_nbytes: int
@@ -124,10 +119,7 @@ class SentAppVersion:
 
 @dataclass(frozen=True, slots=True)
 class SentWorkunit:
-    """A workunit as sent to a client.
-
-    Work is measured in floating-point operations, memory and disk in bytes.
-    """
+    """A workunit as sent. Work is in floating-point operations, memory and disk in bytes."""
 
     name: str
     app_name: str

@@ -24,10 +24,7 @@ T = TypeVar("T")
 
 
 def write_reply(reply: SchedulerReply) -> bytes:
-    """Serialise a scheduler reply.
-
-    Raises ValueError if a name or URL is too long for BOINC clients.
-    """
+    """Serialise a reply. Raises ValueError if a name or URL is too long for BOINC clients."""
     out = XmlWriter()
     with out.element("scheduler_reply"):
         out.integer("scheduler_version", reply.scheduler_version)

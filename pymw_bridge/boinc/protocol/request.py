@@ -1,5 +1,4 @@
-"""Dataclasses and parser for the scheduler request, in which a client describes its host and its
-jobs.
+"""Dataclasses and parser for the scheduler request, which describes a host and its jobs.
 
 The fields follow BOINC's scheduler protocol as used by clients 7.x and 8.x.
 """
@@ -132,9 +131,7 @@ class ReportedResult:
 
 @dataclass(frozen=True, slots=True)
 class InProgress:
-    """An unfinished job on the client, with its remaining seconds and its deadline in seconds since
-    the epoch.
-    """
+    """An unfinished job, with its remaining seconds and its deadline in seconds since the epoch."""
 
     name: str
     time_remaining: float = 0.0
@@ -200,7 +197,6 @@ class SchedulerRequest:
 
     @property
     def wants_work(self) -> bool:
-        """True if the client is requesting new jobs."""
         return self.cpu_req_secs > 0 and not self.dont_send_work
 
 

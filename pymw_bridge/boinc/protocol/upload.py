@@ -1,5 +1,4 @@
-"""BOINC's file upload protocol: the XML header that precedes a file's bytes, and the server's
-replies.
+"""BOINC's file upload protocol: the XML header before a file's bytes, and the server's replies.
 
 The formats follow the protocol as used by clients 7.x and 8.x.
 """
@@ -34,10 +33,7 @@ MAX_HEADER_BYTES = 16_384
 
 
 class UploadStatus(IntEnum):
-    """The status of an upload.
-
-    The client retries after TRANSIENT and abandons the result after PERMANENT.
-    """
+    """An upload's status. The client retries after TRANSIENT and gives up after PERMANENT."""
 
     OK = 0
     TRANSIENT = 1
@@ -123,10 +119,7 @@ _FILE_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,254}")
 
 
 def check_file_name(name: str) -> str:
-    """Return `name` if it is a file name without a path that is safe on every system.
-
-    Otherwise raise ProtocolError.
-    """
+    """Return `name` if it has no path and is safe on every system, or raise ProtocolError."""
     if not _FILE_NAME.fullmatch(name) or ".." in name:
         raise ProtocolError("invalid file name")
     return name

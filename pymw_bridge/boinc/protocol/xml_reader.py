@@ -31,9 +31,7 @@ class Limits:
 
 
 class Element:
-    """A parsed element with its name, its children and its own text, excluding the
-    children's text.
-    """
+    """A parsed element. Its text excludes the text of its children."""
 
     __slots__ = ("attributes", "children", "name", "raw")
 
@@ -49,17 +47,13 @@ class Element:
         return decoded(self.raw).strip()
 
     def all(self, name: str) -> Iterator[Element]:
-        """Iterate over the direct children with this name, in document order."""
         return (child for child in self.children if child.name == name)
 
     def child(self, name: str) -> Element | None:
-        """Return the first direct child with this name, or None."""
         return next(self.all(name), None)
 
     def text_of(self, name: str, default: str = "", *, max_bytes: int = 255) -> str:
-        """Return the text of the first child with this name, truncated to `max_bytes` bytes of
-        UTF-8.
-        """
+        """Return the first such child's text, truncated to `max_bytes` bytes of UTF-8."""
         child = self.child(name)
         return default if child is None else _truncate(child.text, max_bytes)
 
@@ -77,9 +71,7 @@ class Element:
     def number_of(
         self, name: str, default: float = 0.0, *, minimum: float = 0.0, maximum: float = 1e18
     ) -> float:
-        """Return the number in the first child with this name, or `default` if it is missing,
-        invalid or out of range.
-        """
+        """Return the child's number, or `default` if it is missing, invalid or out of range."""
         child = self.child(name)
         text = "" if child is None else child.raw.strip()
         if len(text) > 64 or not _NUMBER.fullmatch(text):
@@ -97,9 +89,7 @@ class Element:
         return int(self.number_of(name, default, minimum=minimum, maximum=maximum))
 
     def flag_of(self, name: str) -> bool:
-        """Return True if the child exists and is empty or non-zero, as in `<name/>` or
-        `<name>1</name>`.
-        """
+        """Return True for an empty or non-zero child, as in `<name/>` or `<name>1</name>`."""
         child = self.child(name)
         return child is not None and (not child.raw.strip() or self.number_of(name) != 0)
 
@@ -113,10 +103,7 @@ def decoded(raw: str) -> str:
 
 
 def unescape(raw: str) -> str:
-    """Replace the five named XML entities and numeric byte references.
-
-    Leave other entities unchanged.
-    """
+    """Replace the five named XML entities and numeric byte references, and no other entities."""
     return _ENTITY.sub(_entity, raw) if "&" in raw else raw
 
 
@@ -193,9 +180,7 @@ class _Reader:
         return top, complete
 
     def _markup(self, mark: int) -> int:
-        """Consume the markup that starts with the `<` at index `mark`, and return the index after
-        it.
-        """
+        """Consume the markup that starts at index `mark`, and return the index after it."""
         self.tags += 1
         if self.tags > self.limits.tags:
             raise ProtocolError(f"the message has more than {self.limits.tags} tags")
@@ -228,10 +213,7 @@ class _Reader:
         return tag.end()
 
     def _until(self, end_mark: str, start: int) -> tuple[int, int]:
-        """Return the start and end indices of the next `end_mark`.
-
-        If it is missing, both are the end of the input.
-        """
+        """Return the start and end of the next `end_mark`, or the input's end twice."""
         end = self.source.find(end_mark, start)
         return (end, end + len(end_mark)) if end >= 0 else (len(self.source),) * 2
 
@@ -246,10 +228,7 @@ class _Reader:
         return element
 
     def _close(self, name: str) -> None:
-        """Close the innermost open element with this name and all elements inside it.
-
-        Ignore an unmatched name.
-        """
+        """Close the innermost open element with this name, if any, and all elements inside it."""
         for depth in range(len(self.open) - 1, -1, -1):
             if self.open[depth].name == name:
                 return self._leave_to(depth)

@@ -1,5 +1,4 @@
-"""Writer for BOINC's XML dialect: one element per line, with numbers in the format that clients
-expect.
+"""Writer for BOINC's XML dialect: one element per line, with numbers as clients expect them.
 
 Clients copy each text into a fixed-size buffer before unescaping it, and lose an element that does
 not fit. The writer therefore rejects identifiers that are too long, and truncates human-readable
@@ -45,7 +44,6 @@ class XmlWriter:
 
     @contextmanager
     def element(self, name: str) -> Iterator[None]:
-        """Wrap everything that is written inside the `with` block in an element with this name."""
         self._lines.append(f"<{name}>")
         yield
         self._lines.append(f"</{name}>")
@@ -72,7 +70,6 @@ class XmlWriter:
         self._lines.append(f"<{tag}>{number:.6f}</{tag}>")
 
     def flag(self, tag: str, on: bool = True) -> None:
-        """Write `<tag/>` if `on` is true."""
         if on:
             self._lines.append(f"<{tag}/>")
 

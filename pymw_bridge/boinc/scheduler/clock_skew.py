@@ -17,8 +17,7 @@ _UNITS = ((86_400.0, "days"), (3600.0, "hours"), (60.0, "minutes"))
 
 
 def skew_seconds(request: SchedulerRequest, *, now: float) -> float:
-    """Return how many seconds the client's clock is ahead of the server's, or a negative number if
-    it is behind.
+    """Return the seconds by which the client's clock is ahead, or a negative number if behind.
 
     Return 0 if the transit time could explain the difference, or if the request contains no time.
     """
@@ -27,9 +26,7 @@ def skew_seconds(request: SchedulerRequest, *, now: float) -> float:
 
 
 def skew_warning(skew: float) -> str:
-    """Return a warning for the owner of a client whose clock is `skew` seconds fast, or "" if the
-    skew is small.
-    """
+    """Return a warning about a clock that is `skew` seconds fast, or "" if the skew is small."""
     off = abs(skew)
     if off < _WARNING_THRESHOLD:
         return ""

@@ -67,9 +67,7 @@ def assign(
     now: float,
     batches: Collection[str] | None = None,
 ) -> Selection:
-    """Assign unsent results to a host, save them as in progress, and return them with their input
-    files.
-    """
+    """Assign unsent results to a host, save them as in progress, and return them with inputs."""
     host = allowance.host
     chosen = _gather(store, allowance, versions, settings, now, batches)
     if not chosen.assignments:
@@ -129,9 +127,7 @@ def eligible(
     settings: ProjectSettings,
     now: float,
 ) -> bool:
-    """Return True if the result may be sent to the host, judging only by the result and its
-    workunit.
-    """
+    """Return True if the host may get the result, judging only by the result and its workunit."""
     result, workunit = each.result, each.workunit
     trusted = host.trusted or settings.believe_all
     reserved = result.for_trusted and now < result.created + settings.trusted_wait
@@ -152,10 +148,7 @@ def _gather(
     now: float,
     batches: Collection[str] | None,
 ) -> Selection:
-    """Page through the queue and choose results for the host.
-
-    A page that is not full ends the search.
-    """
+    """Page through the queue and choose results for the host."""
     host = allowance.host
     chosen = Selection()
     after: tuple[int, float, int] | None = None
@@ -188,11 +181,7 @@ def _gather(
 def _tried_workunits(
     store: Store, page: Sequence[Assignment], host: Host, settings: ProjectSettings, now: float
 ) -> set[int]:
-    """Return the IDs of the workunits that the host must not get because the host or its owner has
-    had them before.
-
-    Only the workunits of the candidate assignments in `page` are checked.
-    """
+    """Return the IDs of the workunits in `page` that `already_tried` excludes for the host."""
     recipients = store.recipients([each.workunit.id for each in page]) if page else {}
     return {
         workunit

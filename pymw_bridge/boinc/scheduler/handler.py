@@ -191,10 +191,7 @@ def _message_reply(
 
 @dataclass(frozen=True, slots=True)
 class _Call:
-    """The state of one scheduler RPC.
-
-    Its `answer` method runs inside a transaction and may be retried.
-    """
+    """The state of one scheduler RPC. `answer` runs inside a transaction and may be retried."""
 
     store: Store
     settings: ProjectSettings
@@ -236,8 +233,7 @@ class _Call:
         versions: Mapping[str, AppVersion],
         device: Device,
     ) -> SchedulerReply:
-        """Add newly assigned results to the reply, along with earlier results that the client never
-        received.
+        """Add newly assigned results to the reply, and those that the client never received.
 
         Only the new results count towards the host's daily quota.
         """
@@ -273,8 +269,7 @@ class _Call:
         )
 
     def _next_call(self, queued_seconds: float, *, progressing: bool) -> float:
-        """Return the seconds after which a host with `queued_seconds` of work must send its next
-        request.
+        """Return the seconds after which a host with `queued_seconds` of work must call again.
 
         A client does not report or request work on its own while it is uploading, and with short
         jobs it is always uploading. The server must therefore schedule the request, or the client
@@ -300,9 +295,7 @@ class _Call:
         )
 
     def _base_reply(self, device: Device, contact: Contact, intake: Intake) -> SchedulerReply:
-        """Build a reply without work, containing account details, acknowledgements, abort commands
-        and the code-signing key.
-        """
+        """Build a reply without work."""
         host, settings = contact.host, self.settings
         reply = SchedulerReply(
             project_name=settings.name,

@@ -44,8 +44,7 @@ class Claim(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Contact:
-    """The host that sent the current request, locked in the database and updated with the request's
-    details.
+    """The host that sent the request, locked and updated with the request's details.
 
     `assigned` is True if the client does not know its host ID yet. `detached` is True if the client
     has lost all its jobs, so the results still assigned to the host will never be reported.
@@ -117,22 +116,16 @@ def _check_number_of_hosts(store: Store, device: Device, now: float) -> None:
 
 
 def same_machine(one: Host, other: Host) -> bool:
-    """Return True if two hosts have the same CPU model, operating system and number of CPUs."""
     return (one.cpu_model, one.os_name, one.ncpus) == (other.cpu_model, other.os_name, other.ncpus)
 
 
 def cpid_of(host_cpid: str, email: str) -> str:
-    """Hash a host's cross-project ID with its owner's email address, so that the stored value is
-    useless elsewhere.
-    """
+    """Hash a cross-project ID with the owner's email, so that the value is useless elsewhere."""
     return hashlib.md5(f"{host_cpid}{email.lower()}".encode(), usedforsecurity=False).hexdigest()
 
 
 def _lock_by_id(store: Store, host_id: int) -> tuple[Host | None, bool]:
-    """Lock the host with this ID, or the host that it was merged into.
-
-    Return the host (None if unknown), and True if a merge was followed.
-    """
+    """Lock the host or the one it was merged into. Return it (or None), and True for a merge."""
     host = store.host(host_id, lock=True) if host_id > 0 else None
     for links in range(_MAX_MERGE_DEPTH):
         if host is None or not host.merged_into:

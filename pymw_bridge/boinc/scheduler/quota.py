@@ -74,8 +74,7 @@ class Allowance:
         self._busy = sum(self.estimate(workunit) for workunit in running)
 
     def estimate(self, workunit: Workunit) -> float:
-        """Estimate the seconds that this host needs for a workunit, using the host's average if it
-        is known.
+        """Estimate this host's seconds for a workunit, using the host's average if it is known.
 
         Earlier workunits may have been much smaller, so the estimate is at least a tenth of the
         workunit's own estimate.
@@ -119,18 +118,13 @@ class Allowance:
         return None if self._fits_horizon(seconds) else Refusal.FULL
 
     def _fits_horizon(self, seconds: float) -> bool:
-        """Return True if another job of this duration would use an idle core or fit into the host's
-        work buffer.
-
-        The buffer holds `horizon` seconds of work per core.
-        """
+        """Return True if another such job would use an idle core or fit into the work buffer."""
         if self._running < self._cores:
             return True
         one_ahead = self._running == self._cores and seconds <= self._horizon
         return one_ahead or self._busy + seconds <= self._horizon * self._cores
 
     def deduct(self, workunit: Workunit) -> None:
-        """Deduct a newly assigned workunit from the allowance."""
         self._quota -= 1
         self._running += 1
         self._busy += self.estimate(workunit)
@@ -147,9 +141,7 @@ class Allowance:
 
 
 def day_of(now: float) -> int:
-    """Return the number of whole days since the epoch, which identifies the day for
-    daily quotas.
-    """
+    """Return the whole days since the epoch, which identify the day for daily quotas."""
     return int(now // _DAY)
 
 

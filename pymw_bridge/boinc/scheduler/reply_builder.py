@@ -82,7 +82,6 @@ class _FileDescriber:
     gzipped_nbytes: GzippedNbytes
 
     def app_files(self, versions: Iterable[AppVersion]) -> Iterable[SentFile]:
-        """Yield each distinct file of the app versions."""
         files = {file.name: file for version in versions for file in version.files}
         for file in files.values():
             yield SentFile(

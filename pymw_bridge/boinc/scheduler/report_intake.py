@@ -1,6 +1,4 @@
-"""The first half of a scheduler RPC: storing a client's result reports with a small number of store
-calls.
-"""
+"""The first half of a scheduler RPC: storing a client's result reports."""
 
 from __future__ import annotations
 
@@ -36,11 +34,7 @@ The client repeats the remaining reports in its next request.
 
 @dataclass(slots=True)
 class Intake:
-    """The outcome of processing a client's reports.
-
-    It contains the acknowledgements and commands for the client, the results that are still
-    running, and the results that the client never received.
-    """
+    """The outcome of processing a client's reports."""
 
     acks: tuple[str, ...] = ()
     commands: dict[ClientCommand, tuple[str, ...]] = field(default_factory=dict)
@@ -123,8 +117,7 @@ def _results_to_resend(
     changes: Changes,
     now: float,
 ) -> list[Assignment]:
-    """Return the results that are assigned to the host but missing on its client, and must be
-    resent.
+    """Return the results that are assigned to the host but missing on its client, to resend.
 
     The returned results are switched to the current app version. All updates are recorded in
     `changes`.
@@ -152,8 +145,7 @@ def _results_to_resend(
 
 
 def _write(store: Store, contact: Contact, changes: Changes, now: float) -> set[int]:
-    """Save the changes to results and their host, and return the IDs of the results that were
-    saved.
+    """Save the changes to results and their host, and return the IDs of the saved results.
 
     The writes follow the lock order described in `boinc.store`.
     """
@@ -186,10 +178,7 @@ def _acks(
 def _commands(
     contact: Contact, others: Sequence[str], known: Mapping[str, Assignment], now: float
 ) -> dict[ClientCommand, tuple[str, ...]]:
-    """Group the client's unreported results by the command to send.
-
-    A distrusted host must abort all of them.
-    """
+    """Group the unreported results by the command to send. A distrusted host must abort all."""
     commands: dict[ClientCommand, list[str]] = {command: [] for command in ClientCommand}
     for name in others:
         command = command_for(known.get(name), host=contact.host.id, now=now)

@@ -1,5 +1,4 @@
-"""Rules for updating results from a client's reports, and for deciding which results the client
-must abort.
+"""Rules for updating results from a client's reports, and for deciding which it must abort.
 
 The rules follow BOINC's scheduler protocol. Nothing in this module accesses the store.
 """
@@ -47,8 +46,6 @@ _LATE_OUTCOMES = frozenset({Outcome.NO_REPLY, Outcome.CLIENT_DETACHED})
 
 
 class ClientCommand(Enum):
-    """The scheduler's command for a result that the client still has."""
-
     CONTINUE = auto()
     ABORT = auto()
     ABORT_IF_NOT_STARTED = auto()
@@ -85,10 +82,7 @@ class Changes:
             self.woken.add(after.workunit)
 
     def report(self, before: Result, after: Result, *, estimate: float) -> None:
-        """Record a result that the client reported as finished.
-
-        `estimate` is its workunit's expected run time.
-        """
+        """Record a finished result. `estimate` is its workunit's expected run time."""
         self.put(before, after)
         self.names[after.name] = after.id
         if after.outcome is Outcome.SUCCESS:
@@ -162,9 +156,7 @@ def detach(result: Result, *, now: float) -> Result:
 def apply_progress(
     assignment: Assignment, job: InProgress, *, host: int, now: float
 ) -> Result | None:
-    """Return a copy of the result with progress estimated from the client's remaining time, or None
-    if unchanged.
-    """
+    """Return a copy of the result with the estimated progress, or None if it is unchanged."""
     result, estimate = assignment.result, assignment.workunit.seconds_estimate
     if result.host != host or result.server_state is not ServerState.IN_PROGRESS:
         return None
@@ -210,7 +202,6 @@ def command_for(assignment: Assignment | None, *, host: int, now: float) -> Clie
 
 
 def still_needed(workunit: Workunit) -> bool:
-    """Return True if the workunit has neither a canonical result nor an error."""
     return not workunit.canonical and not workunit.error_mask
 
 
@@ -238,5 +229,4 @@ def mean_run_time(changes: Changes, *, known: bool) -> float | None:
 
 
 def average(values: Sequence[float]) -> float | None:
-    """Return the mean of the values, or None if there are none."""
     return sum(values) / len(values) if values else None

@@ -30,8 +30,7 @@ _MAX_DOUBLINGS = 10
 def already_tried(
     recipients: Iterable[Recipient], host: Host, settings: ProjectSettings, *, now: float
 ) -> bool:
-    """Return True if the host must not get a workunit because the host or its owner has already had
-    it.
+    """Return True if the host must not get a workunit because it or its owner has had it.
 
     `recipients` describes every earlier attempt at the workunit. An owner who has returned an
     output, or has an attempt in progress, is always excluded.

@@ -74,10 +74,7 @@ class SqliteDatabase(Database):
             raise ValueError(f"{path} is not a valid project database: {error}") from error
 
     def close(self) -> None:
-        """Close all idle connections.
-
-        Connections that are in use are closed when their threads release them.
-        """
+        """Close all idle connections. Those in use are closed when they are released."""
         with self._lock:
             self._closed = True
             idle, self._idle = self._idle, []
@@ -86,13 +83,10 @@ class SqliteDatabase(Database):
 
     @property
     def in_transaction(self) -> bool:
-        """True if the current thread is inside `atomically`."""
         return getattr(self._local, "connection", None) is not None
 
     def atomically(self, work: Callable[[], T]) -> T:
-        """Run `work` in a transaction that excludes all other writers, and retry after a lock
-        conflict.
-        """
+        """Run `work` in a transaction that excludes other writers, retrying after conflicts."""
         if self.in_transaction:
             return self._nested(work)
         for _ in range(_ATTEMPTS - 1):
@@ -102,7 +96,6 @@ class SqliteDatabase(Database):
 
     @contextmanager
     def cursor(self) -> Iterator[sqlite3.Cursor]:
-        """Provide a cursor for one statement."""
         with self._connection() as connection:
             yield connection.cursor()
 
@@ -152,9 +145,7 @@ class SqliteDatabase(Database):
 
     @contextmanager
     def _connection(self) -> Iterator[sqlite3.Connection]:
-        """Provide the connection of this thread's transaction, or borrow a connection for one
-        statement.
-        """
+        """Provide this thread's transaction's connection, or borrow one for one statement."""
         try:
             if self.in_transaction:
                 yield self._local.connection

@@ -1,6 +1,4 @@
-"""The commands of `python -m pymw_bridge.boinc` that manage a standalone project, one function
-each.
-"""
+"""The commands of `python -m pymw_bridge.boinc` that manage a standalone project."""
 
 from __future__ import annotations
 
@@ -66,7 +64,6 @@ def add_device(options: argparse.Namespace) -> None:
 
 
 def list_devices(options: argparse.Namespace) -> None:
-    """Print the devices that may attach to the project."""
     with _opened(options) as project:
         for device in project.store.devices():
             since = time.strftime("%Y-%m-%d", time.localtime(device.created))
@@ -74,7 +71,6 @@ def list_devices(options: argparse.Namespace) -> None:
 
 
 def revoke_device(options: argparse.Namespace) -> None:
-    """Revoke a device's account key."""
     with _opened(options) as project:
         if not project.store.revoke_device(options.number):
             raise ProjectError(f"there is no device with the number {options.number}")

@@ -1,5 +1,4 @@
-"""A small HTTP server for a standalone project, with one thread per connection and limits on time
-and connections.
+"""A threaded HTTP server for a standalone project, with limits on time and connections.
 
 URLs contain keys and tokens, so the log records only the name of the route.
 """
@@ -103,9 +102,7 @@ class ProjectServer(ThreadingMixIn, TCPServer):
         _log.debug("lost a connection from %s", client_address[0], exc_info=True)
 
     def server_close(self) -> None:
-        """Stop listening, give running requests a short time to finish, and close all
-        connections.
-        """
+        """Stop listening, wait briefly for running requests, and close all connections."""
         self._shut(socket.SHUT_RD)
         timer = threading.Timer(self.timeouts.shutdown, self._shut, (socket.SHUT_RDWR,))
         timer.start()
@@ -131,9 +128,7 @@ class _Stream(io.RawIOBase):
         self._deadline = 0.0
 
     def allow(self, seconds: float) -> None:
-        """Set the read deadline to `seconds` from now. Reads after the deadline raise
-        TimeoutError.
-        """
+        """Set the read deadline to `seconds` from now. Later reads raise TimeoutError."""
         self._deadline = time.monotonic() + seconds
 
     def readable(self) -> bool:
@@ -166,10 +161,7 @@ class _Connection(BaseHTTPRequestHandler):
         self.rfile = self._reader = io.BufferedReader(self._stream, _CHUNK)
 
     def handle_one_request(self) -> None:
-        """Handle the next request.
-
-        Close the connection if the client is idle or sends its headers too slowly.
-        """
+        """Handle the next request, or close the connection if the client is idle or too slow."""
         try:
             self._stream.allow(self.server.timeouts.idle)
             if not self._reader.peek(1):
@@ -181,9 +173,7 @@ class _Connection(BaseHTTPRequestHandler):
             self.close_connection = True
 
     def do_GET(self) -> None:
-        """Handle a GET, HEAD or POST request. The router checks whether the URL allows
-        the method.
-        """
+        """Handle a GET, HEAD or POST request. The router checks that the method is allowed."""
         self._stream.allow(_BODY_TIMEOUT)
         body = _Body(self._reader, self.headers.get_all("Content-Length", []))
         if "Transfer-Encoding" in self.headers or body.length == -1:
@@ -248,7 +238,6 @@ class _Connection(BaseHTTPRequestHandler):
         """
 
     def version_string(self) -> str:
-        """Return the value of the `Server` header."""
         return "PyMW"
 
 
@@ -256,9 +245,7 @@ class _Body:
     """Reads the body of one request, and never reads beyond its Content-Length."""
 
     def __init__(self, stream: io.BufferedReader[Any], lengths: list[str]) -> None:
-        """Parse the Content-Length headers into `length`: None if they are missing, -1 if invalid
-        or conflicting.
-        """
+        """Set `length` from Content-Length: None if missing, -1 if invalid or conflicting."""
         self._stream = stream
         self.length = _size(*set(lengths)) if lengths else None
         self.left = max(0, self.length or 0)

@@ -1,5 +1,4 @@
-"""A standalone BOINC project: one folder that is shared by a server and any number of PyMW
-programs.
+"""A standalone BOINC project: one folder shared by a server and any number of PyMW programs.
 
 The folder contains:
 
@@ -45,9 +44,7 @@ class ProjectError(Exception):
 
 
 def default_folder() -> Path:
-    """Return the default project folder: `$PYMW_BOINC_PROJECT`, or `var/boinc` in the current
-    directory.
-    """
+    """Return `$PYMW_BOINC_PROJECT`, or `var/boinc` in the current directory."""
     return Path(os.environ.get("PYMW_BOINC_PROJECT") or "var/boinc")
 
 
@@ -82,10 +79,7 @@ class Project:
 
     @classmethod
     def open(cls, folder: str | os.PathLike[str] | None = None) -> Project:
-        """Open the project in `folder`, or in `default_folder()`.
-
-        Raises ProjectError if there is no usable project.
-        """
+        """Open the project in `folder` or `default_folder()`, or raise ProjectError."""
         path = Path(folder or default_folder()).absolute()
         with _as_project_error(path):
             settings = _read_settings(path)
@@ -93,16 +87,13 @@ class Project:
 
     @property
     def uploads(self) -> Path:
-        """The folder for the outputs that clients upload."""
         return self.folder / "uploads"
 
     @property
     def files(self) -> Path:
-        """The folder for the files that clients download."""
         return self.folder / "files"
 
     def locate(self, file: InputFile | AppFile) -> Path:
-        """Return the path of an input file or of an app version's file."""
         return self.files / file.name
 
     def store_file(self, name: str, source: Path | bytes) -> Path:
@@ -134,7 +125,6 @@ class Project:
             raise ProjectError(f"cannot read the signing key {path}: {error}") from error
 
     def close(self) -> None:
-        """Close the project's database."""
         self.store.close()
 
 
@@ -190,10 +180,7 @@ def _read_settings(folder: Path) -> ProjectSettings:
 
 
 def _checked_settings(settings: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a copy of the settings.
-
-    Raises ValueError if a setting is unknown or has the wrong type.
-    """
+    """Return a copy of the settings. Raises ValueError for an unknown name or a wrong type."""
     for name, value in settings.items():
         kind = _TUNABLE.get(name)
         if kind is None:

@@ -1,6 +1,4 @@
-"""Publishing of the volunteer app in a standalone project: signing its files and offering them for
-download.
-"""
+"""Signing and publishing of the volunteer app in a standalone project."""
 
 from __future__ import annotations
 
@@ -22,8 +20,7 @@ def release(
     app_name: str = "pymw",
     friendly_name: str = "PyMW",
 ) -> list[AppVersion]:
-    """Sign a build of the volunteer app and publish it for all its platforms under one version
-    number.
+    """Sign a build of the volunteer app and publish it for all its platforms as one version.
 
     `number` defaults to the next version number. Raises ValueError if the version already exists,
     and OSError if a file cannot be read. Raises ProjectError if the signing key is missing or the

@@ -54,9 +54,7 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class Response:
-    """An HTTP response. Its body is either `content` or the bytes of `file` from
-    `start` to `end`.
-    """
+    """An HTTP response, whose body is `content` or the bytes of `file` from `start` to `end`."""
 
     status: int
     content: bytes = b""
@@ -68,15 +66,11 @@ class Response:
 
     @property
     def nbytes(self) -> int:
-        """The length of the response body in bytes."""
         return self.end - self.start if self.file else len(self.content)
 
 
 class Router:
-    """Dispatches HTTP requests to the handlers of one project.
-
-    `clock` returns seconds since the epoch.
-    """
+    """Dispatches HTTP requests to a project's handlers. `clock` returns epoch seconds."""
 
     def __init__(self, project: Project, *, clock: Callable[[], float] = time.time) -> None:
         self._project = project
@@ -114,9 +108,7 @@ class Router:
             )
 
     def route_name(self, path: str) -> str:
-        """Return the name of the path's route, or "?". The name is safe to log, because it omits
-        file names and tokens.
-        """
+        """Return the route's name, or "?". It is safe to log, having no file names or tokens."""
         segment, parts = self._split_path(path)
         return f"/{segment}" if (segment, len(parts)) in self._routes else "?"
 
@@ -205,9 +197,7 @@ def _file(found: Download | None, request: Request) -> Response:
 
 
 def _read_body(request: Request) -> bytes:
-    """Read the whole request body. Raises OSError if the body is shorter than its
-    Content-Length.
-    """
+    """Read the whole body. Raises OSError if it is shorter than its Content-Length."""
     chunks, left = [], request.length or 0
     while left and (chunk := request.read(min(left, 1 << 16))):
         chunks.append(chunk)

@@ -13,12 +13,8 @@ __all__ = ["AppVersions"]
 
 
 class AppVersions(StoreMixin, ABC):
-    """The `Store` methods for app versions."""
-
     def app_versions(self, platforms: Sequence[str]) -> list[AppVersion]:
-        """Return the non-deprecated app versions for these platforms, in the order of `platforms`
-        and then newest first.
-        """
+        """Return the non-deprecated versions in the order of `platforms`, then newest first."""
         newest_first = "deprecated = 0 AND platform IN () ORDER BY number DESC, id"
         found = self._tables.app_versions.find(newest_first, among=platforms)
         files = self._tables.app_files.grouped("app_version", [version.id for version in found])

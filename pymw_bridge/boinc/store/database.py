@@ -1,6 +1,4 @@
-"""The abstract database interface of the store, which hides the differences between database
-systems.
-"""
+"""The store's abstract database, which hides the differences between database systems."""
 
 from __future__ import annotations
 
@@ -46,9 +44,7 @@ class Database(ABC):
 
     @cached_property
     def dialect(self) -> Mapping[str, str]:
-        """Replacements that translate the store's SQL keywords and names into this database's
-        dialect.
-        """
+        """Replacements that translate the store's SQL into this database's dialect."""
         return {}
 
     @property
@@ -72,22 +68,15 @@ class Database(ABC):
         """
 
     def converter_for(self, kind: type, name: str) -> Convert | None:
-        """Return a function that converts values of the field `name` of the row class `kind` for
-        storage.
-
-        Return None if no conversion is needed.
-        """
+        """Return the function that converts a field's values for storage, if one is needed."""
         return None
 
     def place(self, number: int) -> int | None:
-        """Return the value of the `place` column, which orders a workunit's input files, for the
-        file at index `number`.
-        """
+        """Return the `place` column, which orders input files, for the file at index `number`."""
         return number
 
     def for_update(self, *, skip: bool = False) -> str:
-        """Return the SQL suffix that locks the selected rows, or "" if a transaction locks the
-        whole database.
+        """Return the SQL suffix that locks rows, or "" if a transaction locks everything.
 
         Raises RuntimeError outside a transaction, where the lock would be released immediately.
         """
@@ -106,7 +95,6 @@ class Database(ABC):
     def rows(
         self, sql: str, parameters: Sequence[Any] = (), among: Collection[Any] | None = None
     ) -> list[Row]:
-        """Run a query and return all its rows."""
         found: list[Row] = []
         for statement, values in self._statements(sql, parameters, among):
             with self.cursor() as cursor:
@@ -146,9 +134,8 @@ class Database(ABC):
     ) -> Iterator[tuple[str, Sequence[Any]]]:
         """Yield the (SQL, parameters) pairs that execute `sql` in this database's dialect.
 
-        `among` contains the values for the placeholder `IN ()` in `sql`. A large collection is
-        split over several statements. Strings in `among` that contain lone Unicode surrogates are
-        left out, because no table can contain them.
+        Strings in `among` that contain lone Unicode surrogates are left out, because no table can
+        contain them.
         """
         statement = self._translate(sql)
         if among is None:

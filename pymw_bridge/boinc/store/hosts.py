@@ -51,20 +51,13 @@ _LAST_CONTACT = """
 
 
 class Hosts(StoreMixin):
-    """The `Store` methods for hosts."""
-
     def host(self, host_id: int, *, lock: bool = False) -> Host | None:
-        """Return the host with this ID, or None. `lock` locks its row and requires a
-        transaction.
-        """
+        """Return the host, or None. `lock` locks its row and requires a transaction."""
         lock_clause = self._db.for_update() if lock else ""
         return self._tables.hosts.first("id = ?", [host_id], lock_clause)
 
     def host_by_cpid(self, *, owner: int, cpid: str) -> Host | None:
-        """Return the owner's newest host with this BOINC cross-project ID, or None.
-
-        Hosts that have been merged into another host are ignored.
-        """
+        """Return the owner's newest unmerged host with this cross-project ID, or None."""
         return self._tables.hosts.first(f"owner = ? AND cpid = ? AND {_LATEST}", [owner, cpid])
 
     def host_like(self, host: Host) -> Host | None:
@@ -76,20 +69,16 @@ class Hosts(StoreMixin):
         return hosts.first(f"{_ALIKE} AND {_LATEST}", hosts.values(host, _IDENTIFYING_COLUMNS))
 
     def new_hosts(self, *, owner: int, since: float) -> int:
-        """Return the number of the owner's hosts that were created at or after `since`."""
         query = "SELECT count(*) FROM Host WHERE owner = ? AND created >= ?"
         ((number,),) = self._db.rows(query, [owner, since])
         return int(number)
 
     def add_host(self, host: Host) -> Host:
-        """Store a new host and return a copy that has its ID."""
         hosts = self._tables.hosts
         return replace(host, id=self._db.insert(hosts.insertion(), hosts.values(host)))
 
     def save_host(self, host: Host) -> None:
-        """Save the host's fields, except for its trust, outcome counters, average run time and
-        credit.
-        """
+        """Save the host, except for its trust, outcome counters, average run time and credit."""
         self._db.change(_SAVE, [*self._tables.hosts.values(host, _CLIENT_COLUMNS), host.id])
 
     def record_outcomes(
@@ -103,8 +92,7 @@ class Hosts(StoreMixin):
         credit: float = 0.0,
         elapsed: float | None = None,
     ) -> None:
-        """Add result outcomes to a host's record atomically, without overwriting concurrent
-        updates.
+        """Add outcomes to a host's record atomically, without overwriting concurrent updates.
 
         `valid`, `invalid`, `errors` and `missed` (deadlines) are numbers of results.
 
@@ -134,8 +122,7 @@ class Hosts(StoreMixin):
         self._db.ensure_transaction(update)
 
     def distrust_host(self, host_id: int, *, reason: str) -> None:
-        """Stop accepting a host's results, and revoke any trust that an instructor gave to the
-        host.
+        """Stop accepting a host's results, and revoke any trust that an instructor gave it.
 
         Other calls to this method wait until the current transaction ends. Otherwise two colluding
         hosts could be distrusted at the same time, and `unconfirmed_without` would still count each
@@ -156,26 +143,19 @@ class Hosts(StoreMixin):
         self._db.atomically(distrust)
 
     def server_host(self) -> Host:
-        """Return the special trusted host that represents this server, creating it if necessary.
-
-        Its owner ID is 0.
-        """
+        """Return the trusted host with owner 0 that represents this server, creating it once."""
         return self._server_host() or self._db.atomically(
             lambda: self._server_host() or self._make_server_host()
         )
 
     def hosts(self, host_ids: Collection[int], *, lock: bool = False) -> dict[int, Host]:
-        """Return the hosts with these IDs, keyed by ID.
-
-        `lock` locks their rows and requires a transaction.
-        """
+        """Return the hosts by ID. `lock` locks their rows and requires a transaction."""
         lock_clause = self._db.for_update() if lock else ""
         found = self._tables.hosts.find(f"id IN () ORDER BY id{lock_clause}", among=host_ids)
         return {host.id: host for host in found}
 
     def unconfirmed_without(self, host_id: int) -> list[Workunit]:
-        """Return the workunits whose accepted output is not sufficiently confirmed without this
-        host.
+        """Return the workunits whose accepted output lacks confirmation without this host.
 
         Only workunits for which the host returned a valid result are considered. Results from
         distrusted hosts and from any host of the same owner are ignored. The remaining valid
@@ -187,8 +167,7 @@ class Hosts(StoreMixin):
         return self._tables.workunits.find(_UNCONFIRMED_WITHOUT, [host_id, host_id])
 
     def established(self, owners: Collection[int]) -> set[int]:
-        """Return those of `owners` who have had a valid result confirmed and have no distrusted
-        host.
+        """Return the `owners` who have a confirmed valid result and no distrusted host.
 
         Reputation is tracked per owner, because a new host is much easier to create than a new
         account.
@@ -200,8 +179,7 @@ class Hosts(StoreMixin):
         return {owner for (owner,) in self._db.rows(known, among=owners)}
 
     def last_contact(self, *, trusted: bool = False) -> float:
-        """Return the time of the latest RPC from a host that could take work, or 0 if there was no
-        such RPC.
+        """Return the time of the latest RPC from a host that could take work, or 0.
 
         The host must be allowed to get work, and must have an app version for its platform or an
         earlier valid result. With `trusted`, only trusted hosts count.

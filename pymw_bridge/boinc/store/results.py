@@ -1,6 +1,4 @@
-"""Store queries for results: the queue of unsent results, assignments to hosts, and
-saving reports.
-"""
+"""Store queries for results: the queue of unsent results, assignments and reports."""
 
 from __future__ import annotations
 
@@ -43,12 +41,8 @@ _IN_ORDER = "ORDER BY priority DESC, created, id LIMIT ?"
 
 
 class Results(StoreMixin):
-    """The `Store` methods for results."""
-
     def assigned_to(self, host_id: int) -> list[Assignment]:
-        """Return the results that the host has in progress, with their workunits and
-        input files.
-        """
+        """Return the host's results in progress, with their workunits and input files."""
         condition = (
             f"host = ? AND host <> 0 AND server_state = {ServerState.IN_PROGRESS:d} ORDER BY id"
         )
@@ -71,8 +65,7 @@ class Results(StoreMixin):
     def unsent(
         self, *, trusted: bool, limit: int, after: tuple[int, float, int] | None = None
     ) -> list[Assignment]:
-        """Return a page of unsent results with their workunits, highest priority first and then
-        oldest first.
+        """Return a page of unsent results with workunits, by priority and then oldest first.
 
         Unless `trusted` is set, results that are restricted to trusted hosts are omitted. `after`
         is the (priority, created, id) of the last result on the previous page. Inside a
@@ -107,7 +100,6 @@ class Results(StoreMixin):
         return dict(found)
 
     def input_files(self, workunits: Collection[int]) -> dict[int, tuple[InputFile, ...]]:
-        """Return the input files of the workunits in order, keyed by workunit ID."""
         found = self._tables.input_files.grouped("workunit", workunits)
         return {workunit: tuple(files) for workunit, files in found.items()}
 
@@ -137,7 +129,6 @@ class Results(StoreMixin):
         self._db.change_many(insertion, [table.values(result) for result in results])
 
     def results_of(self, workunits: Collection[int]) -> dict[int, list[Result]]:
-        """Return the results of the workunits in ID order, keyed by workunit ID."""
         return self._tables.results.grouped("workunit", workunits)
 
     def _save(self, result: Result, was: tuple[int, int]) -> bool:
@@ -147,10 +138,7 @@ class Results(StoreMixin):
         return bool(self._db.change(statement, [*values, result.id, *map(int, was)]))
 
     def _with_workunits(self, results: list[Result]) -> list[Assignment]:
-        """Pair each result with its workunit.
-
-        A separate query is used so that the workunits are not locked.
-        """
+        """Pair each result with its workunit, which is read separately so as not to lock it."""
         numbers = {result.workunit for result in results}
         found = self._tables.workunits.find("id IN ()", among=numbers)
         workunits = {workunit.id: workunit for workunit in found}
@@ -158,11 +146,7 @@ class Results(StoreMixin):
 
 
 def _index_ranges(after: tuple[int, float, int] | None) -> Iterator[tuple[str, list[float]]]:
-    """Yield (SQL condition, parameters) pairs that together select the unsent results after the
-    position `after`.
-
-    Each condition is one contiguous range of the queue's index.
-    """
+    """Yield (SQL, parameters) for each range of the queue's index that lies after `after`."""
     if after is None:
         yield "", []
     else:
@@ -173,15 +157,10 @@ def _index_ranges(after: tuple[int, float, int] | None) -> Iterator[tuple[str, l
 
 
 def _is_late_report(result: Result, was: tuple[int, int]) -> bool:
-    """Return True if the update to `result` comes from a report that arrived after the result
-    ended.
+    """Return True if the update comes from a report that arrived after the result ended.
 
     Such an update must not overwrite the fields that the validator writes. `was` is the result's
-    (server_state, outcome) before the update. A late report meets three conditions:
-
-    - The result was already over.
-    - The update changes the result's state or outcome.
-    - The validator's fields in `result` all have their initial values.
+    (server_state, outcome) before the update.
     """
     if was[0] != ServerState.OVER or was == (result.server_state, result.outcome):
         return False

@@ -36,9 +36,7 @@ class Store(Hosts, AppVersions, Workunits):
         """Return the device with this account key, or None if the key is unknown or revoked."""
 
     def counts(self) -> dict[str, int]:
-        """Count the hosts, the results in each server state, and the workunits awaiting validation
-        or assimilation.
-        """
+        """Count hosts, results by server state, and workunits to validate or assimilate."""
         by_state = "SELECT server_state, count(*) FROM Result GROUP BY server_state"
         states: dict[int, int] = dict(self._db.rows(by_state))
         return {

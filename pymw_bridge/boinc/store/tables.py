@@ -49,10 +49,7 @@ class Table(Generic[T]):
         among: Collection[Any] | None = None,
         index: str = "",
     ) -> list[T]:
-        """Return the objects that match an SQL condition.
-
-        `index` optionally names the index that the query must use.
-        """
+        """Return the objects that match an SQL condition, using the named `index` if given."""
         by = f" INDEXED BY {index}" if index else ""
         query = f"SELECT {self._selected}{by} WHERE {condition}"
         return [self._read(row) for row in self._database.rows(query, parameters, among)]
@@ -62,9 +59,7 @@ class Table(Generic[T]):
         return next(iter(self.find(f"{condition} LIMIT 1{lock}", parameters)), None)
 
     def grouped(self, by: str, keys: Collection[int]) -> dict[int, list[T]]:
-        """Return the objects whose column `by` is in `keys`, grouped by that column and in the
-        table's order.
-        """
+        """Return the objects whose column `by` is in `keys`, grouped by it and in table order."""
         found: dict[int, list[T]] = {}
         query = f"SELECT {by}, {self._selected} WHERE {by} IN () ORDER BY {self._order}"
         for key, *row in self._database.rows(query, among=keys):
@@ -82,10 +77,7 @@ class Table(Generic[T]):
         return f"INSERT INTO {self._kind.__name__} ({', '.join(names)}) VALUES ({placeholders})"
 
     def values(self, item: T, names: Iterable[str] = ()) -> list[Any]:
-        """Return the object's database values for the named columns.
-
-        The default is all columns except `id`.
-        """
+        """Return the object's database values for the named columns, by default all but `id`."""
         writers = self._writers
         return [
             writer(getattr(item, name)) if (writer := writers[name]) else getattr(item, name)
@@ -128,7 +120,6 @@ def columns(kind: type, *exclude: str) -> tuple[str, ...]:
 
 
 def update_statement(kind: type, names: Iterable[str]) -> str:
-    """Return an UPDATE statement that sets the named columns of one row, selected by ID."""
     return f"UPDATE {kind.__name__} SET {', '.join(f'{name} = ?' for name in names)} WHERE id = ?"
 
 

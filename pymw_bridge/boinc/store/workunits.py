@@ -29,8 +29,6 @@ _EXPIRED = f"""
 
 
 class Workunits(Results):
-    """The `Store` methods for workunits."""
-
     _REMOVAL: tuple[str, ...] = (
         "DELETE FROM InputFile WHERE workunit IN ()",
         "DELETE FROM Result WHERE workunit IN ()",
@@ -65,10 +63,7 @@ class Workunits(Results):
             raise ValueError(f"a workunit with this name already exists: {error}") from error
 
     def workunits_by_key(self, keys: Collection[str]) -> dict[str, Workunit]:
-        """Return a dict from each key to the newest workunit with that key.
-
-        Input files are not loaded.
-        """
+        """Return the newest workunit for each key, without input files."""
         wanted = {key for key in keys if key}
         found = self._tables.workunits.find("key IN () ORDER BY id", among=wanted)
         return {workunit.key: workunit for workunit in found if workunit.key in wanted}
@@ -78,15 +73,11 @@ class Workunits(Results):
         return next(iter(self._with_files("id = ?", workunit_id)), None)
 
     def lock_workunit(self, workunit_id: int) -> Workunit | None:
-        """Lock a workunit until the end of the transaction and return it, or None.
-
-        Input files are not loaded.
-        """
+        """Lock a workunit for the transaction and return it without input files, or None."""
         return self._tables.workunits.first("id = ?", [workunit_id], self._db.for_update())
 
     def wake(self, workunits: Iterable[int], *, now: float) -> None:
-        """Make these workunits due immediately for the transitioner, which advances workunit
-        states.
+        """Make these workunits due for the transitioner immediately.
 
         If the master process has locked a workunit, this method waits for the lock, even if the
         workunit is already due. The master may have read the workunit's results before a client's
@@ -99,27 +90,19 @@ class Workunits(Results):
         self._db.change(update, [now, now], among=list(workunits))
 
     def wake_expired(self, *, now: float) -> int:
-        """Make the workunits with overdue results due for the transitioner.
-
-        Return the number of workunits changed.
-        """
+        """Make the workunits with overdue results due, and return how many changed."""
         numbers = [number for (number,) in self._db.rows(_EXPIRED, [now])]
         wake = "UPDATE Workunit SET transition_time = ? WHERE transition_time > ? AND id IN ()"
         return self._db.change(wake, [now, now], among=numbers)
 
     def due(self, *, now: float, limit: int) -> list[Workunit]:
-        """Lock and return the workunits whose transition time has passed, oldest first.
-
-        Input files are not loaded.
-        """
+        """Lock and return the due workunits, oldest first and without input files."""
         due = "transition_time <= ? ORDER BY transition_time, id LIMIT ?"
         lock = self._db.for_update(skip=True)
         return self._tables.workunits.find(f"{due}{lock}", [now, limit])
 
     def to_validate(self, *, limit: int) -> list[Workunit]:
-        """Return the workunits that need validation, with their input files and without locking
-        them.
-        """
+        """Return the workunits that need validation, with input files and without locks."""
         return self._with_files("need_validate = 1 ORDER BY id LIMIT ?", limit)
 
     def to_assimilate(self, *, limit: int) -> list[Workunit]:
@@ -128,13 +111,11 @@ class Workunits(Results):
         return self._tables.workunits.find(ready, [limit])
 
     def to_delete(self, *, limit: int) -> list[Workunit]:
-        """Return the workunits whose files are ready for deletion, with their input files."""
         ready = f"file_delete_state = {FileDeleteState.READY:d} ORDER BY id LIMIT ?"
         return self._with_files(ready, limit)
 
     def purge_candidates(self, *, created_before: float, after: int, limit: int) -> list[int]:
-        """Return the IDs of assimilated workunits whose files have been deleted, in ascending
-        order.
+        """Return the ascending IDs of assimilated workunits whose files have been deleted.
 
         Only workunits with an ID above `after` that were created before `created_before` are
         included. The rows are not locked.
@@ -161,9 +142,7 @@ class Workunits(Results):
         self._db.atomically(remove)
 
     def save_workunits(self, workunits: Sequence[Workunit]) -> None:
-        """Save the mutable fields of the workunits: `needs_trusted`, the quorum, limits, states and
-        times.
-        """
+        """Save the mutable fields: `needs_trusted`, the quorum, limits, states and times."""
         values = self._tables.workunits.values
         ordered = sorted(workunits, key=lambda workunit: workunit.id)
         self._db.change_many(_SAVE, [[*values(one, _MUTABLE_COLUMNS), one.id] for one in ordered])

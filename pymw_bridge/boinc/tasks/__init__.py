@@ -1,5 +1,4 @@
-"""The master's side of a BOINC project: converts PyMW tasks into workunits and delivers their
-outcomes.
+"""The master's side of a BOINC project, which turns tasks into workunits and delivers outcomes.
 
 Start with `submission` for the creation of workunits and `assimilation` for their outcomes.
 """

@@ -43,10 +43,7 @@ class Assimilator:
         self._unclaimed: dict[int, float] = {}
 
     def end_dropped(self, now: float) -> bool:
-        """Cancel a limited number of workunits whose tasks are no longer wanted.
-
-        Return True if there were any.
-        """
+        """Cancel a limited number of unwanted workunits. Return True if there were any."""
         dropped = self._tasks.dropped(_WORKUNITS_PER_STEP)
         self._rewrite(dropped, now, lambda each: cancelled(each, now=now))
         self._tasks.ended(dropped)

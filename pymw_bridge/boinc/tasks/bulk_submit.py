@@ -1,7 +1,4 @@
-"""Bulk creation of workunits for new tasks.
-
-A task that is submitted repeatedly gets only one workunit.
-"""
+"""Bulk creation of workunits. A task that is submitted repeatedly gets only one."""
 
 from __future__ import annotations
 
@@ -63,10 +60,7 @@ class BulkSubmitter:
         self._output = output
 
     def submit_new(self, now: float) -> bool:
-        """Create or reattach workunits for a limited number of new tasks.
-
-        Return True if there were any.
-        """
+        """Submit or reattach a limited number of new tasks. Return True if there were any."""
         tasks = self._tasks.take_new(_TASKS_PER_STEP)
         if not tasks:
             return False
@@ -85,19 +79,13 @@ class BulkSubmitter:
         return True
 
     def _existing_workunits(self, tasks: Sequence[Task]) -> dict[Task, Workunit]:
-        """Find existing workunits by the tasks' idempotency keys (`Task.key`).
-
-        Return a dict from task to workunit, which omits tasks that have no match.
-        """
+        """Return the existing workunit of each task that has one, found by `Task.key`."""
         keys = {task.key for task in tasks if task.key}
         found = self._store.workunits_by_key(keys) if keys else {}
         return {task: found[task.key] for task in tasks if task.key and task.key in found}
 
     def _reuse_outcome(self, task: Task, workunit: Workunit | None) -> bool:
-        """Complete the task from an earlier successful workunit with the same key.
-
-        Return False if that is not possible.
-        """
+        """Complete the task from an earlier workunit with its key, or return False."""
         if workunit is None or workunit.error_mask or task.attempts > 1:
             return False
         outcome = self._stored_outcome(workunit)
@@ -150,9 +138,7 @@ class BulkSubmitter:
             self._tasks.requeue_at_front(outdated)
 
     def _build_workunits(self, tasks: Sequence[Task], now: float) -> list[tuple[Task, Workunit]]:
-        """Build a new workunit for each task. If a workunit cannot be built, only that
-        task fails.
-        """
+        """Build a workunit for each task. If one cannot be built, only that task fails."""
         made = []
         for task, terms in zip(tasks, self._terms(tasks) if tasks else (), strict=True):
             try:
@@ -168,10 +154,7 @@ class BulkSubmitter:
         return made
 
     def _retire(self, workunits: Sequence[int], now: float) -> None:
-        """Cancel workunits that are being replaced, which frees their keys.
-
-        Call this inside a transaction.
-        """
+        """Cancel replaced workunits, which frees their keys. Call this in a transaction."""
         locked = [self._store.lock_workunit(number) for number in sorted(workunits)]
         self._store.save_workunits(
             [
@@ -185,16 +168,11 @@ class BulkSubmitter:
 
 
 def _is_open(workunit: Workunit) -> bool:
-    """Return True if the workunit has neither failed nor been assimilated, so that a task can still
-    wait for it.
-    """
+    """Return True if a task can still wait for the workunit."""
     return not workunit.error_mask and workunit.assimilate_state is not AssimilateState.DONE
 
 
 def _is_transient(error: Exception) -> bool:
-    """Return True if the disk is full or the store is unavailable.
-
-    The task should then wait instead of failing.
-    """
+    """Return True for a full disk or an unavailable store, for which the task should wait."""
     full = isinstance(error, OSError) and error.errno in (errno.ENOSPC, errno.EDQUOT)
     return full or isinstance(error, StoreUnavailable)

@@ -1,6 +1,4 @@
-"""Monitoring of unfinished tasks' workunits: their progress, missed deadlines, and whether hosts
-take them.
-"""
+"""Monitoring of open workunits: their progress, missed deadlines, and whether hosts take them."""
 
 from __future__ import annotations
 
@@ -61,9 +59,7 @@ class Monitor:
         self._started = 0.0  # time of the first check; before that, the project may have been down
 
     def check(self, now: float) -> None:
-        """Update the progress of the next group of tasks, and record whether their workunits are
-        stalled.
-        """
+        """Update the progress of the next group of tasks, and record which are stalled."""
         self._started = self._started or now
         numbers = self._tasks.workunits()
         if not numbers:
@@ -90,8 +86,7 @@ class Monitor:
             self._seen = {n: seen for n, seen in self._seen.items() if n in open_ids}
 
     def _renew(self, over: Mapping[int, Task]) -> None:
-        """Requeue the tasks whose workunit another program has replaced, or whose outcome another
-        program has already collected.
+        """Requeue the tasks whose workunit another program has replaced or collected.
 
         This happens when two programs submit tasks with the same `Task.key`, because those tasks
         share a workunit. `over` maps the IDs of workunits whose results have all ended to their
@@ -125,11 +120,9 @@ class Monitor:
             _log.info("the server will also compute %s: %s", result.name, stalled[result.workunit])
 
     def stalled(self, task: Task, patience: float) -> str:
-        """Return the reason why the task has made no progress for `patience` seconds, or "" if it
-        is not stalled.
+        """Return why the task has made no progress for `patience` seconds, or "".
 
-        The answer is based on the most recent `check` of the task's workunit. See also
-        `interfaces.base`.
+        The answer is based on the most recent `check` of the task's workunit.
         """
         seen = self._seen.get(self._tasks.workunit_of(task))
         if seen is None:

@@ -21,8 +21,7 @@ class _HasId(Protocol):
 
 
 class OpenTasks:
-    """Thread-safe registry of tasks, from submission until they are completed or dropped (no longer
-    wanted).
+    """Thread-safe registry of tasks, from submission until they are completed or dropped.
 
     The `work_available` event is set whenever the PyMW interface's background thread has work to
     do.
@@ -63,14 +62,11 @@ class OpenTasks:
             task.give_back()
 
     def requeue_at_front(self, tasks: Iterable[Task]) -> None:
-        """Return tasks that could not get a workunit to the front of the queue."""
         with self._lock:
             self._new = [task for task in tasks if task in self._workunit_of] + self._new
 
     def take_new(self, limit: int) -> list[Task]:
-        """Remove up to `limit` tasks that need a workunit from the queue, and return
-        them in order.
-        """
+        """Remove and return up to `limit` tasks that need a workunit, in order."""
         with self._lock:
             taken, self._new = self._new[:limit], self._new[limit:]
             return [task for task in taken if task in self._workunit_of]
@@ -93,9 +89,7 @@ class OpenTasks:
                 self._dropped[workunit.id] = None
 
     def renew(self, task: Task) -> None:
-        """Detach the task from a workunit that will not give it an outcome, and queue the task
-        again.
-        """
+        """Detach the task from a workunit that will give it no outcome, and queue it again."""
         with self._lock:
             number = self._workunit_of.get(task)
             if not number:
@@ -107,10 +101,7 @@ class OpenTasks:
         self.work_available.set()
 
     def drop(self, task: Task) -> bool:
-        """Remove a task that is no longer wanted, and mark its workunit for cancellation.
-
-        Return False if the task is unknown.
-        """
+        """Remove a task and mark its workunit for cancellation. Return False if unknown."""
         with self._lock:
             number = self._workunit_of.pop(task, None)
             # Another task with the same key may have reattached to the workunit in the meantime.
@@ -121,26 +112,18 @@ class OpenTasks:
         return number is not None
 
     def dropped(self, limit: int) -> list[int]:
-        """Return up to `limit` IDs of workunits that are marked for cancellation.
-
-        An ID keeps being returned until it is passed to `ended`.
-        """
+        """Return up to `limit` IDs of workunits to cancel, until they are passed to `ended`."""
         with self._lock:
             return list(itertools.islice(self._dropped, limit))
 
     def ended(self, workunits: Iterable[int]) -> None:
-        """Record that these workunits have been cancelled, so that `dropped()` stops returning
-        their IDs.
-        """
+        """Record that these workunits are cancelled, so that `dropped()` omits them."""
         with self._lock:
             for number in workunits:
                 self._dropped.pop(number, None)
 
     def settle(self, task: Task) -> bool:
-        """Remove a task that is about to be completed.
-
-        Return False if the task was already dropped.
-        """
+        """Remove a task that is about to be completed. Return False if it was dropped."""
         with self._lock:
             number = self._workunit_of.pop(task, None)
             if number and self._task_of.get(number) is task:
@@ -159,20 +142,14 @@ class OpenTasks:
             task.task_finished(error)
 
     def workunit_of(self, task: Task) -> int:
-        """Return the ID of the task's workunit, or 0 if the task has no workunit."""
         return self._workunit_of.get(task, 0)
 
     def known(self, workunits: Collection[int]) -> dict[int, Task]:
-        """Return the tasks of the given workunits, keyed by workunit ID.
-
-        Workunits without a task are omitted.
-        """
+        """Return the tasks of the given workunits, keyed by workunit ID."""
         with self._lock:
             return {n: task for n in workunits if (task := self._task_of.get(n)) is not None}
 
     def workunits(self) -> list[int]:
-        """Return the IDs of all workunits that have a task, ordered by when each workunit was
-        linked to its task.
-        """
+        """Return the IDs of all workunits that have a task, in the order of linking."""
         with self._lock:
             return list(self._task_of)

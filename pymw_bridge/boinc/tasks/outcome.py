@@ -1,6 +1,4 @@
-"""Conversion of a finished workunit into its task's outcome: a return value, an exception, or a
-failure to compute.
-"""
+"""Conversion of a finished workunit into its task's value, exception or failure to compute."""
 
 from __future__ import annotations
 
@@ -64,10 +62,7 @@ class TaskOutcome:
     def apply_to(
         self, task: Task, fail: Callable[[Task, TaskError], None] = Task.task_finished
     ) -> None:
-        """Complete the task with this outcome.
-
-        If the outcome is an error, call `fail` with the task and the error.
-        """
+        """Complete the task with this outcome, or call `fail` with the task and the error."""
         task.task_started()
         if self.began:
             task.times.started = self.began
@@ -116,10 +111,7 @@ def outcome_of_workunit(
 
 
 def outcome_of_document(document: ResultDocument, began: float = 0.0) -> TaskOutcome:
-    """Convert a result document into a task outcome.
-
-    `began` is the task's start time, or 0 if unknown.
-    """
+    """Convert a result document. `began` is the task's start time, or 0 if unknown."""
     if document.error is None:
         return TaskOutcome(document.stdout, document.stderr, document.value, began=began)
     kind = document.error["type"]

@@ -1,5 +1,4 @@
-"""The payload that is sent to a remote worker for a task: its document, runtime image and data
-files.
+"""The payload that a remote worker gets for a task: its document, runtime image and data files.
 
 The remote machine does not have the submitting program, so functions are sent as source code.
 """

@@ -53,7 +53,6 @@ class Resources:
     close: Callable[[], None] = lambda: None
 
     def output(self, result_name: str) -> Path:
-        """Return the path of a result's output file."""
         return output_path(self.uploads, result_name)
 
     def daemon(self) -> Daemon:
@@ -69,7 +68,6 @@ class Resources:
         )
 
     def submitter(self) -> Submitter:
-        """Create the `Submitter` that converts tasks into this project's workunits."""
         return Submitter(
             self.settings,
             app_name=self.app_name,

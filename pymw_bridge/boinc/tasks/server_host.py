@@ -105,13 +105,10 @@ class ServerHost:
         self._tasks.begin(task, self._open_master())
 
     def kill(self, task: Task) -> bool:
-        """Stop a task that was passed to `run`. Return False if the task is unknown.
-        Thread-safe.
-        """
+        """Stop a task that was passed to `run`, or return False if unknown. Thread-safe."""
         return self._tasks.kill(task)
 
     def get_status(self) -> dict[str, int]:
-        """Return the current and the maximum number of results being computed."""
         return {"computing": len(self._running), "at_once": self._max_running}
 
     def close(self) -> None:
@@ -171,10 +168,7 @@ class ServerHost:
         return self._store.atomically(write)
 
     def _start(self, assignment: Assignment) -> None:
-        """Start computing a result.
-
-        If it cannot be started, for example because an input is missing, record a failure.
-        """
+        """Start computing a result, or record a failure if it cannot be started."""
         result = assignment.result
         try:
             task = self._submit(assignment)
@@ -203,10 +197,7 @@ class ServerHost:
         return self._master
 
     def _save_progress(self) -> None:
-        """Save the progress of the results that the server is computing.
-
-        Other hosts report their progress in scheduler requests instead.
-        """
+        """Save the progress of the results that the server is computing."""
         advanced = []
         for result, task in self._running.values():
             if task.progress >= result.progress + _MIN_PROGRESS_STEP:

@@ -1,6 +1,4 @@
-"""Conversion of a task into a workunit, with its eligible hosts, its document and its
-input files.
-"""
+"""Conversion of a task into a workunit, with its eligible hosts, document and input files."""
 
 from __future__ import annotations
 
@@ -33,8 +31,7 @@ _MAX_PRIORITY = 1 << 30
 class Submitter(Packer):
     """Builds workunits from tasks, and makes their input files available for download.
 
-    A workunit belongs to the BOINC app `app_name`, unless the task's `Terms` name another app. See
-    the base class, `Packer`, for the `entries` and `function_image` parameters.
+    A workunit belongs to the BOINC app `app_name`, unless the task's `Terms` name another app.
     """
 
     def __init__(

@@ -43,7 +43,6 @@ def compress(path: Path) -> None:
 
 
 def compressed_copy(path: Path) -> Path | None:
-    """Return the path of the file's gzipped copy, or None if there is no copy."""
     copy = _gzip_path(path)
     return copy if copy.is_file() else None
 

@@ -60,9 +60,7 @@ class Downloads:
         return found
 
     def gzipped_nbytes(self, file: InputFile | AppFile) -> int:
-        """Return the size of a public file's gzipped copy, or 0 if there is no copy that is smaller
-        than the original.
-        """
+        """Return the size of a public file's gzipped copy, or 0 if there is no smaller copy."""
         try:
             copy = compressed_copy(self._locate(file))
             nbytes = copy.stat().st_size if copy else 0
@@ -71,8 +69,7 @@ class Downloads:
         return nbytes if nbytes < file.nbytes else 0
 
     def private(self, result_name: str, token: str, name: str) -> Download | None:
-        """Return a result's input file if the token is valid and the result is in progress, and
-        otherwise None.
+        """Return a result's input file if the token is valid and the result is in progress.
 
         May raise StoreUnavailable.
         """

@@ -22,10 +22,7 @@ _DIGITS = 32
 
 
 def public_name(kind: str, content: str) -> str:
-    """Return the name under which clients download a public file.
-
-    `content` is the file's SHA-256 hex digest.
-    """
+    """Return the download name of a public file whose SHA-256 hex digest is `content`."""
     return f"{kind}_{content[:_DIGITS]}"
 
 
@@ -54,9 +51,7 @@ def constant_time_equal(given: str, expected: str) -> bool:
 
 
 def keyed_random(secret: bytes, subject: str) -> float:
-    """Return a number in [0, 1) that is determined by `subject` but unpredictable without the
-    secret.
-    """
+    """Return a number in [0, 1) that depends on `subject` and is unpredictable without `secret`."""
     return int(_mac(secret, f"lot|{subject}")[:13], 16) / 16**13
 
 

@@ -47,10 +47,7 @@ Read = Callable[[int], bytes]
 
 
 def output_path(folder: Path, result_name: str) -> Path:
-    """Return the path of a result's complete output.
-
-    Raises ValueError if the name is not a valid file name.
-    """
+    """Return the path of a result's complete output. Raises ValueError for an invalid name."""
     check_file_name(result_name)
     subfolder = hashlib.sha256(result_name.encode()).hexdigest()[:2]
     return folder / subfolder / result_name
@@ -94,9 +91,7 @@ class Uploads:
         return output_path(self._folder, result_name)
 
     def has_output(self, result_name: str, nbytes: int, md5: str) -> bool:
-        """Return True if the result's output has been uploaded completely, with this size and MD5
-        digest.
-        """
+        """Return True if the output was uploaded completely, with this size and MD5 digest."""
         try:
             with self.path(result_name).open("rb") as file:
                 if os.fstat(file.fileno()).st_size != nbytes:
@@ -106,9 +101,7 @@ class Uploads:
             return False
 
     def delete_output(self, result_name: str) -> None:
-        """Delete any complete or partial upload for the result, so that a new output can be
-        uploaded.
-        """
+        """Delete any complete or partial upload, so that a new output can be uploaded."""
         with suppress(OSError):
             discard(self.path(result_name))
 
@@ -176,7 +169,6 @@ class _Body:
         return (self.length or 0) - self._taken + len(self._rest)
 
     def header(self) -> SizeQuery | Upload:
-        """Read and parse the XML header of the upload request."""
         self._begun = True
         reader = HeaderReader()
         while reader.request is None:
@@ -188,9 +180,7 @@ class _Body:
         return reader.request
 
     def chunks(self, nbytes: int) -> Iterator[bytes]:
-        """Yield up to `nbytes` bytes after the header in chunks, stopping early if the
-        body ends.
-        """
+        """Yield up to `nbytes` bytes after the header, stopping early if the body ends."""
         while nbytes > 0:
             chunk, self._rest = self._rest[:nbytes] or self._next(min(nbytes, _CHUNK_SIZE)), b""
             if not chunk:
@@ -199,8 +189,7 @@ class _Body:
             yield chunk
 
     def drain(self) -> None:
-        """Discard a limited amount of the remaining body, so that a client that is still sending
-        can read the reply.
+        """Discard some of the body, so that a client that is still sending can read the reply.
 
         Do nothing if the request was rejected before any of its body was read, for example because
         its token was invalid.
@@ -251,7 +240,6 @@ def _temporary(path: Path) -> Path:
 
 
 def _received_bytes(path: Path) -> int:
-    """Return the number of bytes of an output that have been received."""
     for candidate in (path, _temporary(path)):
         with suppress(FileNotFoundError):
             return candidate.stat().st_size
@@ -260,10 +248,7 @@ def _received_bytes(path: Path) -> int:
 
 @contextmanager
 def _locked(path: Path) -> Iterator[BufferedRandom | None]:
-    """Open and lock the temporary file of an output.
-
-    Yield None if another request has just completed the output.
-    """
+    """Open and lock an output's temporary file. Yield None if it was just completed."""
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = _temporary(path)
     flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
@@ -282,10 +267,7 @@ def _locked(path: Path) -> Iterator[BufferedRandom | None]:
 
 
 def _write(file: BufferedRandom, path: Path, upload: Upload, body: _Body) -> None:
-    """Write an upload to the temporary file.
-
-    When the file is complete and verified, rename it to `path`.
-    """
+    """Write to the temporary file, and rename it to `path` once complete and verified."""
     size = file.seek(0, os.SEEK_END)
     if upload.offset > size:
         raise _Refusal(f"cannot resume at this offset: the server has received only {size} bytes")

@@ -134,10 +134,7 @@ class Daemon:
         return done
 
     def _transition_batch(self, now: float) -> int:
-        """Transition a batch of due workunits in one transaction.
-
-        If that fails, use one transaction per workunit.
-        """
+        """Transition due workunits in one transaction, or one by one if that fails."""
         try:
             return self._store.atomically(lambda: self._transition(self._due(now), now))
         except StoreUnavailable:
@@ -191,10 +188,7 @@ class Daemon:
             self._store.record_outcomes(fields.pop("host"), **fields)
 
     def _run_isolated(self, number: int, now: float, work: Callable[[], None]) -> None:
-        """Run `work` for one workunit in its own transaction.
-
-        An error postpones only that workunit.
-        """
+        """Run `work` in its own transaction, so that an error postpones only this workunit."""
         try:
             self._store.atomically(work)
         except StoreUnavailable:
@@ -213,10 +207,7 @@ class Daemon:
     # Validation.
 
     def _validate_waiting(self, now: float) -> int:
-        """Validate the workunits that have new results.
-
-        Output files are read outside any transaction.
-        """
+        """Validate the workunits with new results, reading outputs outside any transaction."""
         waiting = self._store.to_validate(limit=self._workload.validations)
         results = self._store.results_of([workunit.id for workunit in waiting])
         findings = self._examiner.examine(waiting, results)
@@ -310,9 +301,7 @@ class Daemon:
 
 
 def _postponed(workunit: Workunit, now: float) -> Workunit:
-    """Return a copy of the workunit that is not processed again for a minute, for use after an
-    error.
-    """
+    """Return a copy of the workunit that is not processed again for a minute."""
     return replace(workunit, need_validate=False, transition_time=now + _RETRY_DELAY)
 
 

@@ -65,8 +65,7 @@ class Judge(Protocol):
 
 
 class DocumentJudge:
-    """A `Judge` that accepts any readable result document, and relies on the quorum to detect false
-    results.
+    """A `Judge` that accepts any readable result, and relies on the quorum to detect false ones.
 
     `max_bytes` limits both the compressed and the decompressed size of a file.
     """
@@ -104,10 +103,7 @@ Job = tuple[Workunit, Result, Path]
 
 
 class Examiner:
-    """Runs an output checker (a `Judge`) on unchecked outputs, and handles the checker's crashes.
-
-    `outputs` returns the path of a result's output.
-    """
+    """Runs a `Judge` on unchecked outputs, and handles its crashes."""
 
     def __init__(self, judge: Judge, outputs: Callable[[Result], Path]) -> None:
         self._judge = judge
@@ -142,10 +138,7 @@ class Examiner:
         return {number: one or self._count_failure(number) for number, one in found.items()}
 
     def _check_batch(self, jobs: Sequence[Job]) -> dict[int, Finding | None] | None:
-        """Check all outputs in one call to the output checker (`Judge`).
-
-        Return the findings by result ID, or None if the checker crashed.
-        """
+        """Return the findings of one call to the `Judge` by result ID, or None if it crashed."""
         if not jobs:
             return {}
         try:
@@ -162,10 +155,7 @@ class Examiner:
         return self._check_batch([job]) or {job[1].id: None}
 
     def _count_failure(self, number: int) -> Finding | None:
-        """Count a crash of the output checker (`Judge`) on the result with ID `number`.
-
-        After too many crashes, return a `Finding` that rejects the result. Otherwise return None.
-        """
+        """Count a crash on this result. After too many, return a `Finding` that rejects it."""
         self._failures[number] += 1
         no_successes = self._checked_before.setdefault(number, self._checked) == self._checked
         if self._failures[number] < (_MAX_TRIES_WITHOUT_SUCCESS if no_successes else _MAX_TRIES):

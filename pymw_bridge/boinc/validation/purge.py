@@ -60,8 +60,7 @@ class Purger:
         self._last_id = 0  # ID of the last workunit checked in this round
 
     def step(self, now: float) -> bool:
-        """Delete the next batch of old workunits, and return True if the current pass has more
-        batches.
+        """Delete the next batch of old workunits. Return True if the pass has more batches.
 
         If StoreUnavailable is raised, the call can be retried.
         """
@@ -88,10 +87,7 @@ class Purger:
         return len(done) == _BATCH_SIZE
 
     def _remove(self, numbers: Sequence[int], before: float) -> None:
-        """Delete those of the workunits that can be purged.
-
-        Locking them blocks late reports in the meantime.
-        """
+        """Delete the workunits that can be purged. Locking them blocks late reports."""
         locked = [self._store.lock_workunit(number) for number in numbers]
         results = self._store.results_of(numbers)
         gone = [

@@ -24,8 +24,6 @@ __all__ = ["Decision", "QuorumContext", "Verdict", "decide"]
 
 
 class Verdict(Enum):
-    """The outcome of comparing a workunit's results."""
-
     CANONICAL = auto()  # a canonical result was found
     MORE = auto()  # another result is needed, from any host
     TRUSTED_NEEDED = auto()  # another result is needed, from the server or a trusted host
@@ -46,16 +44,13 @@ class QuorumContext:
     admitted: Collection[int] | None = None
 
     def counts(self, result: Result) -> bool:
-        """Return True if the result counts towards the quorum: its host is not distrusted and its
-        owner is admitted.
-        """
+        """Return True if the result's host is not distrusted and its owner is admitted."""
         host = self.hosts.get(result.host)
         if host is None or host.distrusted:
             return False
         return self.admitted is None or result.owner in {SERVER_OWNER, *self.admitted}
 
     def trusts(self, result: Result) -> bool:
-        """Return True if the result counts towards the quorum and comes from a trusted host."""
         return self.counts(result) and self.hosts[result.host].trusted
 
 
@@ -92,16 +87,11 @@ class _Group:
         return SERVER_OWNER in self.owners
 
     def matches(self, result: Result) -> bool:
-        """Return True if the result has the same digest as this group."""
         return self.results[0].digest == result.digest
 
     @property
     def best(self) -> Result:
-        """The result in this group that is the best choice for the canonical result.
-
-        Results computed on the server are preferred, followed by results from trusted hosts. Ties
-        go to the oldest result.
-        """
+        """The best canonical result: the server's, else a trusted host's. The oldest wins ties."""
         server = [result for result in self.results if result.owner == SERVER_OWNER]
         return min(server or self.trusted or self.results, key=lambda result: result.id)
 
@@ -172,11 +162,7 @@ def _decision_for(
 def _is_contested(
     workunit: Workunit, winner: _Group, groups: list[_Group], settings: ProjectSettings
 ) -> bool:
-    """Return True if another result contradicts the canonical result and the server must decide.
-
-    The server is not needed if the server itself, or a quorum that includes a trusted host, backs
-    the canonical result.
-    """
+    """Return True if another result contradicts the canonical result and the server must decide."""
     quorum = max(2, settings.quorum, workunit.min_quorum)
     backed = settings.believe_all or (winner.trusted and len(winner.owners) >= quorum)
     return len(groups) > 1 and not backed and not winner.by_server
@@ -188,10 +174,7 @@ def _winner(
     context: QuorumContext,
     settings: ProjectSettings,
 ) -> _Group | None:
-    """Return the group of agreeing results that is accepted as correct.
-
-    Return None if no group or more than one group qualifies.
-    """
+    """Return the accepted group of agreeing results, or None unless exactly one qualifies."""
     by_server = [group for group in groups if group.by_server]
     if by_server:
         return _only(by_server)
@@ -223,8 +206,7 @@ def _needs_no_confirmation(
 def _is_enough_without_trust(
     workunit: Workunit, group: _Group, context: QuorumContext, quorum: int
 ) -> bool:
-    """Return True if a group of agreeing results from untrusted hosts is enough to decide the
-    workunit.
+    """Return True if agreeing results from untrusted hosts are enough to decide the workunit.
 
     The group needs a quorum of at least two owners, and one of the owners must have a good track
     record (see `QuorumContext.established`). The results must not blame a submitted program for a
@@ -239,8 +221,7 @@ def _is_enough_without_trust(
 def _missing_result_verdict(
     workunit: Workunit, groups: list[_Group], settings: ProjectSettings
 ) -> Verdict:
-    """Return the verdict for an undecided workunit: request another result from any host, or from a
-    trusted host.
+    """Return whether an undecided workunit needs a result from any host or from a trusted one.
 
     Return `Verdict.NONE` if there are no results to compare.
 

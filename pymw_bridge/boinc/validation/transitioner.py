@@ -73,12 +73,10 @@ class Transition:
 
 
 def has_ended(workunit: Workunit) -> bool:
-    """Return True if the workunit has a canonical result or has failed."""
     return bool(workunit.canonical or workunit.error_mask)
 
 
 def is_viable(result: Result) -> bool:
-    """Return True if the result succeeded and has not been found invalid."""
     return (
         result.server_state == ServerState.OVER
         and result.outcome == Outcome.SUCCESS
@@ -87,42 +85,30 @@ def is_viable(result: Result) -> bool:
 
 
 def is_unchecked(result: Result) -> bool:
-    """Return True if the result succeeded and has not been validated yet."""
     return is_viable(result) and result.validate_state == ValidateState.INIT
 
 
 def cancelled(workunit: Workunit, *, now: float) -> Workunit:
-    """Return a copy of the workunit that is marked as cancelled.
-
-    A workunit that has ended is returned unchanged.
-    """
+    """Return a cancelled copy of the workunit, or the workunit itself if it has ended."""
     if has_ended(workunit):
         return workunit
     return replace(workunit, error_mask=ErrorMask.CANCELLED, transition_time=now)
 
 
 def assimilated(workunit: Workunit, *, now: float) -> Workunit:
-    """Return a copy of the workunit that is marked as assimilated, which means that the master has
-    collected its outcome.
-
-    The copy's next state transition is scheduled for `now`.
-    """
+    """Return a copy whose outcome is marked as collected, with its next transition due `now`."""
     return replace(workunit, assimilate_state=AssimilateState.DONE, transition_time=now)
 
 
 def has_pending_trusted(results: Sequence[Result]) -> bool:
-    """Return True if any unsent or in-progress result is reserved for trusted hosts.
-
-    The server itself counts as a trusted host.
-    """
+    """Return True if a pending result is reserved for trusted hosts, which include the server."""
     return any(result.for_trusted and _is_pending(result) for result in results)
 
 
 def request_trusted_result(
     workunit: Workunit, results: Sequence[Result], *, now: float
 ) -> tuple[Result, ...]:
-    """Return a tuple with a new result for the server or a trusted host, to complete a stalled
-    workunit.
+    """Return a tuple with a new result for a trusted host, to complete a stalled workunit.
 
     The tuple is empty if the workunit has ended, already has such a result pending, or has a result
     that awaits validation.
@@ -135,10 +121,7 @@ def request_trusted_result(
 def transition(
     workunit: Workunit, results: Sequence[Result], *, now: float, settings: ProjectSettings
 ) -> Transition:
-    """Compute a workunit's next state from the states of all its results.
-
-    The arguments are not modified.
-    """
+    """Compute a workunit's next state from its results, without modifying the arguments."""
     before, workunit = results, replace(workunit)
     results = [replace(result) for result in results]
     host_updates = _expire(workunit, results, now)
@@ -163,10 +146,7 @@ def build_transition(
     host_updates: tuple[HostUpdate, ...] = (),
     distrusted: tuple[tuple[int, str], ...] = (),
 ) -> Transition:
-    """Build the `Transition` that turns the results in `before` into those in `after`.
-
-    Both must be in the same order.
-    """
+    """Build the `Transition` from `before` to `after`, which must be in the same order."""
     pairs = [(old, result) for old, result in zip(before, after, strict=True) if old != result]
     was = {old.id: (int(old.server_state), int(old.outcome)) for old, _ in pairs}
     changed = tuple(result for _, result in pairs)
@@ -207,10 +187,7 @@ def _advance(workunit: Workunit, results: list[Result], now: float) -> tuple[Res
 
 
 def _is_contested(workunit: Workunit, results: Sequence[Result]) -> bool:
-    """Return True if the workunit's canonical result is disputed.
-
-    The server settles such a dispute by computing the workunit itself.
-    """
+    """Return True if the canonical result is disputed, so that the server must compute it."""
     undecided = any(_is_inconclusive(result) for result in results)
     return bool(workunit.canonical and workunit.needs_trusted and undecided)
 
@@ -244,9 +221,7 @@ def _needed(workunit: Workunit, results: list[Result], trusted: bool) -> int:
 
 
 def _waits_for_trusted(workunit: Workunit, results: list[Result]) -> bool:
-    """Return True if validation was inconclusive and the workunit needs a result from a trusted
-    host.
-    """
+    """Return True if validation was inconclusive and a trusted host's result is needed."""
     return workunit.needs_trusted and any(map(_is_inconclusive, results))
 
 
@@ -272,9 +247,7 @@ def _new_results(
 def _finalise(
     workunit: Workunit, results: list[Result], now: float, settings: ProjectSettings
 ) -> None:
-    """Clean up a finished workunit: end unneeded results, and schedule assimilation and file
-    deletion.
-    """
+    """End a finished workunit's unneeded results, and schedule assimilation and file deletion."""
     contested = _is_contested(workunit, results)
     for result in results:
         for_server = contested and result.for_trusted
@@ -300,9 +273,7 @@ def _leave_unchecked(results: list[Result], verdict: ValidateState) -> None:
 
 
 def _deletion_time(workunit: Workunit, results: list[Result], settings: ProjectSettings) -> float:
-    """Return the time at which a finished workunit's files may be deleted, or `NEVER` while they
-    are still needed.
-    """
+    """Return when a finished workunit's files may be deleted, or `NEVER` while they are needed."""
     needed = any(_is_pending(result) or is_unchecked(result) for result in results)
     if needed or workunit.assimilate_state != AssimilateState.DONE:
         return NEVER

@@ -46,14 +46,11 @@ class HostUpdate:
 
 
 def needs_replay(workunit_name: str, settings: ProjectSettings) -> bool:
-    """Return True if the workunit is in the random sample that the server or a trusted host must
-    also compute.
-    """
+    """Return True if the workunit is sampled for recomputing by the server or a trusted host."""
     return keyed_random(settings.secret, workunit_name) < settings.replay_share
 
 
 def is_reliable(host: Host, settings: ProjectSettings) -> bool:
-    """Return True if the host is trusted and has enough consecutive valid results."""
     trusted = host.trusted and not host.distrusted
     return trusted and host.consecutive_valid >= settings.reliable_after
 

@@ -1,6 +1,4 @@
-"""BOINC's validator as a pure function: applies output checks and the quorum decision to a
-workunit.
-"""
+"""BOINC's validator as a pure function, which applies output checks and the quorum decision."""
 
 from __future__ import annotations
 
@@ -32,8 +30,6 @@ _OPEN = frozenset({ValidateState.INIT, ValidateState.INCONCLUSIVE})
 
 @dataclass(slots=True)
 class _HostChanges:
-    """The host record updates and the distrusted hosts collected during one validation."""
-
     host_updates: list[HostUpdate]
     distrusted: dict[int, str]
 
@@ -127,9 +123,7 @@ def _apply_decision(
 
 
 def _update_workunit(workunit: Workunit, results: Sequence[Result], decision: Decision) -> None:
-    """Update the workunit from the quorum decision: set its canonical result or request more
-    results.
-    """
+    """Set the workunit's canonical result or request more results, as the quorum decided."""
     if decision.verdict is Verdict.CANONICAL:
         if not workunit.canonical:
             workunit.assimilate_state = AssimilateState.READY

@@ -21,10 +21,7 @@ _MARKER_EXPORT = "PyObject_RichCompare"
 
 
 def key() -> str:
-    """Return the SHA-256 hex digest of this package's source files.
-
-    The digest identifies the version of the patches that `add_fast_paths` applies to CPython.
-    """
+    """Return the SHA-256 hex digest of this package's source, which identifies the patches."""
     digest = hashlib.sha256()
     for path in sorted(path for path in _HERE.iterdir() if path.suffix in (".py", ".wat")):
         digest.update(f"{path.name}\0".encode() + path.read_bytes())

@@ -50,7 +50,6 @@ class Reader:
                 return value
 
     def read_bytes(self) -> bytes:
-        """Read a length-prefixed byte string."""
         return self.take(self.read_uint())
 
     def read_vector(self, read: Callable[[], object]) -> Iterator[bytes]:
@@ -71,7 +70,6 @@ def encode_uint(value: int) -> bytes:
 
 
 def encode_bytes(content: bytes) -> bytes:
-    """Return the bytes prefixed with their length in LEB128."""
     return encode_uint(len(content)) + content
 
 

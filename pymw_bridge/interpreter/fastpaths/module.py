@@ -25,9 +25,7 @@ class Function:
 
 
 class Module:
-    """An editable WebAssembly core module. Sections that are not replaced keep their
-    exact bytes.
-    """
+    """An editable WebAssembly core module. Sections that are not replaced keep their bytes."""
 
     def __init__(self, binary: bytes) -> None:
         self._header = binary
@@ -41,7 +39,6 @@ class Module:
         return Reader(next((content for kind, content in self._sections if kind == section), b"\0"))
 
     def _replace(self, section: Section, written: Sequence[bytes]) -> None:
-        """Replace the items of an existing section."""
         kinds = [kind for kind, _ in self._sections]
         self._sections[kinds.index(section)] = (section, encode_vector(written))
 

@@ -22,9 +22,7 @@ class Alarm:
 class Alarms:
     """Queue of scheduled callbacks, ordered by due time.
 
-    `next` is the earliest due time, or None if the queue is empty. The queue calls
-    `interrupt(True)` while any alarm requires running code to be interrupted, and
-    `interrupt(False)` otherwise.
+    `next` is the earliest due time, or None if the queue is empty.
     """
 
     def __init__(self) -> None:
@@ -51,17 +49,14 @@ class Alarms:
         return alarm
 
     def drop(self, alarm: Alarm | None) -> None:
-        """Cancel the alarm, if it is still pending."""
         if alarm is not None and alarm.is_set:
             alarm.is_set = False
             self._count(alarm, -1)
 
     def is_due(self, now: int) -> bool:
-        """Return True if the earliest alarm is due at the time `now`."""
         return self.next is not None and now >= self.next
 
     def first(self) -> Alarm:
-        """Return the earliest pending alarm."""
         return self._queue[0][2]
 
     def _count(self, alarm: Alarm, delta: int) -> None:

@@ -43,10 +43,7 @@ class Host(Protocol):
 
 
 class Machine:
-    """The guest's emulated operating system, including the in-memory file system `files`.
-
-    `install` makes the standard library use the emulation.
-    """
+    """The guest's emulated operating system, including the in-memory file system `files`."""
 
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -57,9 +54,6 @@ class Machine:
         self.files.mount_sink(os.devnull)
 
     def install(self) -> None:
-        """Replace Python's clocks, files, streams, randomness, threads and signals with
-        emulations.
-        """
         self._replace_system()
         self._replace_streams()
         for part in (threads, signals, blocked, numpy_support):
@@ -74,10 +68,7 @@ class Machine:
         self.files.enter(HOME)
 
     def note(self, text: str) -> None:
-        """Send debug data, such as an agent's drawings, out of the sandbox.
-
-        The data has its own output stream (number 3), separate from stdout and stderr.
-        """
+        """Send debug data, such as an agent's drawings, out of the sandbox on stream 3."""
         self._host.host_write(3, text)
 
     def start_sampling(self, seconds: float) -> None:
@@ -85,9 +76,7 @@ class Machine:
         Sampler(self._host.host_clock, self.note, round(seconds * SECOND)).start()
 
     def freeze(self) -> None:
-        """Prepare the interpreter for the memory snapshot. This is the last step of an
-        image build.
-        """
+        """Prepare the interpreter for the memory snapshot, as the last step of an image build."""
         _seed_cheaply()
         gc.collect()
         # Objects in the image are never freed, and scanning them would touch all their memory
@@ -121,9 +110,7 @@ class Machine:
         return {"open": opened.open, "open_code": opened.open_code}
 
     def _disable_fd_functions(self) -> None:
-        """Declare descriptor-based file operations unsupported, so that libraries use
-        plain paths.
-        """
+        """Declare descriptor-based file operations unsupported, so that libraries use paths."""
         for name in ("supports_dir_fd", "supports_fd", "supports_follow_symlinks"):
             getattr(os, name).clear()
         tree: Any = shutil.rmtree

@@ -31,7 +31,6 @@ _Path = str | bytes | os.PathLike[str]
 
 
 def os_error(number: int, path: str | None = None) -> OSError:
-    """Return the `OSError` (or subclass) for an errno value, with the standard message."""
     return OSError(number, os.strerror(number), path)
 
 
@@ -57,8 +56,6 @@ class Link:
 
 
 class Folder:
-    """A directory, with its entries keyed by name."""
-
     def __init__(self, number: int) -> None:
         self.entries: dict[str, File | Folder | Link] = {}
         self.number = number
@@ -176,7 +173,6 @@ class MemoryFiles:
         node.entries[name] = file
 
     def make_file(self, path: _Path) -> File:
-        """Create and return an empty file."""
         folder, name = self.parent(path)
         self._charge_entry(path)
         file = File(b"", self._number())
@@ -209,9 +205,7 @@ class MemoryFiles:
         return self._numbers
 
     def charge(self, size: int) -> None:
-        """Deduct `size` bytes from the write quota. Raise `OSError` (ENOSPC) if too few
-        are left.
-        """
+        """Deduct `size` bytes from the write quota, or raise `OSError` (ENOSPC)."""
         if size > self.left:
             raise os_error(errno.ENOSPC)
         self.left -= size
@@ -226,9 +220,7 @@ class MemoryFiles:
         self.left = min(self.left + size, self._limit)
 
     def _release_entry(self, node: File | Folder | Link) -> None:
-        """Return a deleted entry's space to the quota. The content of an open file
-        stays charged.
-        """
+        """Return a deleted entry's space to the quota. An open file's content stays charged."""
         self.entries_left = min(self.entries_left + 1, MAX_ENTRIES)
         self._refund(_ENTRY_BYTES)
         if isinstance(node, File) and not node.opened:
@@ -237,14 +229,12 @@ class MemoryFiles:
     # -- removing and moving ---------------------------------------------------------------------
 
     def remove(self, path: _Path) -> None:
-        """Remove a file."""
         if isinstance(self.entry(path), Folder):
             raise os_error(errno.EISDIR, os.fsdecode(path))
         folder, name = self.parent(path)
         self._release_entry(folder.entries.pop(name))
 
     def remove_folder(self, path: _Path) -> None:
-        """Remove an empty folder."""
         if self.folder(path).entries:
             raise os_error(errno.ENOTEMPTY, os.fsdecode(path))
         folder, name = self.parent(path)
@@ -273,7 +263,6 @@ class MemoryFiles:
     # -- inspecting ------------------------------------------------------------------------------
 
     def names(self, path: _Path = ".") -> list[str]:
-        """Return the sorted names of the folder's entries."""
         return sorted(self.folder(path).entries)
 
     def status(self, path: _Path) -> os.stat_result:
@@ -291,7 +280,6 @@ class MemoryFiles:
 
 
 def _contains(folder: Folder, other: Folder) -> bool:
-    """Return True if `other` is `folder` or one of its descendants."""
     inner = (entry for entry in folder.entries.values() if isinstance(entry, Folder))
     return folder is other or any(_contains(entry, other) for entry in inner)
 
@@ -307,7 +295,6 @@ def _check_replaced(present: File | Folder | Link, new: File | Folder | Link, pa
 
 
 def status_of(node: File | Folder | Link) -> os.stat_result:
-    """Build the `os.stat_result` for a file, folder or symbolic link."""
     size, links = 0, 1
     if isinstance(node, Folder):
         mode, links = kinds.S_IFDIR | 0o755, 2

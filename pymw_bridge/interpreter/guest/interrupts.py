@@ -1,5 +1,4 @@
-"""Periodically interrupts an agent's code while a timer is pending, so that the timer fires on
-time.
+"""Periodic interruption of an agent's code while a timer is pending, so that it fires on time.
 
 `sys.monitoring` reports every loop iteration and function call. Library code that is built into the
 sandbox's runtime image is not interrupted, because it always finishes on its own.
@@ -43,11 +42,7 @@ def prepare(poll: Callable[[int], int]) -> Callable[[bool], None]:
 
 
 def _make_callback(poll: Callable[[int], int], monitoring: Any) -> Callable[..., Any]:
-    """Return a `sys.monitoring` callback that counts jumps and function calls.
-
-    From time to time, the callback passes `poll` the number of these events since the previous
-    poll. `poll` returns the number of events to skip before the next poll.
-    """
+    """Return a `sys.monitoring` callback that counts jumps and function calls."""
     left = step = rest = skipped = 1
 
     def tick(code: CodeType, offset: int, destination: int = 0) -> Any:

@@ -53,7 +53,6 @@ class Lock:
             SCHEDULER.changes += 1
 
     def locked(self) -> bool:
-        """Return True if the lock is held."""
         return self._held
 
     def __enter__(self) -> bool:

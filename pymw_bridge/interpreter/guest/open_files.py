@@ -59,7 +59,6 @@ class OpenFile(io.RawIOBase):
         return self._number
 
     def status(self) -> os.stat_result:
-        """Return the `os.fstat` result for the file."""
         return status_of(self._file)
 
     def encoding(self) -> str:
@@ -138,7 +137,6 @@ class OpenFile(io.RawIOBase):
         return size
 
     def close(self) -> None:
-        """Close the file and release its descriptor."""
         if not self.closed:
             self._table.release(self._number)
             self._file.opened -= self._number >= 0
@@ -161,7 +159,6 @@ class OpenFiles:
         return number
 
     def release(self, number: int) -> None:
-        """Free the descriptor of a closed file."""
         self._open.pop(number, None)
 
     def at(self, number: int) -> OpenFile:

@@ -32,8 +32,7 @@ class WitWorld:
     def call(self, request: str) -> str:
         """Handle a request from the host and return the reply.
 
-        The request goes to the `answer` function of the module that `Recipe.entry` names. Any
-        pending emulated threads run before the reply is returned.
+        Any pending emulated threads run before the reply is returned.
         """
         reply: str = guest_entry.answer(request)
         SCHEDULER.finish()

@@ -60,8 +60,9 @@ class _Call:
 
 
 class Sampler:
-    """Samples the stack for about `duration` nanoseconds of `clock`, and passes each sample to
-    `write`. Sampling cannot be stopped, so the guest is of no further use.
+    """Samples the stack for about `duration` nanoseconds of `clock`, and writes each sample.
+
+    Sampling cannot be stopped, so the guest is of no further use.
     """
 
     def __init__(

@@ -81,9 +81,7 @@ class TimeLimitExpired(Unwind):
 
 
 class SignalError(Unwind):
-    """Carries a signal handler's exception through all nested threads to the agent's
-    main thread.
-    """
+    """Carries a signal handler's exception through all nested threads to the main thread."""
 
     def __init__(self, error: BaseException) -> None:
         self.error = error
@@ -119,9 +117,7 @@ class Job:
 
 
 class Scheduler:
-    """Scheduler that runs a sandboxed program's emulated threads and timers on a single
-    call stack.
-    """
+    """Runs a sandboxed program's emulated threads and timers on a single call stack."""
 
     def __init__(self) -> None:
         self.clock: Callable[[], int] = lambda: 0
@@ -213,11 +209,7 @@ class Scheduler:
             self._unstarted.append(job)
 
     def run_pending(self) -> None:
-        """Run the timer callbacks that are due and, if called on the main thread, all runnable
-        threads.
-
-        Called when code checks on the progress of other threads.
-        """
+        """Run the due timer callbacks and, on the main thread, all runnable threads."""
         self.fire_due()
         if self.current is None and (self._unstarted or self._sleepers):
             while (job := self._runnable()) is not None:
@@ -247,8 +239,7 @@ class Scheduler:
         return None
 
     def begin(self, job: Job, *, alone: bool = False) -> None:
-        """Run an emulated thread as a nested call until it finishes, has to wait or runs out of
-        time.
+        """Run a thread as a nested call until it finishes, has to wait or runs out of time.
 
         If the caller is in a wait that imposes a time limit, the remaining time is split equally
         between this thread and all unstarted threads. If `alone` is true, this thread gets all of
@@ -324,9 +315,7 @@ class Scheduler:
         wakes: bool = True,
         of: Job | None = None,
     ) -> bool:
-        """Run other emulated threads until `done()` is true or `seconds` have passed.
-
-        Return `done()`.
+        """Run other threads until `done()` is true or `seconds` have passed. Return `done()`.
 
         - `wakes`: False if other threads cannot end the wait, as with `sleep`.
         - `of`: the thread or thread pool call whose completion is awaited, if any.
@@ -373,7 +362,7 @@ class Scheduler:
         """Return the deadline of a wait that starts now, or None if the wait has no timeout.
 
         If the current emulated thread can safely be restarted, raise `Deferred` to remove it from
-        the stack until the wait ends. `wakes` is True if other threads can end the wait early.
+        the stack until the wait ends.
         """
         now, job = self.clock(), self.current
         length = None if seconds is None else round(seconds * SECOND)
@@ -389,10 +378,7 @@ class Scheduler:
         raise Deferred(until, wakes)
 
     def _step(self, until: int | None) -> bool:
-        """Fire one timer, run one emulated thread or advance the clock.
-
-        Return False once the time `until` has passed.
-        """
+        """Fire one timer, run one thread or advance the clock. Return False after `until`."""
         now = self.clock()
         if until is not None and now >= until:
             return False

@@ -29,9 +29,7 @@ class _Timer:
         self._in_handler = False
 
     def set(self, seconds: float, interval: float = 0.0) -> tuple[float, float]:
-        """Start the timer, or stop it if `seconds` is 0. Return the previous
-        `(delay, interval)`.
-        """
+        """Start the timer, or stop it if `seconds` is 0. Return the old `(delay, interval)`."""
         before = self.remaining()
         SCHEDULER.alarms.drop(self._alarm)
         self._alarm, self._interval = None, interval

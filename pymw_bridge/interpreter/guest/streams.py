@@ -10,11 +10,7 @@ _CHUNK_SIZE = 32 * 1024
 
 
 class HostStream(io.RawIOBase):
-    """Raw output stream that sends its bytes out of the sandbox.
-
-    The bytes are decoded as Latin-1 and passed to the callback `write`, together with the stream's
-    file descriptor, `number`.
-    """
+    """Raw output stream that sends its bytes out of the sandbox."""
 
     def __init__(self, number: int, write: Callable[[int, str], None]) -> None:
         self._number = number
@@ -44,5 +40,4 @@ def text_stream(number: int, write: Callable[[int, str], None]) -> io.TextIOWrap
 
 
 def empty_input() -> io.TextIOWrapper:
-    """Return an empty text stream for use as `sys.stdin`."""
     return io.TextIOWrapper(io.BytesIO(), "utf-8")

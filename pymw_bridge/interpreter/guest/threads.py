@@ -80,7 +80,6 @@ class _JobWithThreadId(Job):
                 print(f"{self.thread.name} {TIME_LIMIT_MESSAGE}", file=sys.stderr)
 
     def on_finished(self) -> None:
-        """Remove the thread from the `threading` module's list of active threads."""
         _active.pop(self.ident, None)
 
 
@@ -190,9 +189,7 @@ class _PoolCall(_JobWithThreadId):
         self._running = False
 
     def run(self) -> None:
-        """Call the function and store the outcome in the future, unless the future was
-        cancelled.
-        """
+        """Call the function and store the outcome in the future, unless that was cancelled."""
         if not self._running and not self._future.set_running_or_notify_cancel():
             return
         self._running = True

@@ -45,7 +45,6 @@ class Mounts:
 
 
 def find() -> str | None:
-    """Return the path of the `bwrap` executable, or None if it is not installed."""
     return shutil.which("bwrap", path=f"{os.environ.get('PATH', os.defpath)}:/usr/bin")
 
 
@@ -76,9 +75,7 @@ def environment() -> dict[str, str]:
 
 
 def probe_error() -> str | None:
-    """Try to start bubblewrap, and return its error message, or None if it works on
-    this machine.
-    """
+    """Try to start bubblewrap, and return its error message, or None if it works."""
     probe = [*_base_command(), "--ro-bind", "/", "/", *_writable("/tmp", 4096), "--", "true"]  # noqa: S108
     try:
         done = subprocess.run(  # noqa: S603 - our own program and arguments
@@ -124,9 +121,7 @@ def _read_only(paths: Iterable[str]) -> Iterator[str]:
 
 
 def _libpython() -> list[str]:
-    """Return a list with the path of `libpython` if it is outside the system folders,
-    otherwise [].
-    """
+    """Return a list with the path of `libpython` if that is outside the system folders."""
     if not sysconfig.get_config_var("Py_ENABLE_SHARED"):
         return []
     path = os.path.join(

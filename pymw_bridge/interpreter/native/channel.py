@@ -131,9 +131,7 @@ class Channel:
             self._watch()
 
     def send(self, document: object) -> None:
-        """Start sending a frame. `wait` sends any remainder. Raises `Closed` if the
-        pipe is broken.
-        """
+        """Start sending a frame, which `wait` completes. Raises `Closed` for a broken pipe."""
         self._unsent = pack(document)
         self._continue_sending()
 

@@ -80,12 +80,10 @@ class JailClient:
 
     @property
     def stdout(self) -> OutputBuffer:
-        """The buffer with the process's standard output."""
         return self.outputs.stdout
 
     @property
     def stderr(self) -> OutputBuffer:
-        """The buffer with the process's standard error."""
         return self.outputs.stderr
 
     def _wall_cap(self, seconds: float) -> float:
@@ -138,9 +136,7 @@ class JailClient:
         return self._channel
 
     def close_and_get_stderr(self) -> str:
-        """Kill the process and return the end of its standard error, for use in an
-        error message.
-        """
+        """Kill the process and return the end of its standard error."""
         self.close()
         return self.stderr.text()[-_STDERR_TAIL_LENGTH:] or "no reason given"
 

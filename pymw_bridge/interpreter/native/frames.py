@@ -64,9 +64,7 @@ class FrameBuffer:
 
 
 def read_frame(descriptor: int) -> Any:
-    """Read and decode one frame from a blocking pipe. Raise `EOFError` if the peer has
-    closed it.
-    """
+    """Read one frame from a blocking pipe. Raises `EOFError` if the peer has closed it."""
     (length,) = _LENGTH.unpack(_read_exactly(descriptor, _LENGTH.size))
     return json.loads(_read_exactly(descriptor, length))
 
@@ -82,7 +80,6 @@ def _read_exactly(descriptor: int, size: int) -> bytes:
 
 
 def write_all(descriptor: int, data: bytes) -> None:
-    """Write all of ``data`` to a blocking pipe."""
     view = memoryview(data)
     while view:
         view = view[os.write(descriptor, view) :]

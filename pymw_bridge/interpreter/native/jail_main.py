@@ -28,9 +28,7 @@ from pymw_bridge.interpreter.native.lockdown import JailError, Lockdown, enter
 
 
 def main() -> None:
-    """Run the jailed process with the command-line arguments from `JailedProcess`.
-    Never returns.
-    """
+    """Run the jailed process with the arguments from `JailedProcess`. Never returns."""
     requests, replies, notes = (int(sys.argv[index]) for index in (1, 2, 6))
     settings, program = json.loads(sys.argv[3]), import_module(sys.argv[4])
     lockdown = Lockdown(**{**settings, "limits": ProcessLimits(**settings["limits"])})

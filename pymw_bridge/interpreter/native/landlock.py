@@ -1,5 +1,4 @@
-"""Bindings for Linux's Landlock, with which a process restricts its own access to files, TCP and
-signals.
+"""Bindings for Landlock, with which a process restricts its access to files, TCP and signals.
 
 The three system calls are made directly, without a library. Their numbers are the same on every
 architecture.

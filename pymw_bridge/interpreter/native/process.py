@@ -162,9 +162,7 @@ class JailedProcess:
         return os.geteuid() == 0 and "user" in self._layers
 
     def find(self) -> int:
-        """Wait for the jailed process to start and return its PID. Raise `NotStarted`
-        on failure.
-        """
+        """Wait for the process to start and return its PID, or raise `NotStarted`."""
         if self.folder is None:
             self.number = self._read_child_pid()
             try:
@@ -191,8 +189,7 @@ class JailedProcess:
             raise NotStarted from error
 
     def inspect(self) -> None:
-        """Verify the process's isolation from outside, and open its working directory for size
-        checks.
+        """Verify the isolation from outside, and open the working directory for size checks.
 
         Raises `NotIsolated` if a check fails. Does nothing for a process without namespaces.
         """
@@ -278,6 +275,5 @@ def _shared_namespaces(process: int) -> Iterator[str]:
 
 
 def _status(process: int) -> dict[str, str]:
-    """Return the fields of `/proc/PID/status` as a dict."""
     lines = Path(f"/proc/{process}/status").read_text().splitlines()
     return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}

@@ -30,7 +30,6 @@ class Stopwatch:
         self.start()
 
     def start(self) -> None:
-        """Start timing a new call."""
         self._cpu_seconds = None
         self._began, self._waited_before = monotonic(), self._waiting()
 
@@ -73,7 +72,6 @@ class Stopwatch:
         return self._last
 
     def close(self) -> None:
-        """Close the process's scheduler statistics file."""
         if self._file >= 0:
             os.close(self._file)
             self._file = -1

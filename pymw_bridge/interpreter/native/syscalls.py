@@ -1,5 +1,4 @@
-"""The native jail's seccomp filter, which allows only the system calls that Python needs to
-compute.
+"""The native jail's seccomp filter, which allows only the system calls that Python needs.
 
 The filter allows file access (restricted by Landlock and the mounts), memory management, clocks,
 sleeping, timer signals and exiting. It rejects everything else, including new processes and
@@ -165,8 +164,7 @@ def program(machine: str) -> bytes:
 def _command_rules(column: int) -> list[bytes]:
     """Return BPF instructions that restrict `fcntl` and `ioctl` to the commands in `_COMMANDS`.
 
-    `column` is the architecture's index in `seccomp.MACHINES`. Other system calls fall through to
-    the rest of the filter.
+    `column` is the architecture's index in `seccomp.MACHINES`.
     """
     steps = []
     for numbers, commands in _COMMANDS.values():

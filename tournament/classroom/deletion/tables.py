@@ -95,7 +95,6 @@ TEAMS: Tables = {
 
 
 def delete_rows(tables: Tables, *owners: int) -> None:
-    """Delete all rows of `tables` that belong to the given primary keys."""
     for batch in batches(tables, owners):
         delete_batch(batch)
 

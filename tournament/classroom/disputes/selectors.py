@@ -18,17 +18,14 @@ def disputes_of(match: Match) -> QuerySet[Contest]:
 
 
 def open_disputes() -> QuerySet[Contest]:
-    """Return the open disputes whose match still exists.
-
-    Each dispute is annotated with `match`, the primary key of the disputed match.
-    """
+    """Return the open disputes whose match still exists, with its primary key as `match`."""
     same = Match.objects.filter(job=OuterRef("job"), evidence_digest=OuterRef("evidence_digest"))
     found = Contest.objects.filter(is_open__in=[True], job__tournament__state__in=STARTED_STATES)
     return found.annotate(match=Subquery(same.values("pk")[:1])).filter(match__isnull=False)
 
 
 def todo_items(course: Course) -> list[TodoItem]:
-    """Return an instructor's to-do item for each open dispute in the course. Runs one query."""
+    """Return an instructor's to-do item for each open dispute in the course."""
     found = open_disputes().filter(team__course=course).select_related("team")
     return [
         TodoItem(

@@ -90,7 +90,7 @@ def is_current(grading: Grading) -> bool:
 def pending_schemes(course_id: int) -> set[int]:
     """Return the primary keys of a course's schemes that are waiting to be calculated.
 
-    This takes one query. Unlike `is_current`, it notices a change only after a few seconds.
+    Unlike `is_current`, it notices a change only after a few seconds.
     """
     waiting = Recalculation.objects.exclude(state=WorkState.DONE).values("grading")
     schemes = Grading.objects.filter(Q(pk__in=waiting) | Q(calculated_from=""), course=course_id)

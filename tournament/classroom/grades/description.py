@@ -17,10 +17,7 @@ def describe(grading: Grading) -> list[str]:
 
 
 def describe_all(gradings: Iterable[Grading]) -> dict[int, list[str]]:
-    """Return the description of each scheme by its primary key.
-
-    This takes one query if the schemes were loaded with their tournament and series.
-    """
+    """Return each scheme's description by primary key. Load tournament and series with them."""
     schemes = list(gradings)
     used = {team for one in schemes for team in (*one.baselines, *one.threshold_marks)}
     names = dict(Team.objects.filter(pk__in=used).values_list("pk", "name"))

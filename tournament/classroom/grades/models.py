@@ -106,7 +106,6 @@ class Grading(models.Model):
 
     @property
     def source_name(self) -> str:
-        """The name of the tournament or series that is graded, or "" if there is none yet."""
         return str(self.tournament or self.series or "")
 
 

@@ -42,7 +42,7 @@ class SchemeOverrides:
 
 
 def of_course(course_id: int) -> defaultdict[int, SchemeOverrides]:
-    """Return a course's overrides by the primary key of their grading scheme. Runs one query."""
+    """Return a course's overrides by the primary key of their grading scheme."""
     return _load(Override.objects.filter(grading__course=course_id))
 
 
@@ -62,7 +62,7 @@ def published_overrides(grades: list[int]) -> QuerySet[Override]:
 def apply(
     overrides: SchemeOverrides, calculated: Mapping[int, Mark], maximum: Decimal
 ) -> dict[int, Mark]:
-    """Return a scheme's grades after overrides, by the enrolment's primary key. Runs no query.
+    """Return a scheme's grades after overrides, by the enrolment's primary key.
 
     `calculated` must have all of the scheme's calculated grades. A team's override applies to the
     students who are graded with the team. If there are none, it applies to the team's current

@@ -141,7 +141,7 @@ def compare(
     teams: Mapping[int, Team],
     current_teams: Mapping[int, int],
 ) -> list[Change]:
-    """Return a row for each student who has or would have a grade. Runs no query.
+    """Return a row for each student who has or would have a grade.
 
     `people` and `teams` are the course's, by primary key. `current_teams` maps each user's primary
     key to that of the user's team.

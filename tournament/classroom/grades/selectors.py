@@ -216,10 +216,7 @@ def own_grades(user: int, course: Course) -> list[Grade]:
 
 
 def todo_items(course: Course) -> list[TodoItem]:
-    """Return a to-do item for each published scheme that has, or may have, unpublished grades.
-
-    Runs one query.
-    """
+    """Return a to-do item for each published scheme that has, or may have, unpublished grades."""
     earlier = Q(
         GreaterThan(OuterRef("nights"), 1),
         tournament__series=OuterRef("tournament__series"),

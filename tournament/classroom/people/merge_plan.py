@@ -66,7 +66,6 @@ class Plan:
 
     @property
     def tournaments(self) -> set[Tournament]:
-        """The tournaments in which the duplicate took part."""
         return {row.entry.tournament for row in self.rows if isinstance(row, Participant)}
 
     @property

@@ -57,7 +57,7 @@ class Opponent:
 def available_to(team: Team) -> dict[str, list[Opponent]]:
     """Return the opponents available to a team, grouped by category label.
 
-    Each category has at most one submission per team. Runs two queries.
+    Each category has at most one submission per team.
     """
     ready = Agent.objects.filter(RUNS_IN_SANDBOX)
     willing = Q(is_baseline=True) | Q(allows_practice=True)
@@ -80,11 +80,7 @@ def available_to(team: Team) -> dict[str, list[Opponent]]:
 
 
 def by_key(keys: Iterable[str]) -> dict[str, Opponent]:
-    """Look up practice opponents, and return a mapping from each key to its opponent.
-
-    A key is either a submission's primary key or the name of a built-in sample team. Runs at most
-    one query.
-    """
+    """Look up practice opponents, and return a mapping from each key to its opponent."""
     wanted = list(keys)
     agents = Agent.objects.select_related("team").in_bulk(
         [int(key) for key in wanted if key.isdigit()]

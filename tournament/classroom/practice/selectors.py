@@ -225,7 +225,7 @@ def practices_of(team: Team, *, private: bool) -> QuerySet[Practice]:
 
 
 def with_titles(practices: Iterable[Practice]) -> list[tuple[Practice, str]]:
-    """Pair each practice request with its display title. Runs one query."""
+    """Pair each practice request with its display title."""
     found = list(practices)
     known = opponents.by_key(key for one in found for key in one.opponents)
     return [(one, _title(one, known[one.opponents[0]])) for one in found]
@@ -240,7 +240,7 @@ def _title(practice: Practice, opponent: opponents.Opponent) -> str:
 def own_versions(team: int | None) -> list[Agent]:
     """Return the team's submissions that can practise on the server or in a browser.
 
-    The latest submission comes first. Runs at most one query.
+    The latest submission comes first.
     """
     found = Agent.objects.filter(opponents.RUNS_IN_SANDBOX, team=team).select_related("team")
     return list(found) if team else []

@@ -1,7 +1,4 @@
-"""Requesting and stopping practice matches, and a team's settings for them.
-
-A team decides whether other teams may practise against it, and whether the results are public.
-"""
+"""Requesting and stopping practice matches, and a team's settings for them."""
 
 from __future__ import annotations
 
@@ -84,10 +81,7 @@ def _create_practice(
 
 
 def end(*, practice: Practice, state: PracticeState, why: str) -> None:
-    """End a practice request early, keeping the matches played so far.
-
-    Does nothing if the request has already ended.
-    """
+    """End a practice request early unless it has ended, keeping the matches played so far."""
     move_all(Practice.objects.filter(pk=practice.pk), _OPEN, state, outcome=why[:300])
 
 

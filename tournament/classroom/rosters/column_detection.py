@@ -67,10 +67,7 @@ def guess_meanings(table: Table) -> list[Meaning]:
 
 
 def duplicate_meaning(header: Sequence[str], meanings: Sequence[Meaning]) -> Meaning | None:
-    """Return a kind of data, such as the team, that is in several columns but allowed in only one.
-
-    `meanings` gives the kind of data in each roster column. Return None if there is no conflict.
-    """
+    """Return a kind of data that is in several columns but allowed in only one, if any."""
     chosen = Counter(Meaning.TEAM if one in _TEAMS else one for one in meanings)
     for meaning in (Meaning.TEAM, Meaning.SECTION):
         if chosen[meaning] > 1:
@@ -264,11 +261,7 @@ def _guess_from_cells(table: Table, columns: list[list[str]], found: list[Meanin
 
 
 def _resolve_name_column(meaning: Meaning, others: list[Meaning]) -> Meaning:
-    """Reinterpret a "Name" column that appears next to a given name or family name column.
-
-    The column is taken to hold the missing half of the name, and is ignored if both halves are
-    present. Any other meaning is returned unchanged.
-    """
+    """Reinterpret a "Name" column that appears next to a given name or family name column."""
     lacking = {Meaning.FIRST, Meaning.LAST} - set(others)
     if meaning != Meaning.NAME or len(lacking) == 2:
         return meaning

@@ -1,7 +1,4 @@
-"""Matching the people and teams in an imported roster to those already in the course.
-
-This module runs no database queries.
-"""
+"""Matching the people and teams in an imported roster to the course's, without the database."""
 
 from __future__ import annotations
 
@@ -161,8 +158,7 @@ class TeamMatcher:
         """Find teams that have the same members as before but a new name in the roster.
 
         Returns a mapping from new name to old name. It includes only the cases in which the members
-        stay in their existing team, rather than move to a new one. In doubtful cases the instructor
-        decides.
+        stay in their existing team, rather than move to a new one.
         """
         origins = {
             name: Counter(self.previous[line] for line in members if line in self.previous)
@@ -208,7 +204,6 @@ class TeamMatcher:
     ) -> dict[str, str]:
         """Handle imported teams named like an existing team whose members are not in the roster.
 
-        The instructor chooses between joining the existing teams and creating separate ones.
         Returns a mapping from imported name to unused name for the teams that stay separate.
         """
         names = [

@@ -63,10 +63,7 @@ def _is_same_member(label: str, other: str) -> bool:
 def resolve_address_columns(
     table: Table, meanings: Sequence[Meaning], questions: Questions
 ) -> list[Meaning]:
-    """Ask the instructor about each unused column that has additional email addresses.
-
-    Returns the column meanings, updated according to the answers.
-    """
+    """Ask about each unused column with email addresses, and return the updated meanings."""
     found = list(meanings)
     for at, heading in enumerate(table.header):
         extra = [] if meanings[at] else _extra_addresses(table, meanings, at)

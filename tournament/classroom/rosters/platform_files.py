@@ -15,11 +15,7 @@ _WITHOUT_PLURAL = ("グループ", "小组")  # "group" and "groups"
 
 
 def is_worksheet(table: Table) -> bool:
-    """Return True for Moodle's grading worksheet, in any language.
-
-    Its first column has cells such as "Participant 7701", and two headings read "Last modified
-    (…)".
-    """
+    """Return True for Moodle's grading worksheet, in any language."""
     found = [_PARTICIPANT.fullmatch(row[0]) for _, row in table.rows if row]
     words = [one[1] for one in found if one]
     if 2 * len(words) <= len(found) or len(set(words)) > 1:

@@ -154,11 +154,7 @@ def _unicode_encoding(data: bytes) -> str:
 
 
 def _encoding_score(data: bytes, encoding: str) -> tuple[int, bool]:
-    """Score how plausible an encoding is for the data. A higher score is better.
-
-    The score is a pair. Its first item is the number of recognised headings. Its second item is
-    True if the encoding is Western or Central European and no letters look garbled.
-    """
+    """Score how plausible an encoding is for the data. A higher score is better."""
     text = data.decode(encoding, "replace")
     return _table_score(_rows(*_detect_separator(text), _SAMPLE_LINES))[0], encoding in (
         "cp1252",
@@ -278,9 +274,6 @@ def _team_lines(text: str) -> Rows:
 
 def _detect_separator(text: str) -> tuple[str, str]:
     """Detect the column separator, and return (text, separator).
-
-    The separator that yields the most known headings is chosen. In a tie, the one that yields more
-    rows of equal width wins.
 
     The returned text has Unix line endings. If the columns were separated by spaces, those spaces
     are replaced by tabs.

@@ -1,8 +1,4 @@
-"""Interpretation of a roster's team cells.
-
-This covers placeholders such as "TBD", ditto marks, and team names that are written only once for
-several rows.
-"""
+"""Interpretation of a roster's team cells."""
 
 from __future__ import annotations
 
@@ -186,10 +182,7 @@ def _fill_down(cells: list[TeamCell], meanings: Sequence[Meaning], questions: Qu
 
 
 def _use_heading_rows(cells: list[TeamCell], table: Table, questions: Questions) -> None:
-    """Treat rows that contain only a name as the team name of the people listed below them.
-
-    The instructor is asked to confirm this interpretation.
-    """
+    """Ask whether rows with only a name give the team of the people listed below them."""
     headings = {}
     rows = [
         (cell, row)

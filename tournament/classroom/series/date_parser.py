@@ -220,10 +220,7 @@ def _resolve(first: _TypedDate, last: _TypedDate, since: date) -> tuple[date, da
 
 
 def _on_or_after(typed: _TypedDate, since: date) -> date:
-    """Convert a typed date to a `date`.
-
-    If no year was typed, the result is the first occurrence on or after `since`.
-    """
+    """Convert a typed date. Without a year, it is the first occurrence on or after `since`."""
     if typed.year is not None:
         return _candidates(typed, [typed.year])[0]
     days = _candidates(typed, range(since.year, since.year + _LEAP_YEAR_GAP + 1))

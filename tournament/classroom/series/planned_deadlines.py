@@ -25,7 +25,7 @@ class PlannedDeadline(NamedTuple):
 
 
 def planned_deadlines(course: Course, team: int | None) -> list[PlannedDeadline]:
-    """Return the deadlines of a team, or of a visitor without a team. At most four queries."""
+    """Return the deadlines of a team, or of a visitor without a team."""
     accommodations = accommodations_by_team(course.pk).get(team, []) if team else []
     extensions = {
         (one.series_id, one.day): one for one in PlannedExtension.objects.filter(team=team or 0)

@@ -36,7 +36,7 @@ class FutureRun(NamedTuple):
 
 
 def future_runs(course: Course) -> list[FutureRun]:
-    """Return the course's future runs, earliest first. Two queries."""
+    """Return the course's future runs, earliest first."""
     existing = set(course.tournaments.exclude(night=None).values_list("series", "night"))
     runs = (
         FutureRun(series, day)

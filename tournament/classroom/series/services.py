@@ -88,10 +88,7 @@ def forget_run(run: Tournament) -> None:
 
 
 def apply_time_zone(*, course: Course) -> None:
-    """Reschedule the course's active series after its time zone has changed.
-
-    The caller must hold the lock on the course.
-    """
+    """Reschedule the active series for a new time zone. The caller must hold the course's lock."""
     for series in course.series.filter(next_publication_at__gt=timezone.now()):
         series.next_publication_at = series.publication_after(timezone.now())
         series.save(update_fields=["next_publication_at"])

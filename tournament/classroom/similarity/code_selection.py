@@ -1,7 +1,4 @@
-"""Selection of the code to compare for similarity: code that a team wrote and its agent uses.
-
-This module does not use the database.
-"""
+"""Selection of the code to compare for similarity: what a team wrote and its agent uses."""
 
 from __future__ import annotations
 

@@ -111,10 +111,7 @@ def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> tuple[list
 def shared_passages(
     first: Fingerprints, second: Fingerprints, hashes: set[int]
 ) -> list[tuple[Passage, Passage]]:
-    """Return the pairs of passages in which two programs have the given hashes, longest first.
-
-    Adjacent passages are merged.
-    """
+    """Return the merged pairs of passages that have the given hashes, longest first."""
     found: list[tuple[Passage, Passage]] = []
     for fingerprint in first:
         if fingerprint not in hashes or fingerprint not in second:

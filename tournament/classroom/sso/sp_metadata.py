@@ -27,10 +27,7 @@ _SUBJECT_ID_REQUEST = f"""\
 
 
 def render(library_config: Mapping[str, Any], settings: Mapping[str, Any]) -> bytes:
-    """Return the metadata XML for a python3-saml configuration.
-
-    The metadata includes a request for the attributes that the site needs.
-    """
+    """Return the metadata XML, including a request for the attributes that the site needs."""
     uid = settings["attribute_mapping"]["uid"]
     required = [uid, settings["email"] or MAIL, *settings["required"]]
     names = dict.fromkeys(filter(None, [*required, GIVEN_NAME, SURNAME, settings["login"]]))

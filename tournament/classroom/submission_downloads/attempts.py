@@ -67,7 +67,6 @@ def too_large_error(file: Member, limits: Limits) -> ArchiveError:
 
 
 def unpack(data: bytes, limits: Limits) -> list[Member]:
-    """Return the files of a student's zip or tar file."""
     return cleaned(
         tar_members(data, limits) if is_tar(data) else members(data, limits, decode_names)
     )

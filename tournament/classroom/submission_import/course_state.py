@@ -1,4 +1,4 @@
-"""The data about a course that an import is planned from, loaded with six queries."""
+"""The data about a course that an import is planned from."""
 
 from __future__ import annotations
 

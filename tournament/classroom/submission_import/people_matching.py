@@ -1,4 +1,4 @@
-"""Finding a download's submitters among the people in a course. This module runs no queries."""
+"""Finding a download's submitters among the people in a course, without the database."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Suggesting the team that an imported submission belongs to. This module runs no queries."""
+"""Suggesting the team that an imported submission belongs to, without the database."""
 
 from __future__ import annotations
 

@@ -38,10 +38,7 @@ def find_team(slug: str, token: str) -> Team | None:
 
 
 def join(*, slug: str, token: str, user: User) -> Team:
-    """Add `user` to the team of a join link, and return the team.
-
-    Raises Refusal if the link is not valid or the user cannot join.
-    """
+    """Add `user` to a join link's team and return it. Raises Refusal if that is not possible."""
 
     def valid_team() -> Team:
         team = find_team(slug, token)

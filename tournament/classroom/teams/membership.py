@@ -80,10 +80,7 @@ def create_empty_teams(
 
 @transaction.atomic
 def rename(*, team: Team, name: str) -> None:
-    """Rename the team without changing its URL.
-
-    Raises Refusal if the name is taken or the course is archived.
-    """
+    """Rename the team but not its URL. Raises Refusal for a taken name or an archived course."""
     others = enrolment.lock(team.course_id).teams.exclude(pk=team.pk)
     if others.filter(name_key=same_name_key(name)).exists():
         raise Refusal(NAME_TAKEN)

@@ -130,9 +130,7 @@ def register(
 
 
 def send_now(kind: str, mail: Mail) -> None:
-    """Make the first delivery attempt in the current web request. Do not call it in a
-    transaction.
-    """
+    """Make the first delivery attempt in this web request. Do not call it in a transaction."""
     work.run(kind, mail.pk, in_request=True)
 
 

@@ -118,9 +118,7 @@ class Transfer:
         return None if is_smtp and self._backend.connection.is_reply_due else Outcome(Status.SENT)
 
     def wait(self, seconds: float) -> Outcome | None:
-        """Read the server's final reply to the message. Return None if none arrives in
-        `seconds`.
-        """
+        """Read the server's final reply, or return None if none arrives in `seconds`."""
         client = self._backend.connection
         if not _is_readable(client.sock, seconds):
             return None
@@ -144,7 +142,6 @@ class Transfer:
 
 
 def describe(error: Exception) -> str:
-    """Return the server's reply, or else the error's message, as one printable line."""
     return _printable(*_reply_of(error))
 
 

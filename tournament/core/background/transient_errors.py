@@ -30,10 +30,7 @@ _ERRNO_PATTERN = re.compile(r"\[Errno (\d+)\]")
 
 
 def transient_cause(error: BaseException | None) -> str:
-    """Return a description of the transient problem behind `error`, or "" if there is none.
-
-    The whole exception chain is checked.
-    """
+    """Describe the transient problem anywhere in the exception chain, or return ""."""
     while error is not None:
         found = _describe(error)
         if found:

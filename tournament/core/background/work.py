@@ -80,9 +80,7 @@ class LeaseLost(Exception):
 
 
 class Work(models.Model):
-    """Abstract model for one background task. Only this module's functions may change
-    its fields.
-    """
+    """Abstract model for a background task. Only this module's functions may change its fields."""
 
     state = models.CharField(max_length=10, choices=WorkState, default=WorkState.QUEUED)
     attempt = models.PositiveIntegerField(default=0)
@@ -114,8 +112,8 @@ class Work(models.Model):
     def is_due(self) -> bool:
         """True if a worker may claim this queued task now.
 
-        Always True by default. A subclass can return False to delay the task, for example until an
-        email's retry time. The delay applies even if a worker has been notified of the task.
+        A subclass can return False to delay the task, for example until an email's retry time. The
+        delay applies even if a worker has been notified of the task.
         """
         return True
 
@@ -183,16 +181,14 @@ def fail(row: Work, error: str, *, permanent: bool = False, **fields: Any) -> No
 def back_off(row: Work, reason: str) -> None:
     """Requeue a claimed task after a transient error, without counting the attempt.
 
-    `reason` is stored as the task's error. All work of the same kind pauses for `BACKOFF`. After
-    the pause, `sweep` restarts the queued tasks a few at a time.
+    All work of the same kind pauses for `BACKOFF`. After the pause, `sweep` restarts the queued
+    tasks a few at a time.
     """
     postpone(row, error=reason, rests_until=timezone.now() + BACKOFF)
 
 
 def postpone(row: Work, **fields: Any) -> None:
-    """Requeue a claimed task without counting the attempt. The next `sweep` wakes a
-    worker for it.
-    """
+    """Requeue a claimed task without counting the attempt. The next `sweep` wakes a worker."""
     fields = {"owner": "", "lease_until": None, **fields}
     _require_lease(_transition(row, WorkState.QUEUED, attempt=row.attempt - 1, **fields), row)
 
@@ -229,9 +225,7 @@ def retry_all(kind: str) -> int:
 
 
 def is_abandoned(row: Work) -> bool:
-    """Return True if the row is marked as running but its worker has died or its lease
-    has expired.
-    """
+    """Return True if the row is running but its worker has died or its lease has expired."""
     if row.state != WorkState.RUNNING:
         return False
     return not is_lease_valid(row.lease_until, LEASE) or lease_owner.is_dead(row.owner)
@@ -315,16 +309,13 @@ _kinds: dict[str, Kind] = {}
 def register(
     name: str, model: type[W], runner: Callable[[W], None], label: str = "", **more: Any
 ) -> None:
-    """Register a kind of work under `name`, which is also its queue. Call from
-    `AppConfig.ready()`.
-    """
+    """Register a kind of work under `name`, which is also its queue. Call from `ready()`."""
     _kinds[name] = Kind(name, model, runner, label or name, **more)
     if _kinds[name].is_long_running:
         wakeups.extend_time_limit(name)
 
 
 def kinds() -> list[Kind]:
-    """Return all registered kinds of work, sorted by name."""
     return [_kinds[name] for name in sorted(_kinds)]
 
 

@@ -89,8 +89,6 @@ def _with_code(operation: RunPython, code: Callable[..., None]) -> RunPython:
 
 
 class _Journal:
-    """The recorded steps of one migration."""
-
     def __init__(self, connection: Any, migration: str) -> None:
         self._connection, self._migration = connection, migration
         self._query(

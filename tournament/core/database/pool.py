@@ -32,7 +32,7 @@ class Pool:
     """A first-come, first-served pool of database connections.
 
     Whenever the pool opens a connection, it calls `get_capacity(connection)` to update its maximum
-    size. The callback can use the connection to query the database server's connection limit.
+    size.
     """
 
     def __init__(self, get_capacity: Callable[[Any], int]) -> None:
@@ -83,9 +83,7 @@ class Pool:
         self._free_slot()
 
     def _next(self, deadline: float) -> Any:
-        """Wait for an idle connection and return it, or reserve a slot for a new one and return
-        None.
-        """
+        """Wait for an idle connection, or reserve a slot for a new one and return None."""
         ticket = object()
         with self._condition:
             self._queue.append(ticket)
@@ -149,7 +147,6 @@ def connect_with_retry(connect: Connect) -> Any:
 
 
 def is_server_full(error: Exception) -> bool:
-    """Return True if `error` means that the database server has too many connections."""
     return bool(error.args) and error.args[0] in _TOO_MANY_CONNECTIONS
 
 
@@ -196,18 +193,13 @@ class ConnectionLimit:
 
     @property
     def per_process(self) -> int:
-        """Connections available to each web process.
-
-        Zero or negative if the server's limit is too low.
-        """
+        """Connections for each web process. Zero or negative if the server's limit is too low."""
         for_web = self.allowed - RESERVED_CONNECTIONS - settings.WORKER_PROCESSES
         return min(for_web // (WEB_PROCESS_SETS * settings.WEB_PROCESSES), settings.WEB_THREADS)
 
     @property
     def needed(self) -> int:
-        """Minimum connection limit that the database server should have for the current
-        settings.
-        """
+        """The minimum connection limit that the server should have for the current settings."""
         minimum = min(MIN_PER_PROCESS, settings.WEB_THREADS)
         return (
             RESERVED_CONNECTIONS

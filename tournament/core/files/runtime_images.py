@@ -14,5 +14,4 @@ MISSING_IMAGE_ADVICE = (
 
 
 def store() -> ImageStore:
-    """Return the store of runtime images in the IMAGES_DIR directory."""
     return ImageStore(settings.IMAGES)

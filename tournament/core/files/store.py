@@ -130,7 +130,6 @@ def is_intact(sha256: str, file: Path) -> bool:
 
 
 def folders() -> list[Path]:
-    """Return the subfolders that hold the stored files."""
     return sorted(one for one in root().glob("??") if _FOLDER_NAME.fullmatch(one.name))
 
 

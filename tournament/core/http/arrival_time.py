@@ -40,18 +40,12 @@ def arrival_time() -> datetime:
 
 
 def uncapped_arrival_time() -> datetime:
-    """Return the time when the current request arrived, however long ago that was.
-
-    In contrast, `arrival_time()` goes back at most `MAX_REQUEST_AGE`.
-    """
+    """Return the time when the current request arrived, however long ago that was."""
     return _arrived.get() or timezone.now()
 
 
 class ArrivalTimeMiddleware:
-    """Middleware that records a request's arrival time.
-
-    List it first, as other middleware takes time.
-    """
+    """Middleware that records a request's arrival time. List it first, as the others take time."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self._get_response = get_response

@@ -74,8 +74,7 @@ class SlotFile:
 
 
 def set_socket_timeout(request: HttpRequest) -> None:
-    """Set a timeout on the request's socket, so that reads and writes raise OSError if the client
-    stalls.
+    """Set a timeout on the socket, so that reads and writes raise OSError if the client stalls.
 
     By default, Gunicorn waits indefinitely for a request body. Call this for each request that
     needs the timeout, because Gunicorn resets it between requests.

@@ -28,16 +28,12 @@ _MAX_EXCEPTIONS = 5
 
 
 class Frame(NamedTuple):
-    """One call in a traceback."""
-
     module: str
     function: str
     line: int
 
 
 class Failure(NamedTuple):
-    """One exception: its class, its error code if it has one, and its traceback."""
-
     type_name: str
     code: str
     frames: tuple[Frame, ...]

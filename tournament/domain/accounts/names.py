@@ -39,11 +39,7 @@ _VIRAMA = 9
 
 
 def without_stray_selectors(text: str) -> str:
-    """Remove Unicode variation selectors that have no effect on how `text` looks.
-
-    A variation selector is an invisible character that chooses a form of the preceding character,
-    such as its emoji form.
-    """
+    """Remove Unicode variation selectors that have no effect on how `text` looks."""
     return _SELECTOR.sub(lambda found: found[0] if _selects(text, found.start()) else "", text)
 
 
@@ -79,9 +75,7 @@ def _is_visible(text: str, at: int) -> bool:
 
 
 def _joins(before: str, after: str) -> bool:
-    """Return True if a zero-width joiner or non-joiner has an effect between `before`
-    and `after`.
-    """
+    """Return True if a zero-width (non-)joiner has an effect between `before` and `after`."""
     last = _SELECTOR.sub("", before[-2:])[-1:]
     if not last:
         return False
@@ -119,7 +113,6 @@ def clean_username(text: str) -> str:
 
 
 def clean_email(text: str) -> str:
-    """Normalise an email address for storage and comparison."""
     return unicodedata.normalize("NFKC", text).strip().lower()
 
 

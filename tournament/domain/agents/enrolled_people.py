@@ -1,4 +1,4 @@
-"""Queries about the people enrolled in a course. Each function runs a fixed number of queries."""
+"""Queries about the people enrolled in a course."""
 
 from __future__ import annotations
 
@@ -44,9 +44,7 @@ def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enro
 
 
 def unclaimed_entries() -> QuerySet[Enrolment]:
-    """Return the people on active courses' rosters who are not yet linked to a
-    registered account.
-    """
+    """Return the people on active courses' rosters who are not linked to an account yet."""
     waiting = Enrolment.objects.filter(FILTERS["absent"][1], course__archived_at=None)
     return waiting.select_related("course", "user")
 

@@ -143,17 +143,13 @@ class Invitation(models.Model):
 
     @property
     def link(self) -> str:
-        """The URL for accepting the invitation. It never changes, and it works as a
-        bearer token.
-        """
+        """The URL for accepting the invitation. It never changes, and is a bearer token."""
         token = signing.Signer(salt=LINK_SALT).sign(str(self.pk))
         return settings.SITE_URL + reverse("agents:invitation", args=[token])
 
     @staticmethod
     def of_link(token: str) -> int | None:
-        """Return the invitation's primary key from a link token, or None if the signature is
-        invalid.
-        """
+        """Return the invitation's primary key, or None if the token's signature is invalid."""
         try:
             return int(signing.Signer(salt=LINK_SALT).unsign(token))
         except signing.BadSignature:
@@ -172,10 +168,7 @@ class TeamInvitationMail(Mail):
 
 
 class Agent(models.Model):
-    """A submission: one uploaded version of a team's code.
-
-    The archive is kept in the file store under its SHA-256 digest.
-    """
+    """A submission: one version of a team's code, kept in the file store under its SHA-256."""
 
     team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="agents")
     version = models.PositiveIntegerField()
@@ -263,9 +256,7 @@ class Check(Work):
 
 
 class Trial(Work):
-    """Full-length trial matches for a submission that passed its check, run when
-    workers are idle.
-    """
+    """Full-length trial matches for a submission that passed its check, run by idle workers."""
 
     agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="trial")
     report = models.JSONField(default=dict)  # in the format of `pacman_engine.trial_matches`

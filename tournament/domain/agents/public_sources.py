@@ -32,7 +32,6 @@ def image_digests() -> dict[str, str]:
 
 @cache
 def baselines() -> dict[str, TeamArchive]:
-    """Return the built-in teams that ship with the engine, by name."""
     return {name: builtin_team(name) for name in team_names()}
 
 
@@ -43,21 +42,17 @@ def baseline_of(sha256: str) -> TeamArchive | None:
 
 
 def is_public(sha256: str, hidden_courses: Collection[int]) -> bool:
-    """Return True if the archive is a built-in team, or is published outside `hidden_courses`.
-
-    At most one query.
-    """
+    """Return True if the archive is a built-in team, or is published outside `hidden_courses`."""
     agents = Agent.objects.filter(sha256=sha256, published=True)
     return bool(baseline_of(sha256)) or agents.exclude(team__course__in=hidden_courses).exists()
 
 
 def download_url(sha256: str) -> str:
-    """Return the download URL of a public team archive."""
     return reverse("play:team", args=[sha256])
 
 
 def published(course: AnyCourse) -> list[Agent]:
-    """Return the course's published submissions that can run in a browser. One query."""
+    """Return the course's published submissions that can run in a browser."""
     agents = Agent.objects.filter(
         team__course=course, published=True, native_only=False
     ).select_related("team")

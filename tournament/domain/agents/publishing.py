@@ -8,5 +8,4 @@ from tournament.domain.agents.models import Agent
 
 
 def publish(*, agents: Collection[int], published: bool = True) -> None:
-    """Publish or unpublish the submissions whose primary keys are in `agents`."""
     Agent.objects.filter(pk__in=agents).update(published=published)

@@ -1,4 +1,4 @@
-"""Queries for teams, submissions and invitations. Each function runs a fixed number of queries."""
+"""Queries for teams, submissions and invitations."""
 
 from __future__ import annotations
 
@@ -27,17 +27,14 @@ if TYPE_CHECKING:
 
 
 def ready_agents(course: AnyCourse) -> QuerySet[Agent]:
-    """Return the submission that plays for each team in `PLAYS`, including baselines.
-
-    The result is ordered by team name. Runs one query.
-    """
+    """Return the submission that plays for each team in `PLAYS`, including baselines, by name."""
     teams = Team.objects.filter(PLAYS, course=course).distinct()
     ready = Agent.objects.filter(state=AgentState.READY)
     return active_versions(teams, ready).order_by(Folded("team__name"), "team")
 
 
 def latest_agent(team: Team) -> AgentWithPriority | None:
-    """Return the team's newest submission, with its check and trial matches loaded. One query.
+    """Return the team's newest submission, with its check and trial matches loaded.
 
     The row has the annotations that `by_priority` adds.
     """
@@ -46,33 +43,32 @@ def latest_agent(team: Team) -> AgentWithPriority | None:
 
 
 def playing_agent(team: Team) -> AgentWithPriority | None:
-    """Return the team's active submission, which is the version that would play now. One query."""
+    """Return the team's active submission, which is the version that would play now."""
     return by_priority(team.agents.filter(state=AgentState.READY)).first()
 
 
 def playing_agents_of(teams: Iterable[int]) -> QuerySet[AgentWithPriority]:
-    """Return the active submissions of the teams with the given primary keys. One query."""
+    """Return the active submissions of the teams with the given primary keys."""
     ready = Agent.objects.filter(state=AgentState.READY)
     return active_versions(Team.objects.filter(pk__in=teams), ready)
 
 
 def latest_ready_agent(team: Team) -> Agent | None:
-    """Return the team's newest submission that passed its check. One query."""
+    """Return the team's newest submission that passed its check."""
     return team.agents.filter(state=AgentState.READY).order_by("-version").first()
 
 
 def team_of(user: User, course: AnyCourse) -> Team | None:
-    """Return the user's team in `course`, or None. One query."""
     return Team.objects.filter(course=course, members=user).first()
 
 
 def versions(team: Team) -> QuerySet[Agent]:
-    """Return the team's submissions, newest first, with their checks and uploaders. One query."""
+    """Return the team's submissions, newest first, with their checks and uploaders."""
     return with_details(team.agents.order_by("-version"))
 
 
 def newest_versions(teams: Iterable[Team]) -> QuerySet[Agent]:
-    """Return each team's newest submission, with its check and uploader. One query."""
+    """Return each team's newest submission, with its check and uploader."""
     newest = Agent.objects.filter(team=OuterRef("team")).order_by("-version").values("pk")[:1]
     return with_details(Agent.objects.filter(team__in=teams, pk=Subquery(newest)))
 
@@ -90,12 +86,11 @@ def authored_by(user: User) -> QuerySet[Agent]:
 
 
 def members(team: Team) -> QuerySet[Membership]:
-    """Return the team's memberships, as `members_of` does."""
     return members_of([team])
 
 
 def members_of(teams: Iterable[Team]) -> QuerySet[Membership]:
-    """Return the teams' memberships in the order of joining. Runs one query.
+    """Return the teams' memberships in the order of joining.
 
     Each row has two annotations:
 
@@ -111,14 +106,14 @@ def members_of(teams: Iterable[Team]) -> QuerySet[Membership]:
 
 
 def open_invitations(team: Team) -> QuerySet[Invitation]:
-    """Return the team's invitations that are unanswered and have not expired. One query."""
+    """Return the team's invitations that are unanswered and have not expired."""
     return _open(Invitation.objects.filter(team=team)).select_related("invitee", "team", "mail")
 
 
 def invitations_for(
     user: User, held: int | None = None, *, course: AnyCourse
 ) -> QuerySet[Invitation]:
-    """Return the open invitations that `user` may answer. One query.
+    """Return the open invitations that `user` may answer.
 
     `held` is the primary key of an emailed invitation whose link the user has opened.
     """
@@ -140,15 +135,13 @@ def _open(invitations: QuerySet[Invitation]) -> QuerySet[Invitation]:
 
 @dataclass(frozen=True)
 class TeamRow:
-    """A row in the instructor's list of teams: a team, its members and its newest submission."""
-
     team: Team
     people: list[Enrolment]
     latest: Agent | None
 
 
 def team_rows(teams: Iterable[Team]) -> list[TeamRow]:
-    """Return a `TeamRow` for each of `teams`, in the same order. Two queries."""
+    """Return a `TeamRow` for each of `teams`, in the same order."""
     teams = list(teams)
     members: dict[int, list[Enrolment]] = {team.pk: [] for team in teams}
     own = Membership.objects.filter(course=OuterRef("course"), user=OuterRef("user"))

@@ -102,15 +102,12 @@ def check_role_change(person: Enrolment, role: str, by: User | None) -> None:
 
 
 def owners_of(course: AnyCourse) -> set[int]:
-    """Return the user primary keys of the course's owners who have an active account."""
     owners = Enrolment.objects.filter(course=course, role=CourseRole.OWNER, user__is_active=True)
     return set(owners.values_list("user", flat=True))
 
 
 def sync_user_role(user: User) -> None:
-    """Set `user.role` to instructor if the user teaches or owns any course, and otherwise to
-    student.
-    """
+    """Set `user.role` to instructor if the user teaches or owns any course, or else to student."""
     teaches = user.enrolments.filter(role__in=TEACHING).exists()
     user.role = Role.INSTRUCTOR if teaches else Role.STUDENT
     user.save(update_fields=["role"])

@@ -85,7 +85,6 @@ class Course(models.Model):
 
     @property
     def zone(self) -> ZoneInfo:
-        """The course's time zone, which defaults to the site's."""
         return ZoneInfo(self.time_zone or settings.TIME_ZONE)
 
     @property
@@ -150,12 +149,10 @@ class Enrolment(models.Model):
 
     @property
     def full_name(self) -> str:
-        """The person's full name from the roster, or else from their account."""
         return f"{self.first_name} {self.last_name}".strip() or self.user.get_full_name()
 
     @property
     def address(self) -> str:
-        """The person's email address from the roster, or else from their account."""
         return self.email or self.user.address
 
     @property

@@ -14,9 +14,7 @@ MAX_NAME = 40
 
 
 class CourseLayout(models.Model):
-    """A layout added by an instructor. Its text never changes, so a name always means
-    the same map.
-    """
+    """An instructor's layout. Its text never changes, so a name always means the same map."""
 
     course = models.ForeignKey(
         Course, on_delete=models.PROTECT, default=FIRST, related_name="layouts"

@@ -32,9 +32,7 @@ def listed_layouts(own: Iterable[CourseLayout], *, retired: bool) -> list[Course
 
 
 def built_in_layouts(own: Iterable[CourseLayout]) -> list[Layout]:
-    """Return the built-in layouts, except those that share a name with one of the
-    course's `own`.
-    """
+    """Return the built-in layouts, except those named like one of the course's `own`."""
     taken = {row.name for row in own}
     return [layout for layout in _load_built_in() if layout.name not in taken]
 
@@ -76,7 +74,7 @@ def upcoming_layouts(course: AnyCourse) -> list[Layout]:
 def tournaments_using(
     names: Iterable[str], *, drafts: bool = True, course: AnyCourse
 ) -> dict[str, list[Tournament]]:
-    """Map each layout name to the tournaments that use the layout, newest first. One query."""
+    """Map each layout name to the tournaments that use the layout, newest first."""
     found: dict[str, list[Tournament]] = {name: [] for name in names}
     tournaments = Tournament.objects.filter(course=course).only(
         "name", "slug", "state", "layouts", "started_at"

@@ -54,10 +54,7 @@ def reject_duplicate(layout: Layout, course: AnyCourse) -> None:
 
 
 def add_layout(*, name: str, layout: Layout, actor: User | None, course: AnyCourse) -> CourseLayout:
-    """Add a layout to a course, under a name that `clean_name` has returned.
-
-    Raises ValidationError if the name is taken.
-    """
+    """Add a layout under a name from `clean_name`. Raises ValidationError if it is taken."""
     try:
         with transaction.atomic():
             return CourseLayout.objects.create(

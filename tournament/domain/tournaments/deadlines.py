@@ -28,18 +28,12 @@ def minute_of(moment: datetime) -> datetime:
 
 
 def end_of(deadline: datetime) -> datetime:
-    """Return the last instant that is still on time for `deadline`.
-
-    A deadline includes its whole minute, so 23:59 ends at 23:59:59.999999.
-    """
+    """Return the last instant that is on time for `deadline`: 23:59:59.999999 for 23:59."""
     return minute_of(deadline) + MINUTE - timedelta.resolution
 
 
 def earliest_open() -> datetime:
-    """Return the start of the current minute, for filtering deadlines in queries.
-
-    A deadline includes its whole minute, so any deadline at or after this time is still open.
-    """
+    """Return the start of the current minute. Any deadline at or after it is still open."""
     return minute_of(timezone.now())
 
 
@@ -59,8 +53,7 @@ def team_deadline(tournament: Tournament, extended_until: datetime | None) -> da
 
 
 def cutoff(tournament: Tournament) -> datetime | None:
-    """Return the last instant at which a team without an extension can submit, or None if
-    unlimited.
+    """Return the last instant to submit without an extension, or None if there is no limit.
 
     Starting the tournament before its deadline closes submissions at once. Starting it during the
     deadline's minute does not shorten that minute.

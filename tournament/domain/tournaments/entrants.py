@@ -74,26 +74,19 @@ class Entrant:
 
     @property
     def is_awaited(self) -> bool:
-        """True while a submission that was made on time is still waiting for the result of its
-        check.
-        """
+        """True while a submission that was made on time is waiting for its check's result."""
         return self.reason in PENDING_REASONS
 
     @property
     def explanation(self) -> str:
-        """Text that explains why `other` does not play, such as "v4 did not pass its check".
-
-        Empty if there is nothing to explain.
-        """
+        """The reason why `other` does not play, such as "v4 did not pass its check", or ""."""
         if self.other is None:
             return str(self.reason or "")
         return f"v{self.other.version} {self.reason}"
 
     @property
     def status_text(self) -> str:
-        """Status text for the team, such as "v3 will play (v4 was submitted after the
-        deadline)".
-        """
+        """A text such as "v3 will play (v4 was submitted after the deadline)"."""
         plays = f"v{self.agent.version} will play" if self.agent else "your team will not take part"
         if self.other and self.is_awaited:
             return f"v{self.other.version} will play if it passes its check (otherwise {plays})"
@@ -102,11 +95,7 @@ class Entrant:
 
 
 def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entrant]:
-    """Return the eligible teams, sorted by name, each with the submission that will play.
-
-    If `team` is given, only that team is considered. Runs at most five queries, plus four for each
-    extended deadline.
-    """
+    """Return the eligible teams, sorted by name, each with the submission that will play."""
     teams, extensions = candidates(tournament), tournament.extensions.all()
     if team is not None:
         teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
@@ -141,10 +130,7 @@ def may_take_part(tournament: Tournament, team: Team) -> bool:
 def _by_deadline(
     tournament: Tournament, teams: QuerySet[Team], extensions: Iterable[Extension]
 ) -> Iterator[tuple[Tournament, QuerySet[Team]]]:
-    """Group `teams` by deadline, and yield a (tournament, teams) pair for each group.
-
-    For a group with an extension, the tournament is a copy that has the extended deadline.
-    """
+    """Yield (tournament, teams) per deadline. An extension gets a copy of the tournament."""
     closes = tournament.submissions_close_at
     later = {one.team_id: one.until for one in extensions if closes and one.until > closes}
     yield tournament, teams.exclude(pk__in=later) if later else teams
@@ -168,9 +154,7 @@ def _entrants(tournament: Tournament, teams: QuerySet[Team]) -> list[Entrant]:
 
 
 def agents_of(entrants: Iterable[Entrant]) -> list[Agent]:
-    """Return the `Agent` that plays for each entrant, in order and with its team
-    loaded. One query.
-    """
+    """Return the `Agent` that plays for each entrant, in order and with its team loaded."""
     keys = [entrant.agent.pk for entrant in entrants if entrant.agent]
     rows = Agent.objects.select_related("team").in_bulk(keys)
     return [rows[key] for key in keys]
@@ -206,8 +190,7 @@ def _entrant(
     agent: AgentVersion | None,
     others: Iterable[AgentWithPriority],
 ) -> Entrant:
-    """Build the `Entrant` for a team that plays with `agent`, or with no submission if that is
-    None.
+    """Build the `Entrant` for a team that plays with `agent`, which may be None.
 
     `others` are the submissions that the team might expect to play instead, newest first.
     """

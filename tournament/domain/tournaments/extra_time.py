@@ -14,7 +14,7 @@ from tournament.domain.tournaments.models import Accommodation
 
 
 def accommodations_by_team(course: int) -> dict[int, list[Accommodation]]:
-    """Return the accommodations of each team and of its current members, by team ID. One query."""
+    """Return the accommodations of each team and of its current members, by team ID."""
     membership = Membership.objects.filter(course=course, user=OuterRef("person__user"))
     rows = Accommodation.objects.filter(course=course).annotate(
         applies_to=Coalesce(

@@ -1,7 +1,4 @@
-"""Tournament formats: the number of jobs that each needs, and round-robin scheduling.
-
-Round robins are ordered so that every team plays early.
-"""
+"""Tournament formats, their job counts, and round robins in which every team plays early."""
 
 from __future__ import annotations
 
@@ -67,12 +64,10 @@ class Schedule:
 
 
 def job_count(teams: int, rounds: int) -> int:
-    """Return the number of jobs in `rounds` round robins between `teams` teams."""
     return rounds * teams * (teams - 1) // 2
 
 
 def max_teams(rounds: int = 1) -> int:
-    """Return the maximum number of teams in a round-robin tournament with `rounds` rounds."""
     return Schedule(rounds=rounds).max_teams()
 
 

@@ -40,12 +40,10 @@ COMPUTED_BY_PHRASES = {
 
 
 def uses_volunteers() -> bool:
-    """Return True if this site sends jobs to volunteers' hosts."""
     return settings.PYMW_INTERFACE in VOLUNTEER_INTERFACES
 
 
 def uses_external_project() -> bool:
-    """Return True if this site sends jobs to an external BOINC project."""
     return settings.PYMW_INTERFACE == PROJECT_INTERFACE
 
 

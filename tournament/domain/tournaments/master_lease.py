@@ -47,7 +47,6 @@ def renew(owner: str) -> bool:
 
 
 def release(owner: str) -> None:
-    """Release the master lease if `owner` still holds it."""
     MasterSeat.objects.filter(pk=1, owner=owner).update(owner="", lease_until=None, workers=0)
 
 
@@ -60,7 +59,7 @@ def is_held(seat: MasterSeat) -> bool:
 
 
 def current_master() -> MasterSeat | None:
-    """Return the lease row if a live master holds the lease, or else None. One query."""
+    """Return the lease row if a live master holds the lease, or else None."""
     seat = MasterSeat.objects.filter(pk=MasterSeat.THE_SEAT).first()
     return seat if seat is not None and is_held(seat) else None
 

@@ -17,7 +17,7 @@ from tournament.domain.tournaments.visibility import public_jobs
 
 
 def matches_with_teams() -> QuerySet[Match]:
-    """Return matches with their tournament, teams, submissions and faults. Two queries."""
+    """Return matches with their tournament, teams, submissions and faults."""
     related = ("first__team", "second__team", "tournament", "first__agent", "second__agent")
     replaced = ("first_replaced__agent", "second_replaced__agent")
     found = Match.objects.select_related(*(f"job__{name}" for name in (*related, *replaced)))

@@ -29,9 +29,7 @@ def result_summary(job: Job) -> dict[str, Any] | None:
 
 
 def describe_change(job: Job) -> str:
-    """Return a message comparing a re-run job's result with its previous one, or "" if
-    it had none.
-    """
+    """Return a message comparing a re-run job's result with its previous one, if any, or ""."""
     before = job.former
     if before is None:
         return ""

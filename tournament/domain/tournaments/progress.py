@@ -58,7 +58,7 @@ class Progress:
 
 
 def progress(tournament: Tournament) -> Progress:
-    """Return the tournament's job counts and estimated time remaining. At most four queries."""
+    """Return the tournament's job counts and estimated time remaining."""
     counts = job_counts([tournament])[tournament.pk]
     in_progress = tournament.jobs.filter(state=JobState.RUNNING).aggregate(part=Sum("progress"))
     open_jobs, done = counts.running + counts.waiting, counts.done
@@ -74,7 +74,7 @@ def progress(tournament: Tournament) -> Progress:
 def cache_version(tournament: Tournament) -> str:
     """Return a cache version that changes when a job starts or ends, or an event is logged.
 
-    Live pages need it often, so it is a single query that uses only indexes.
+    Live pages need it often, so it uses only indexes.
     """
     moving = [tournament.jobs.filter(state=state) for state in (JobState.DONE, JobState.RUNNING)]
     # Every other relevant change logs an event, and events are never deleted.
@@ -87,7 +87,7 @@ def cache_version(tournament: Tournament) -> str:
 
 
 def job_counts(tournaments: Sequence[Tournament]) -> dict[int, Progress]:
-    """Return each tournament's progress by ID, without `share` and `estimate`. One query."""
+    """Return each tournament's progress by ID, without `share` and `estimate`."""
     counts = {
         one.pk: Counter({JobState.WAITING.value: one.unpaired if one.is_live else 0})
         for one in tournaments
@@ -111,7 +111,7 @@ class LiveStrip:
 
 
 def live_strip(course: AnyCourse) -> LiveStrip | None:
-    """Return the banner data for the course's oldest running tournament. At most five queries."""
+    """Return the banner data for the course's oldest running tournament."""
     # Every page asks, and the database's ordering would double the cost of building this query.
     running = Tournament.objects.filter(state=TournamentState.RUNNING, course=course).order_by()
     tournament = min(running, key=lambda one: (one.started_at, one.pk), default=None)

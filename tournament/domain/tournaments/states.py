@@ -34,9 +34,7 @@ class JobState(models.TextChoices):
 
 
 class JobWinner(models.TextChoices):
-    """The outcome of a job for its two teams. VOID means that none of its matches could
-    be played.
-    """
+    """The outcome of a job. VOID means that none of its matches could be played."""
 
     FIRST = "first", "First team won"
     SECOND = "second", "Second team won"

@@ -63,11 +63,7 @@ class TeamDeadline:
 
 @dataclass(frozen=True)
 class LateSubmission:
-    """The tournaments that matter for a submission that was made too late.
-
-    `missed` is the tournament whose deadline had passed. `plays` is the tournament in which the
-    submission plays instead, if any.
-    """
+    """The tournament that a late submission `missed`, and the one in which it `plays`, if any."""
 
     missed: Tournament
     plays: Tournament | None
@@ -82,8 +78,6 @@ def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
     - Tournaments that are waiting to start.
     - Tournaments in which the team has an active deadline extension.
     - Tournaments that started without `newest`, the team's latest submission.
-
-    Runs one query, plus four for each tournament whose entrants can still change.
     """
     own = {"tournament": OuterRef("pk"), "team": team}
     now = timezone.now()
@@ -137,10 +131,7 @@ def open_deadlines(course: Course, team: int | None) -> list[TeamDeadline]:
 def late_submission(
     team_deadlines: list[TeamDeadline], newest: Agent | None
 ) -> LateSubmission | None:
-    """Return the tournament that the team's `newest` submission was too late for, if there is one.
-
-    The result also names the tournament in which that submission plays instead.
-    """
+    """Return the tournament that the team's `newest` submission was too late for, if any."""
     if newest is None or not (missed := missed_by(team_deadlines, newest)):
         return None
     plays = first_played_by(team_deadlines, newest)

@@ -47,10 +47,7 @@ def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
 
 
 def parallel_jobs() -> int:
-    """Return the number of jobs that run in parallel.
-
-    This is the master process's number of workers, or its default if no master is running.
-    """
+    """Return the master process's number of workers, or its default if no master is running."""
     from tournament.domain.tournaments.master_lease import current_master
 
     master = current_master()

@@ -1,6 +1,4 @@
-"""Functions that make and validate every state change of tournaments, entries, jobs and
-practice.
-"""
+"""Validated state changes of tournaments, entries, jobs and practice."""
 
 from __future__ import annotations
 
@@ -23,9 +21,7 @@ class Stateful(Protocol):
 
 
 class IllegalTransition(Exception):
-    """A state change that the model's `TRANSITIONS` table forbids. The message is meant
-    for users.
-    """
+    """A state change that the model's `TRANSITIONS` table forbids. The message is for users."""
 
     def __init__(self, *, what: str, old: str, new: str) -> None:
         status = _STATUS_LABELS.get(old, old)
@@ -40,7 +36,6 @@ def may_move(row: Stateful, new: str) -> bool:
 
 
 def check_transition(row: Stateful, new: str) -> None:
-    """Raise IllegalTransition unless `row` may change to the state `new`."""
     if not may_move(row, new):
         raise IllegalTransition(what=str(row), old=row.state, new=new)
 
@@ -60,9 +55,7 @@ def move(row: Stateful, new: str, **fields: Any) -> None:
 
 
 def move_all(rows: QuerySet[Any], old_states: Iterable[str], new: str, **fields: Any) -> int:
-    """Change all `rows` that are in one of `old_states` to `new` in one UPDATE. Return
-    the count.
-    """
+    """Change all `rows` that are in one of `old_states` to `new`, and return the count."""
     model = rows.model
     old_states = list(old_states)
     for old in old_states:

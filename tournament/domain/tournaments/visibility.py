@@ -21,10 +21,7 @@ Only these tournaments are included in the precomputed totals of the standings.
 
 
 def public_jobs(prefix: str = "") -> Q:
-    """Return a filter for jobs, in any tournament, whose results are public.
-
-    To filter a related model, pass its lookup path to the job as `prefix`, such as "match__job__".
-    """
+    """Return a filter for jobs, in any tournament, whose results are public."""
     until = f"{prefix}tournament__shown_until"
     return Q(**{until: None}) | Q(**{f"{prefix}finished_at__lte": F(until)})
 
@@ -44,8 +41,7 @@ def visible_jobs_of(*tournaments: Tournament, prefix: str = "") -> Q:
 def not_hidden(prefix: str = "tournament__") -> Q:
     """Return a filter for tournaments whose results are not completely hidden.
 
-    This includes frozen tournaments, which hide only the results after a given time. `prefix` is
-    the lookup path from the queried model to the tournament.
+    This includes frozen tournaments, which hide only the results after a given time.
     """
     until = f"{prefix}shown_until"
     return Q(**{until: None}) | Q(**{f"{prefix}started_at__lte": F(until)})

@@ -18,9 +18,7 @@ LEASE = timedelta(seconds=60)
 
 
 def claim_jobs(*, owner: str, limit: int) -> list[Job]:
-    """Lease up to `limit` waiting jobs of running tournaments to the master process `owner`, oldest
-    first.
-    """
+    """Lease up to `limit` waiting jobs of running tournaments to `owner`, oldest first."""
     running = list(
         Tournament.objects.filter(state=TournamentState.RUNNING).values_list("pk", flat=True)
     )
@@ -56,35 +54,25 @@ def has_waiting_jobs() -> bool:
 
 
 def owned_job_ids(*, owner: str) -> set[int]:
-    """Return the primary keys of the jobs that the master process `owner` is running."""
     owned = Job.objects.filter(state=JobState.RUNNING, owner=owner)
     return set(owned.values_list("pk", flat=True))
 
 
 def renew_leases(*, owner: str, jobs: Iterable[int]) -> None:
-    """Renew the leases that the master process `owner` holds on the jobs with these
-    primary keys.
-    """
+    """Renew the leases that `owner` holds on the jobs with these primary keys."""
     owned = Job.objects.filter(pk__in=list(jobs), state=JobState.RUNNING, owner=owner)
     owned.update(lease_until=timezone.now() + LEASE)
 
 
 def save_progress(*, owner: str, progress: Mapping[int, float]) -> None:
-    """Store the progress of the jobs that the master process `owner` is running, for display on the
-    site.
-
-    `progress` maps each job's primary key to the fraction completed.
-    """
+    """Store the completed fraction of each job that `owner` is running, given by primary key."""
     for pk, fraction in progress.items():
         owned = Job.objects.filter(pk=pk, state=JobState.RUNNING, owner=owner)
         owned.update(progress=fraction, progressed_at=timezone.now())
 
 
 def release_all(*, owner: str) -> int:
-    """Requeue all jobs that the master process `owner` is running, and return their number.
-
-    No failure is recorded.
-    """
+    """Requeue all of `owner`'s running jobs without recording a failure, and return how many."""
     owned = Job.objects.filter(owner=owner)
     return move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS)
 
@@ -99,8 +87,7 @@ def release(*, job: int, owner: str, reason: str = "") -> None:
 
 
 def recover(*, owner: str) -> int:
-    """Requeue running jobs whose lease has expired or belongs to a master process other than
-    `owner`.
+    """Requeue running jobs whose lease has expired or belongs to a master other than `owner`.
 
     Return the number of jobs. Only the active master (the holder of the master lease) may call
     this, because any other owner must then be a master that has gone. If that master still delivers

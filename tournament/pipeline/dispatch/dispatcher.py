@@ -168,11 +168,7 @@ class Dispatcher:
         self._wake.set()
 
     def step(self) -> None:
-        """Run one iteration of the loop.
-
-        An iteration drops jobs whose lease was lost, collects results, submits new jobs, and starts
-        or finishes tournaments.
-        """
+        """Run one iteration of the loop."""
         self._cancel_lost_jobs()
         self._advance_all()
         self._fill_window()

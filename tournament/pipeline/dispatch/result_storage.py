@@ -51,7 +51,6 @@ class Claim:
 
     @classmethod
     def of(cls, job: Job) -> Claim:
-        """Build the claim for a job row that has just been claimed."""
         return cls(job.tournament_id, job.pk, job.attempt, job.owner, job.task_key)
 
 

@@ -1,7 +1,4 @@
-"""A background thread that starts tournaments and pairs their later rounds.
-
-Pairing is slow, so it runs outside the dispatcher's loop.
-"""
+"""A thread that starts tournaments and pairs rounds, which is too slow for the dispatcher."""
 
 from __future__ import annotations
 

@@ -29,10 +29,7 @@ T = TypeVar("T")
 
 
 def validate_result(spec: dict[str, Any], result: Any) -> list[str]:
-    """Validate a result against its spec and return error messages. An empty list means valid.
-
-    A malformed result produces an error message, never an exception.
-    """
+    """Return an error message for each problem with a result. A malformed one never raises."""
     try:
         return check_result(spec, result)
     except Exception as error:
@@ -65,10 +62,7 @@ class Validator:
         self._processes[-1].start()
 
     def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]:
-        """Start validating a result, and return a future for the list of error messages.
-
-        The future can raise the exceptions described in `run`.
-        """
+        """Return a future for the result's error messages. It can raise as described in `run`."""
         return self.run(validate_result, spec, result)
 
     def run(self, check: Callable[..., T], *arguments: Any) -> Future[T]:

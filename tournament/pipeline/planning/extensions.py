@@ -42,9 +42,7 @@ from tournament.results.notices.services import Notification, notify_teams
 
 @dataclass(frozen=True)
 class Outcome:
-    """The result of granting a deadline extension, or of entering the team's submission after the
-    extension.
-    """
+    """The result of granting an extension, or of entering the team's submission after it."""
 
     message: str
     is_refused: bool = False  # the team's submission could not enter the tournament
@@ -160,11 +158,7 @@ def _may_enter() -> Q:
 
 
 def settle(extension: Extension) -> Outcome | None:
-    """Enter the team's active submission into the tournament after its deadline extension has
-    ended.
-
-    Return None if that cannot be done yet.
-    """
+    """Enter the team's submission after its extension. Return None if that must wait."""
     stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
     seen = uploads_during_start.stored_count(*stored, team=extension.team_id)
     entrant = entrant_after_extension(extension)
@@ -230,10 +224,7 @@ def _validate_extension(tournament: Tournament, team: Team, until: datetime) -> 
 
 
 def _announce(extension: Extension, action: Action, message: str, actor: Actor) -> str:
-    """Add `message` to the tournament's activity log and send it to the extension's team.
-
-    Return the key that identifies the team's notification.
-    """
+    """Log `message`, send it to the extension's team, and return the notification's key."""
     tournament = extension.tournament
     event = record(tournament=tournament, actor=actor, action=action, sentence=message)
     notification = Notification(
@@ -244,8 +235,7 @@ def _announce(extension: Extension, action: Action, message: str, actor: Actor) 
 
 
 def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
-    """Return True if a late submission needs numpy but none of the tournament's original
-    submissions did.
+    """Return True if a late submission needs numpy but none of the original submissions did.
 
     The tournament's runtime image may then lack numpy.
     """

@@ -244,8 +244,7 @@ class Pairer:
                 behind[:] = [one for one in behind if one not in done]
 
     def _points(self, before: int, active: dict[int, Entry]) -> dict[int, int]:
-        """Return a dict from each entrant's ID to its points before the round numbered `before`,
-        best entrant first.
+        """Return each entrant's points before round `before` by ID, best entrant first.
 
         Ties are broken by rating and then at random.
         """

@@ -153,9 +153,7 @@ def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> N
 
 
 def ready_to_start() -> list[Tournament]:
-    """Return the starting tournaments that have finished waiting for upload checks,
-    oldest first.
-    """
+    """Return the starting tournaments whose wait for upload checks is over, oldest first."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
     return [
         tournament
@@ -217,9 +215,7 @@ def _abandon_start(tournament: Tournament, why: str) -> None:
 
 
 def has_pending_start() -> bool:
-    """Return True if a tournament is waiting for upload checks and will start without manual
-    action.
-    """
+    """Return True if a tournament is waiting for upload checks and will start by itself."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
     return any(
         tournament.starts_itself or not any(map(has_check_error, awaited_agents(tournament)))
@@ -287,10 +283,7 @@ def _close_superseded_extensions(tournament: Tournament) -> None:
 
 
 def _lock_if_unchanged(tournament: Tournament) -> Tournament:
-    """Lock and return the tournament's row.
-
-    Raise ConcurrentChange if the tournament has changed since its start was planned.
-    """
+    """Lock the row. Raises ConcurrentChange if it has changed since the start was planned."""
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if any(getattr(row, name) != getattr(tournament, name) for name in PLANNED_FIELDS):
         raise ConcurrentChange
@@ -305,9 +298,7 @@ def _skipped_submission_message(entrant: Entrant) -> str:
 def _create_entries(
     tournament: Tournament, agents: list[Agent], groups: dict[int, int]
 ) -> list[Entry]:
-    """Create one tournament `Entry` row per submission, and return the rows ordered by their
-    `number`.
-    """
+    """Create one `Entry` per submission, and return the rows ordered by `number`."""
     entries = Entry.objects.bulk_create(
         Entry(
             tournament=tournament,

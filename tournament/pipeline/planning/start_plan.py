@@ -26,9 +26,7 @@ from tournament.pipeline.submissions.checks import HAD_NUMPY
 
 @dataclass(frozen=True)
 class Plan:
-    """The entrants, size and cost of a tournament if it started now, without waiting for upload
-    checks.
-    """
+    """The entrants, size and cost of a tournament if it started without waiting for checks."""
 
     entrants: list[Entrant]
     schedule: Schedule
@@ -38,12 +36,11 @@ class Plan:
 
     @cached_property
     def agents(self) -> list[Agent]:
-        """The submissions that would play, ordered by team name. Takes one query."""
+        """The submissions that would play, ordered by team name."""
         return agents_of(self.entrants)
 
     @cached_property
     def entering(self) -> list[Entrant]:
-        """The teams that would take part."""
         return [entrant for entrant in self.entrants if entrant.agent]
 
     @cached_property
@@ -53,14 +50,11 @@ class Plan:
 
     @cached_property
     def left_out(self) -> list[Entrant]:
-        """The teams that would not take part."""
         return [entrant for entrant in self.entrants if entrant.agent is None]
 
     @property
     def native_only(self) -> int:
-        """The number of teams whose newest submission is skipped because it cannot run in the
-        WebAssembly sandbox.
-        """
+        """The number of teams whose newest submission is skipped because it is native-only."""
         return sum(entrant.reason == NotPlayingReason.NATIVE for entrant in self.entrants)
 
     @property
@@ -73,17 +67,13 @@ class Plan:
 
     @property
     def problem(self) -> str:
-        """The reason why the tournament cannot start even if all pending upload checks
-        pass, or "".
-        """
+        """The reason why the tournament cannot start even if all pending checks pass, or ""."""
         newcomers = [entrant for entrant in self.awaited if entrant.agent is None]
         return self._problem_with(self.entering + newcomers)
 
     @property
     def problem_now(self) -> str:
-        """The reason why the tournament cannot start without waiting for pending upload checks, or
-        "".
-        """
+        """The reason why the tournament cannot start without waiting for checks, or ""."""
         return self._problem_with(self.entering)
 
     def _problem_with(self, entrants: list[Entrant]) -> str:
@@ -91,13 +81,11 @@ class Plan:
 
 
 def _count_teams(entrants: list[Entrant]) -> tuple[int, int]:
-    """Return the number of student teams and the number of baseline teams."""
     baselines = len([entrant for entrant in entrants if entrant.team.is_baseline])
     return len(entrants) - baselines, baselines
 
 
 def plan_of(tournament: Tournament) -> Plan:
-    """Build the plan for starting the tournament now, using a fixed number of queries."""
     entrants = entrants_of(tournament)
     jobs = tournament.schedule.jobs(
         *_count_teams([entrant for entrant in entrants if entrant.agent])

@@ -1,7 +1,4 @@
-"""The Swiss pairing algorithm, which pairs teams of similar rank and avoids rematches.
-
-This module does not use the database.
-"""
+"""Swiss pairing, which pairs teams of similar rank and avoids rematches, without the database."""
 
 from __future__ import annotations
 
@@ -50,10 +47,7 @@ def pair(order: Sequence[int], points: Mapping[int, int], met: Met, rounds: int)
 
 
 def _unplayed_legs(teams: list[int], met: Met) -> list[list[Pairing]]:
-    """Build a round-robin schedule for `teams`, and return its legs (rounds) that have no rematch.
-
-    `met` holds the pairs of teams that have already played each other.
-    """
+    """Return the legs of a round robin of `teams` that repeat no pair in `met`."""
     named = ([(teams[one], teams[other]) for one, other in leg] for leg in legs(len(teams)))
     return [leg for leg in named if not any(frozenset(pairing) in met for pairing in leg)]
 

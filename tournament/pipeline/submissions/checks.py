@@ -64,7 +64,6 @@ log = logging.getLogger(__name__)
 
 
 def queue(check: Check) -> None:
-    """Wake a background worker for a queued check once the current transaction commits."""
     transaction.on_commit(lambda: work.wake(KIND, check.pk))
 
 
@@ -210,10 +209,7 @@ def _storable_report(report: dict[str, Any], notes: dict[str, Any]) -> dict[str,
 
 
 def _store_gif(replay: dict[str, Any] | None, check: Check) -> str:
-    """Store a GIF of the match against the baseline team, and return its SHA-256 digest.
-
-    Return an empty string if there is no replay or it cannot be rendered.
-    """
+    """Store a GIF of the check's match and return its SHA-256, or "" if none can be rendered."""
     from pacman_engine.render import render_gif
 
     if not replay:

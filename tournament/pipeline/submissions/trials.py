@@ -40,10 +40,7 @@ class Preempted(Exception):
 
 
 def queue(*, agent: Agent) -> None:
-    """Queue the trial matches of a submission.
-
-    Call this in the transaction that marks the submission as ready.
-    """
+    """Queue the trial matches. Call this in the transaction that marks the submission ready."""
     from pacman_engine.trial_matches import new_trial
 
     trial = Trial.objects.create(
@@ -53,17 +50,12 @@ def queue(*, agent: Agent) -> None:
 
 
 def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
-    """Return the `waiting` trials (test matches of new submissions) that may start now.
-
-    None may start while another trial or higher-priority work is active.
-    """
+    """Return the `waiting` trials, or none while a trial or higher-priority work is active."""
     return waiting.none() if higher_priority_work() or _running() else waiting
 
 
 def higher_priority_work() -> str:
-    """Return a label for any current work that has priority over trial matches, or an
-    empty string.
-    """
+    """Return a label for any current work that has priority over trial matches, or ""."""
     if name := running_tournament_name():
         return f"the tournament {name}"
     others = (kind for kind in work.kinds() if kind.name not in (KIND, SEARCH_KIND))
@@ -71,24 +63,18 @@ def higher_priority_work() -> str:
 
 
 def running_tournament_name() -> str:
-    """Return the name of a running tournament, or "" if none is running."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("pk")
     return running.values_list("name", flat=True).first() or ""
 
 
 def is_superseded(agent: Agent) -> bool:
-    """Return True if the team has a newer ready submission, so that `agent` needs no
-    trial matches.
-    """
+    """Return True if the team has a newer ready submission, so that `agent` needs no trial."""
     newer = Agent.objects.filter(team=agent.team_id, version__gt=agent.version)
     return newer.filter(state=AgentState.READY).exists()
 
 
 def run_trial(trial: Trial) -> None:
-    """Play a submission's next trial match.
-
-    Afterwards the trial is requeued, or marked as finished if that was its last match.
-    """
+    """Play the next trial match, then requeue the trial or mark it as finished."""
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trial_matches import unplayed_indices
 
@@ -144,17 +130,11 @@ def _store_match_files(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str,
 
 
 def _backend(trial: Trial) -> str:
-    """Return the name of the backend (such as `wasm`) on which to play the trial matches.
-
-    The submission's check report lists the backends that the submission can run on. Use the first
-    of them, or the site's default if none is listed.
-    """
+    """Return the first backend that the check's report lists, or else the site's default."""
     return str((trial.agent.check_row.report.get("plays_in") or [settings.SANDBOX])[0])
 
 
 def _running() -> list[Trial]:
-    """Return the trials (test matches of new submissions) that a live background worker
-    is playing.
-    """
+    """Return the trials that a live background worker is playing."""
     running = Trial.objects.filter(state=work.WorkState.RUNNING).defer("report")
     return [trial for trial in running if not work.is_abandoned(trial)]

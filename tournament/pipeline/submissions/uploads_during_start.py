@@ -38,9 +38,7 @@ REASON = "Submitted on time; the server was still receiving it at the start."
 
 
 def stored_count(course: int, until: datetime, *, team: int | None = None) -> int:
-    """Count the uploads and changes of active submission that arrived by `until`, for a course or
-    for one team.
-    """
+    """Count the uploads and changes of active submission that arrived by `until`."""
     owner = Q(team=team) if team else Q(team__course=course)
     uploads = Agent.objects.filter(owner, uploaded_at__lte=until)
     return uploads.count() + Choice.objects.filter(owner, chosen_at__lte=until).count()
@@ -76,8 +74,7 @@ def notify_instructors(tournament: Tournament, key: str, message: str) -> None:
 
 
 def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
-    """Lock and return the tournaments that a submission which the team sent at `since` could
-    affect.
+    """Lock and return the tournaments that a submission sent at `since` could affect.
 
     These are the course's tournaments that had not started by then, and those in which the team
     still had an extension.

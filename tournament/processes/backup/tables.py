@@ -30,7 +30,6 @@ def names() -> list[str]:
 
 
 def run(sql: str, *parameters: Any) -> list[Any]:
-    """Execute one statement and return its rows."""
     with connection.cursor() as cursor:
         cursor.execute(sql, parameters or None)
         return list(cursor.fetchall()) if cursor.description else []

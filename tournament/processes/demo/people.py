@@ -30,7 +30,6 @@ class Login:
 
 
 def instructor() -> User | None:
-    """Return the demo's instructor, or None if the demo has not been set up."""
     return User.objects.filter(username=INSTRUCTOR, is_demo=True).first()
 
 
@@ -61,7 +60,6 @@ def reset_passwords() -> list[Login]:
 
 
 def close_accounts() -> int:
-    """Deactivate all demo accounts and return the number deactivated."""
     _revoke_tokens()
     return User.objects.filter(is_demo=True, is_active=True).update(is_active=False)
 

@@ -37,9 +37,8 @@ def format_check_results(agents: Iterable[Agent]) -> str:
 def verification_lines(tournament: Tournament) -> list[str]:
     """Return the lines of text that explain how to verify the tournament's results.
 
-    The lines name the sandbox build that ran the matches, a hash of all results and a command that
-    verifies one match. If the matches ran outside the WebAssembly sandbox, a single line warns that
-    results may vary between runs.
+    If the matches ran outside the WebAssembly sandbox, a single line warns that results may vary
+    between runs.
     """
     if tournament.backend != Backend.WASM:
         return [

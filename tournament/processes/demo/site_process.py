@@ -41,12 +41,10 @@ class SiteProcess:
         raise SiteExited(f"The site stopped unexpectedly. Last lines of {self.log}:\n{tail}")
 
     def wait(self) -> None:
-        """Wait until the site exits or the user presses Ctrl-C."""
         with suppress(KeyboardInterrupt):
             self._process.wait()
 
     def stop(self) -> None:
-        """Send SIGTERM to the site and wait until it has exited."""
         self._process.terminate()
         self._process.wait()
 

@@ -18,7 +18,6 @@ FIXED_SEED = "a demo is a show: its lots are known to everybody"
 
 
 def latest() -> Tournament | None:
-    """Return the most recent demo tournament that was not cancelled, or None."""
     made = Tournament.objects.filter(created_by__is_demo=True)
     return made.exclude(state=TournamentState.CANCELLED).order_by("-pk").first()
 

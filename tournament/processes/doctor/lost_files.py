@@ -56,9 +56,7 @@ def regenerate() -> RegenerationCounts:
 
 
 def checks_without_gif() -> list[Check]:
-    """Return the upload checks whose GIF is missing but whose code is still stored,
-    newest first.
-    """
+    """Return the checks whose GIF is missing but whose code is still stored, newest first."""
     stored = store.names()
     with_gif = Check.objects.exclude(gif_sha256="").select_related("agent").defer("report")
     lost = (check for check in with_gif.order_by("-pk") if check.gif_sha256 not in stored)

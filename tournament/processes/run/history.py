@@ -57,10 +57,7 @@ def tournament_for(
 
 
 def previous_ranks(tournament: Tournament) -> dict[int, int] | None:
-    """Return each team's rank in the last finished tournament before this one, by team ID.
-
-    Return None if there is no such tournament.
-    """
+    """Return the ranks by team ID in the last finished tournament before this one, or None."""
     finished = Tournament.objects.filter(state=TournamentState.FINISHED, pk__lt=tournament.pk)
     previous = finished.order_by("pk").last()
     if previous is None:

@@ -36,10 +36,7 @@ def course_rows(course: AnyCourse) -> list[Row]:
 
 
 def participants(tournament: Tournament) -> dict[int, list[Participant]]:
-    """Return each team's members at the tournament's start, keyed by tournament entry ID.
-
-    Takes one query.
-    """
+    """Return each team's members at the tournament's start, keyed by tournament entry ID."""
     found: dict[int, list[Participant]] = {}
     entered = Participant.objects.filter(entry__tournament=tournament)
     for one in entered.select_related("user", "entry__team"):
@@ -48,7 +45,7 @@ def participants(tournament: Tournament) -> dict[int, list[Participant]]:
 
 
 def enrolled(tournament: Tournament) -> dict[int, Enrolment]:
-    """Return the enrolments in the tournament's course, keyed by user ID. Takes one query.
+    """Return the enrolments in the tournament's course, keyed by user ID.
 
     Deleted users have no enrolment.
     """

@@ -1,6 +1,4 @@
-"""Export of a tournament's standings, jobs, matches and participants as CSV, JSON or
-Excel files.
-"""
+"""Export of a tournament's standings, jobs, matches and participants as CSV, JSON or Excel."""
 
 from __future__ import annotations
 
@@ -139,7 +137,7 @@ def _faults(jobs: Iterable[int]) -> dict[int, list[str]]:
 
 
 def _batches(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
-    """Yield the jobs in batches, ordered by primary key, with one query per batch.
+    """Yield the jobs in batches, ordered by primary key.
 
     Batching limits memory use, because a database driver may load a query's entire result.
     """
@@ -152,10 +150,7 @@ def _batches(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
 
 
 def _fuel(match: Match) -> Row:
-    """Return the export columns for the WebAssembly instructions ("fuel") that each team used.
-
-    The values are None if instructions were not counted in this match.
-    """
+    """Return the export columns for each team's fuel, which are None if it was not counted."""
     fuel = match.fuel or {"red": {}, "blue": {}}
     return {
         f"{side}_fuel{suffix}": fuel[side].get(name)

@@ -61,7 +61,6 @@ def edit(*, announcement: Announcement, by: User, title: str, text: str, revisio
 
 @transaction.atomic
 def delete(*, announcement: Announcement, by: User) -> None:
-    """Delete an announcement, its notifications, and the emails that have not been sent yet."""
     row = _locked(announcement)
     _log(row, by, "Deleted")
     _notices(row).delete()

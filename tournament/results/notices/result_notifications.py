@@ -32,9 +32,7 @@ _DEBUG_LINK = "Debug this match"
 
 
 class ErrorGroup(NamedTuple):
-    """A team's agent errors that share a cause: the number of matches affected and the latest
-    error.
-    """
+    """A team's errors that share a cause: the number of matches and the latest error."""
 
     matches: int
     fault: Fault
@@ -160,10 +158,7 @@ def _describe_errors(errors: list[ErrorGroup]) -> str:
 
 
 def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[ErrorGroup]]:
-    """Return each team's agent errors, most frequent first, keyed by tournament entry ID.
-
-    Takes one query.
-    """
+    """Return each team's agent errors, most frequent first, keyed by tournament entry ID."""
     found: defaultdict[int, list[ErrorGroup]] = defaultdict(list)
     for entry, group in _groups_by_entry(faults.filter(COUNTED_FAULTS).order_by("pk")):
         found[entry].append(ErrorGroup(len({fault.match_id for fault in group}), group[-1]))
@@ -173,9 +168,7 @@ def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[ErrorGroup]]:
 
 
 def _groups_by_entry(faults: Iterable[Fault]) -> Iterator[tuple[int, list[Fault]]]:
-    """Yield `(tournament entry ID, faults)` for each group of a team's faults that
-    share a cause.
-    """
+    """Yield `(entry ID, faults)` for each group of a team's faults that share a cause."""
     by_entry = defaultdict(list)
     for fault in faults:
         by_entry[fault.entry_id].append(fault)

@@ -47,14 +47,10 @@ class Strength(NamedTuple):
     error: float
 
     def probability_stronger_than(self, other: Strength) -> float:
-        """Return the probability that this player is really stronger than `other`."""
         return NormalDist().cdf((self.mean - other.mean) / hypot(self.error, other.error))
 
     def percent_stronger_than(self, other: Strength) -> int:
-        """Return the probability of being stronger than `other` as a percentage for display.
-
-        The value is rounded down and never exceeds 99.
-        """
+        """Return the chance of being stronger than `other` in percent, rounded down, at most 99."""
         return min(99, int(100 * self.probability_stronger_than(other)))
 
     def is_significantly_stronger_than(self, other: Strength) -> bool:
@@ -120,8 +116,7 @@ class Fit:
         self.strengths = dict(zip(self._players, map(Strength, means, errors), strict=True))
 
     def relative_to(self, field: Weights) -> dict[int, Strength]:
-        """Return each player's strength, with a standard error that is valid for comparing the
-        player with a reference group.
+        """Return each player's strength, with an error for comparisons with a reference group.
 
         `field` maps the group's players to their weights in the group's mean strength.
 
@@ -191,10 +186,9 @@ class Fit:
     def _opponent_sums(self, values: list[float]) -> list[float]:
         """Return, for each player, a weighted sum of its opponents' entries in `values`.
 
-        `values` has one number per player. An opponent's weight, stored in `_links`, measures how
-        much the matches between the two reveal about their difference in strength. It equals the
-        variance of the player's total score in those matches, so it grows with the number of
-        matches.
+        An opponent's weight, stored in `_links`, measures how much the matches between the two
+        reveal about their difference in strength. It equals the variance of the player's total
+        score in those matches, so it grows with the number of matches.
         """
         value_of, rows = values.__getitem__, zip(self._links, self._opponents, strict=True)
         return [sum(map(mul, links, map(value_of, met))) for links, met in rows]
@@ -221,9 +215,8 @@ class Fit:
     def _solve(self, slopes: list[float], tolerance: float) -> list[float]:
         """Solve the linear system `M * steps = slopes` by conjugate gradients, and return `steps`.
 
-        Both vectors have one number per player. `M` is the matrix of negated second derivatives
-        that `_newton` last stored. The iteration stops when the length of the vector
-        `slopes - M * steps` is at most `tolerance`.
+        `M` is the matrix of negated second derivatives that `_newton` last stored. The iteration
+        stops when the length of the vector `slopes - M * steps` is at most `tolerance`.
         """
         information, steps, residual = self._information, [0.0] * len(slopes), slopes
         direction = [rest / own for rest, own in zip(residual, information, strict=True)]

@@ -66,7 +66,7 @@ class LeaderboardLine:
 
 
 def leaderboard(limit: int | None = None, *, course: AnyCourse) -> list[LeaderboardLine]:
-    """Return a course's leaderboard, based on its finished, rated tournaments. Takes one query.
+    """Return a course's leaderboard, based on its finished, rated tournaments.
 
     Teams are ordered by rating. Teams without a rating follow, ordered by points per job.
     """
@@ -89,5 +89,4 @@ def leaderboard(limit: int | None = None, *, course: AnyCourse) -> list[Leaderbo
 
 
 def line_of(team: Team, lines: Iterable[LeaderboardLine]) -> LeaderboardLine | None:
-    """Return a team's row of the leaderboard `lines`, or None if the team is not listed."""
     return next((line for line in lines if line.team.pk == team.pk), None)

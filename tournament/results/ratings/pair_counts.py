@@ -37,7 +37,7 @@ def pairs_of(tournament: Tournament) -> Pairs:
 
     Annulled and void matches are left out, as are the matches of withdrawn or disqualified teams.
     An instructor's ruling on a match replaces its original outcome. Results that are still hidden
-    from students are included. Takes three queries.
+    from students are included.
     """
     regular, extra = split_pairs(tournament)
     return regular + [pair for pairs in extra.values() for pair in pairs]

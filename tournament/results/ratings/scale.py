@@ -71,14 +71,10 @@ def provisional_strength(strength: Strength) -> Strength:
 
 
 def points(mean: float) -> int:
-    """Convert `mean`, a player's strength in the Bradley-Terry model, to rating points
-    for display.
-    """
+    """Convert a Bradley-Terry strength to rating points for display."""
     return round(ORIGIN + UNIT * mean)
 
 
 def margin(*errors: float) -> int:
-    """Return the half-width of a 95% interval in rating points, given independent
-    standard errors.
-    """
+    """Return the half-width of a 95% interval in points, given independent standard errors."""
     return round(UNIT * Z * hypot(*errors))

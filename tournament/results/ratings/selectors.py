@@ -46,7 +46,6 @@ class TeamComparison:
 
     @property
     def matches_drawn(self) -> int:
-        """The number of matches between the two teams that neither of them won."""
         return MATCHES_PER_JOB * self.tally.jobs - self.tally.matches_won - self.tally.matches_lost
 
     @property
@@ -55,9 +54,7 @@ class TeamComparison:
 
 
 def compare_teams(ratings: Iterable[TeamRating]) -> TeamComparison:
-    """Compare two rated teams, including their pairings in recent tournaments. Takes
-    four queries.
-    """
+    """Compare two rated teams, including their pairings in recent tournaments."""
     one, other = sorted(ratings, key=lambda rating: -rating.mean)
     against = TeamTotals.objects.filter(team=one.team).values_list("against", flat=True).first()
     own = dict(entries_of(one.team).values_list("tournament", "pk")[:MAX_RECENT])
@@ -76,10 +73,7 @@ def compare_teams(ratings: Iterable[TeamRating]) -> TeamComparison:
 def plausible_ranks(
     tournament: Tournament, lines: Iterable[StandingsLine]
 ) -> dict[int, tuple[int, int]]:
-    """Return each entry's best and worst plausible rank, keyed by entry ID.
-
-    A range always includes the entry's actual rank. Takes one query.
-    """
+    """Return each entry's plausible `(best, worst)` ranks by ID, which include its actual rank."""
     if tournament.is_live or tournament.withholds:
         return {}
     rated = TournamentRating.objects.filter(tournament=tournament)
@@ -93,7 +87,7 @@ def plausible_ranks(
 
 
 def unlisted_teams(course: Course) -> dict[str, list[Team]]:
-    """Return the teams that are not on the leaderboard, grouped by the reason. Takes one query."""
+    """Return the teams that are not on the leaderboard, grouped by the reason."""
     teams = Team.objects.filter(PLAYS, course=course).exclude(totals__tournaments__gt=0).distinct()
     ready = Agent.objects.filter(team=OuterRef("pk"), state=AgentState.READY)
     out = EntryTotals.objects.filter(entry__team=OuterRef("pk"), rank=None)
@@ -105,9 +99,6 @@ def unlisted_teams(course: Course) -> dict[str, list[Team]]:
 
 
 def latest_versions(team: Team) -> list[VersionRating]:
-    """Return the ratings of a team's most recently played submissions, oldest first.
-
-    Takes one query.
-    """
+    """Return the ratings of a team's most recently played submissions, oldest first."""
     rated = VersionRating.objects.filter(agent__team=team).select_related("agent")
     return list(rated.order_by("-last")[:MAX_RECENT])[::-1]

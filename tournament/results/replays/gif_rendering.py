@@ -30,7 +30,6 @@ def request_gif(*, match: Match) -> Gif:
 
 
 def get_or_queue_gif(*, match: Match) -> Gif:
-    """Return a match's GIF row, queuing a new GIF if the match has none."""
     return Gif.objects.get_or_create(match=match)[0]
 
 
@@ -74,9 +73,7 @@ def regenerate_gif(*, match: Match) -> Gif:
 
 
 def run_gif(gif: Gif) -> None:
-    """Render and store a queued GIF and its still. This is the handler for `gifs`
-    background work.
-    """
+    """Render and store a queued GIF and its still, as the handler for `gifs` work."""
     if gif.match.pruned_replay_digest:  # A page queued the GIF while its match was being pruned.
         with transaction.atomic():
             work.finish(gif)
@@ -89,10 +86,7 @@ def run_gif(gif: Gif) -> None:
 
 
 def _render(replay: Replay) -> tuple[bytes, bytes]:
-    """Return the bytes of a replay's `(GIF, still image)`.
-
-    They are rendered on a remote lab machine if one is free.
-    """
+    """Return a replay's `(GIF, still image)`, rendered on a lab machine if one is free."""
     try:
         rendered = lab_workers.run_in_lab(lab_workers.DRAW, replay)
         return base64.b64decode(rendered["gif"]), base64.b64decode(rendered["still"])

@@ -42,14 +42,10 @@ _PLAYED = tuple(field.name for field in fields(JobResult))
 
 
 def counted_results(*tournaments: Tournament) -> list[JobResult]:
-    """Return the results of the jobs (pairings of two teams) that count towards the standings of
-    the given tournaments.
+    """Return the results of the jobs that count towards the given tournaments' standings.
 
-    A job counts if it is finished, was not annulled, and neither team was withdrawn or
-    disqualified.
-
-    Takes two queries, one for jobs and one for tournament entries. Joining the two tables could
-    make the database scan the entries of every tournament.
+    Jobs and entries are read separately, because a join could make the database scan the entries of
+    every tournament.
     """
     entries = Entry.objects.filter(tournament__in=tournaments, state=EntryState.ACTIVE)
     active = set(entries.order_by().values_list("pk", flat=True))
@@ -63,12 +59,10 @@ def job_result(job: Job) -> JobResult:
 
 
 def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
-    """Yield `(opponent's team ID, tally)` for each finished pairing of the given tournament
-    entries.
+    """Yield `(opponent's team ID, tally)` for each finished pairing of the given entries.
 
     The tally is the pairing's result from the given entry's point of view. Annulled pairings,
-    hidden results and pairings with a withdrawn or disqualified team are left out. Takes two
-    queries.
+    hidden results and pairings with a withdrawn or disqualified team are left out.
     """
     counted = Job.objects.filter(COUNTED, public_jobs()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):
@@ -95,8 +89,6 @@ def rank_entries(
 
     A team that joined late meets every other team, so it can have more pairings than they have. Its
     tally is then scaled to their number of pairings.
-
-    Runs no queries if the entries' teams are already loaded.
     """
     active = [entry for entry in entries if entry.is_active]
     played = {entry.pk: table.get(entry.pk, Tally()).jobs for entry in active}
@@ -117,8 +109,7 @@ def rank_entries(
 def fault_counts(tournament: Tournament) -> dict[int, int]:
     """Return the number of agent errors that forfeited a match, keyed by tournament entry ID.
 
-    Errors in annulled jobs and in matches with an instructor's ruling are not counted. Takes one
-    query.
+    Errors in annulled jobs and in matches with an instructor's ruling are not counted.
     """
     faults = Fault.objects.filter(COUNTED_FAULTS, entry__tournament=tournament)
     if tournament.cutoff:

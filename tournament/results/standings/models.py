@@ -109,10 +109,7 @@ class SiteTotals(models.Model):
 
     @classmethod
     def row(cls) -> SiteTotals:
-        """Return the only `SiteTotals` row, without locking it.
-
-        If no tournament has finished yet, return an empty, unsaved instance.
-        """
+        """Return the only row without locking it, or an unsaved one if nothing has finished."""
         return cls.objects.filter(pk=cls.THE_SITE).first() or cls()
 
     @classmethod

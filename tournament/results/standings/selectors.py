@@ -1,7 +1,6 @@
 """Queries for standings and team histories.
 
 Finished tournaments are read from stored totals, and live tournaments are computed from their jobs.
-Each function runs a fixed number of queries, however many tournaments and jobs exist.
 """
 
 from __future__ import annotations
@@ -47,16 +46,12 @@ class Participation:
 
 @dataclass(frozen=True)
 class Opponent:
-    """An opposing team, with the tally that a given team achieved against it."""
-
     team: Team
     tally: Tally
 
 
 def standings(tournament: Tournament) -> list[StandingsLine]:
-    """Return a tournament's standings in rank order, with removed teams last. Takes
-    four queries.
-    """
+    """Return a tournament's standings in rank order, with removed teams last."""
     entries = list(_entries(tournament))
     if tournament.system == System.ROUND_ROBIN and all(map(_has_totals, entries)):
         places = aggregates.rank_entries(
@@ -82,10 +77,7 @@ def standings(tournament: Tournament) -> list[StandingsLine]:
 
 
 def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
-    """Return the standings split into the tables that a page shows, keyed by title.
-
-    The final and each group get their own table.
-    """
+    """Return the standings split into the tables that a page shows, keyed by title."""
     lines = standings(tournament)
     if tournament.system == System.ROUND_ROBIN:
         return {"": lines}
@@ -98,10 +90,7 @@ def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
 def stage_tables(
     tournament: Tournament, lines: list[StandingsLine]
 ) -> dict[str, list[StandingsLine]]:
-    """Split the standings `lines` into the final and the groups, each with its own tallies.
-
-    Returns an empty dict if the tournament has no groups.
-    """
+    """Split `lines` into the final and the groups with their own tallies, or return {}."""
     if tournament.system != System.GROUPS:
         return {}
     by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]
@@ -115,10 +104,7 @@ def stage_tables(
 
 
 def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tally]:
-    """Return each team's group-stage tally, keyed by tournament entry ID.
-
-    Returns an empty dict if the tournament has no groups.
-    """
+    """Return each team's group-stage tally by entry ID, or {} if there are no groups."""
     if tournament.system != System.GROUPS:
         return {}
     return tournament_formats.group_tallies(
@@ -127,15 +113,13 @@ def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tal
 
 
 def entries_of(team: Team) -> QuerySet[Entry]:
-    """Return a team's entries in live and finished tournaments that are not hidden,
-    newest first.
-    """
+    """Return a team's entries in live and finished tournaments, unless hidden, newest first."""
     entries = Entry.objects.filter(not_hidden(), team=team, tournament__state__in=STARTED_STATES)
     return entries.order_by("-tournament__started_at", "-pk")
 
 
 def history(entries: QuerySet[Entry]) -> list[Participation]:
-    """Return a team's tally and rank for each of its tournament `entries`. Takes four queries."""
+    """Return a team's tally and rank for each of its tournament `entries`."""
     own = list(entries.select_related("tournament", "agent", "totals"))
     live = {entry.tournament for entry in own if not _has_totals(entry)}
     fields: dict[int, list[Entry]] = {one.pk: [] for one in live}
@@ -151,7 +135,7 @@ def history(entries: QuerySet[Entry]) -> list[Participation]:
 
 
 def head_to_head(team: Team) -> list[Opponent]:
-    """Return a team's record against each opponent in started tournaments. Takes four queries."""
+    """Return a team's record against each opponent in started tournaments."""
     stored = TeamTotals.objects.filter(team=team).first()
     table = {
         int(key): Tally(*numbers) for key, numbers in (stored.against if stored else {}).items()
@@ -166,7 +150,6 @@ def head_to_head(team: Team) -> list[Opponent]:
 
 
 def _has_totals(entry: Entry) -> bool:
-    """Return True if the entry has stored totals. Runs no query if `totals` was preloaded."""
     return hasattr(entry, "totals")
 
 

@@ -44,7 +44,6 @@ class MatchSums:
 
     @property
     def seconds(self) -> float:
-        """The total playing time in seconds."""
         return self.milliseconds / 1000
 
     @property
@@ -102,10 +101,7 @@ class Statistics:
 
 
 def statistics(tournament: Tournament | None = None, *, course: AnyCourse) -> Statistics:
-    """Return the match statistics of `tournament`, or of a course's live and finished tournaments.
-
-    Takes at most five queries.
-    """
+    """Return the match statistics of `tournament`, or of a course's live and finished ones."""
     if tournament is None:
         live = unsettled_tournaments().filter(course=course)
         finished = SiteTotals.row().statistics.get(str(key_of(course)), {})
@@ -117,7 +113,7 @@ def statistics(tournament: Tournament | None = None, *, course: AnyCourse) -> St
 
 
 def count_matches(*tournaments: Tournament) -> Statistics:
-    """Compute statistics from the visible matches of the given tournaments. Takes three queries."""
+    """Compute statistics from the visible matches of the given tournaments."""
     done = Match.objects.filter(visible_jobs_of(*tournaments, prefix="job__")).order_by()
     names = [each.name for each in fields(MatchSums)]
     layouts = done.values("layout_name").annotate(**_SUMS).values_list("layout_name", *_SUMS)

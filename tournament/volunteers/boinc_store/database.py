@@ -102,7 +102,6 @@ class SiteDatabase(Database):
 
     @property
     def in_transaction(self) -> bool:
-        """True if this thread is inside a transaction."""
         return connection.in_atomic_block
 
     def atomically(self, work: Callable[[], T]) -> T:
@@ -116,7 +115,6 @@ class SiteDatabase(Database):
 
     @contextmanager
     def cursor(self) -> Iterator[Any]:
-        """Yield a cursor for one statement."""
         with translate_errors(), connection.cursor() as cursor:
             yield cursor
 

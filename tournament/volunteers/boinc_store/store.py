@@ -1,6 +1,4 @@
-"""Storage of the BOINC project's data in the site's database, using the site's users, devices and
-app versions.
-"""
+"""Storage of the BOINC project's data in the site's database, with its users and devices."""
 
 from __future__ import annotations
 
@@ -29,10 +27,7 @@ _DEVICE_QUERY = f"""
 
 
 class DjangoStore(Store):
-    """A BOINC `Store` in the site's database.
-
-    Any number of processes and threads may each have one.
-    """
+    """A BOINC `Store` in the site's database. Any number of processes and threads may have one."""
 
     _REMOVAL = (
         *Store._REMOVAL[:-1],

@@ -1,7 +1,4 @@
-"""The PyMW interface that sends jobs to volunteer hosts and plays the rest on this server.
-
-This module also looks up which hosts computed a job's accepted result.
-"""
+"""The PyMW interface that sends jobs to volunteer hosts and plays the rest on this server."""
 
 from __future__ import annotations
 
@@ -38,8 +35,7 @@ VOLUNTEER_INTERFACES = ("boinc", "fallback")
 
 
 def volunteer_interface(name: str, *, workers: int, checker: Validator) -> BoincInterface:
-    """Create the PyMW interface that shares jobs between volunteer hosts and `workers` local
-    processes.
+    """Create the interface that shares jobs between volunteers and `workers` local processes.
 
     `checker` validates the hosts' outputs. The local processes take these jobs:
 
@@ -56,11 +52,7 @@ def volunteer_interface(name: str, *, workers: int, checker: Validator) -> Boinc
 
 
 def _terms(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Return each task's scheduling options and resource limits (`Terms`), in the order of the
-    tasks.
-
-    An item is None if only this server may or can play that task.
-    """
+    """Return each task's `Terms` in order, or None if only this server may or can play it."""
     playable = project.playable_apps()
     return [terms if terms and terms.app_name in playable else None for terms in terms_of(tasks)]
 

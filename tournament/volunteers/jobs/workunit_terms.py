@@ -33,7 +33,7 @@ DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
 def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
     """Return the scheduling options and resource limits (`Terms`) for each task, in the same order.
 
-    An item is None if only this server may compute the task. Takes five queries.
+    An item is None if only this server may compute the task.
     """
     jobs = _jobs([task.call.args[0]["job"] for task in tasks])
     members, duplicates = _members(jobs.values()), _duplicates(jobs.values())
@@ -49,8 +49,7 @@ def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
 def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
     """Return the group of hosts that may compute the tournament's jobs at the time `now`.
 
-    The group is either trusted hosts only or all volunteers' hosts. Return None if the jobs must
-    not be sent to any volunteer's host.
+    Return None if the jobs must not be sent to any volunteer's host.
     """
     if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
         return None

@@ -10,7 +10,6 @@ MAX_PROBLEM = 500
 
 
 def text(max_length: int = MAX_TEXT) -> models.CharField[str, str]:
-    """Return a `CharField` that may be blank and defaults to the empty string."""
     return models.CharField(max_length=max_length, blank=True, default="")
 
 

@@ -52,8 +52,7 @@ class Volunteer(models.Model):
 
 
 class Device(models.Model):
-    """A revocable BOINC account key, with which one or more of a user's computers attach to the
-    project.
+    """A revocable BOINC account key, with which a user's computers attach to the project.
 
     The account key is not stored. The `account_keys` module derives it from this row's ID, the
     random `nonce` field and the site's secret.
@@ -76,11 +75,7 @@ class Device(models.Model):
 
     @property
     def is_by_email(self) -> bool:
-        """True if this account key is for computers that sign in with the user's email address and
-        password.
-
-        All such computers of one user share this key.
-        """
+        """True for the key shared by the user's computers that sign in with email and password."""
         return self.name == BY_EMAIL
 
     @property

@@ -52,9 +52,7 @@ def revoke_device(*, device: Device) -> None:
 
 
 def device_for_email(*, user: User) -> Device:
-    """Get or create the account key (a `Device` row) for the user's BOINC clients that sign in with
-    an email address and password.
-    """
+    """Get or create the `Device` for the user's clients that sign in with email and password."""
     return _get_or_create_device(user, BY_EMAIL)
 
 

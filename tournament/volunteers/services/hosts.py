@@ -94,8 +94,7 @@ def distrust(*, host: Host, reason: str, actor: Actor) -> int:
 def after_distrust(
     *, host: Host, reason: str, unconfirmed: Iterable[Workunit], actor: Actor = None
 ) -> int:
-    """Abandon a blocked host's work, requeue the jobs that relied on its results, and log the
-    event.
+    """Abandon a blocked host's work, requeue the jobs that relied on it, and log the event.
 
     `unconfirmed` lists the workunits that too few other hosts have confirmed. Return the number of
     requeued jobs.

@@ -83,7 +83,6 @@ def forget_course(course: AnyCourse) -> None:
 
 
 def set_name_visibility(*, user: User, shows_name: bool) -> None:
-    """Set whether the user's username appears in the public table of volunteers."""
     _save(volunteer_of(user=user), shows_name=shows_name)
 
 

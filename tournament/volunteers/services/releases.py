@@ -99,8 +99,7 @@ def deprecate(*, number: int, platform: str = "") -> int:
 
 
 def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool = False) -> int:
-    """Replace the public key that verifies the volunteer app, and deprecate the app's published
-    versions.
+    """Replace the key that verifies the volunteer app, and deprecate its published versions.
 
     Return the number of versions deprecated.
 

@@ -37,7 +37,7 @@ class QueuePosition:
 
 
 def queue_position(check: Check) -> QueuePosition | None:
-    """Return the check's queue position and estimated start, using three queries.
+    """Return the check's queue position and estimated start.
 
     Return None if the check is not waiting for a worker, or if no worker seems to be running.
     """
@@ -116,11 +116,7 @@ def fault_of(check: Check) -> Any:
 
 
 def steps_of(check: Check) -> list[dict[str, Any]]:
-    """Return the five steps of a submission's automatic check, for display.
-
-    Steps that the worker has not reported yet are included. Each step is a dict with a name, title,
-    short title, state, duration, detail text and score.
-    """
+    """Return the five steps of a submission's automatic check, for display."""
     known = {step.get("name"): step for step in check.report.get("steps", [])}
     stopped = check.state == WorkState.FAILED
     return [_step(name, known.get(name, {}), stopped) for name in STEP_TITLES]

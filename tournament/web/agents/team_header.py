@@ -38,7 +38,6 @@ class TeamHeader:
 
 
 def team_header(team: Team) -> TeamHeader:
-    """Load the header of a team, with a fixed number of queries."""
     return TeamHeader(
         team,
         leaderboard(course=team.course_id),

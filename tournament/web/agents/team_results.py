@@ -54,7 +54,7 @@ class ActiveErrors:
 
 
 def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
-    """Return the team's latest pairings with public results, newest first. Five queries."""
+    """Return the team's latest pairings with public results, newest first."""
     jobs = {job.pk: job for job in recent_jobs(team, limit)}
     own_faults = Fault.objects.filter(match=OuterRef("pk"), entry__team=team)
     found = Match.objects.filter(job__in=jobs).defer("fuel").order_by("number")
@@ -67,7 +67,7 @@ def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
 
 
 def match_counts(entry: Entry) -> Counter[str]:
-    """Count a team's matches in one tournament by `MatchResult.result`. One query."""
+    """Count a team's matches in one tournament by `MatchResult.result`."""
     own = Q(COUNTS_FOR["first"], first=entry) | Q(COUNTS_FOR["second"], second=entry)
     jobs = Job.objects.filter(COUNTED, public_jobs(), own)
     rows = jobs.order_by().values_list(

@@ -56,10 +56,7 @@ class TrialProgress:
 
 
 def trial_progress(agent: Agent) -> TrialProgress | None:
-    """Return the progress of the submission's trial matches, or None if it has no trial.
-
-    This takes at most nine queries, plus one if `agent.trial` was not preloaded.
-    """
+    """Return the progress of the submission's trial matches, or None if it has no trial."""
     trial: Trial | None = getattr(agent, "trial", None)
     if trial is None:
         return None

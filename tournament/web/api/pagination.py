@@ -37,8 +37,7 @@ def paginate(
 ) -> dict[str, Any]:
     """Return the content of a `Page` of `rows`, which must have a stable order.
 
-    `convert` receives all rows of the page at once, so that it can load related data in a fixed
-    number of queries.
+    `convert` receives all rows of the page at once, so that it can load related data in bulk.
     """
     count = rows.count() if isinstance(rows, QuerySet) else len(rows)
     end = query.offset + query.limit

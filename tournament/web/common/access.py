@@ -43,9 +43,7 @@ def sign_in_reason(reason: SignInReason) -> Callable[[View], View]:
 
 
 def sign_in_reason_for(url: str) -> str:
-    """Return the message that explains why `url` requires signing in, or "" if its view
-    has none.
-    """
+    """Return the message that explains why `url` requires signing in, or ""."""
     try:
         found = resolve(split_course_prefix(urlsplit(url).path)[1])
     except Resolver404:
@@ -63,7 +61,6 @@ DEFAULT_SIGN_IN_REASONS = {
 
 
 def may(request: HttpRequest, resource: Resource) -> bool:
-    """Return True if the request's user may access `resource` in the request's course."""
     return allowed(request.user, resource, course_of(request))
 
 
@@ -72,8 +69,7 @@ def requires(
 ) -> Callable[[ViewFunction], ViewFunction]:
     """Return a view decorator that requires permission to access `resource`.
 
-    Use it only for permissions that do not depend on a team. `reason` is the message shown to
-    visitors who must sign in first (see `sign_in_reason`).
+    Use it only for permissions that do not depend on a team.
     """
 
     def decorate(view: ViewFunction) -> ViewFunction:
@@ -89,8 +85,6 @@ def requires(
 
 
 class SignedInRequest(HttpRequest):
-    """The type of a request whose user is signed in, for annotating views protected by
-    `requires`.
-    """
+    """The type of a request whose user is signed in, for views protected by `requires`."""
 
     user: User

@@ -1,6 +1,4 @@
-"""The context that `base.html` needs on every page, such as the navigation bar and
-static assets.
-"""
+"""The context that `base.html` needs on every page."""
 
 from __future__ import annotations
 

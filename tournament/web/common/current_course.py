@@ -57,14 +57,11 @@ def urlconf_of(slug: str) -> Any:
 
 
 def course_of(request: HttpRequest) -> Course:
-    """Return the course that the request refers to."""
     return current_access(request).course
 
 
 def current_access(request: HttpRequest) -> CourseAccess:
-    """Return the user's role and team in the request's course. The result is cached on
-    the request.
-    """
+    """Return the user's role and team in the request's course, cached on the request."""
     if "_course_access" not in vars(request):
         accesses = course_access(request.user)
         owner = _course_id_of_object(request) if len(accesses) > 1 else None
@@ -93,10 +90,7 @@ def resolved_access(request: HttpRequest) -> CourseAccess | None:
 
 
 def access_from_prefix(request: HttpRequest) -> CourseAccess | None:
-    """Return the user's access to the course in the URL's `/courses/SLUG/` prefix.
-
-    Return None if the URL has no prefix or the course does not exist.
-    """
+    """Return the user's access to the course in the `/courses/SLUG/` prefix, if any."""
     slug, _ = split_course_prefix(request.path)
     return next((one for one in _existing_courses(request) if one.course.slug == slug), None)
 

@@ -15,10 +15,7 @@ from tournament.core.errors import Refusal
 
 @contextmanager
 def flash_result(request: HttpRequest, success_message: str = "") -> Iterator[None]:
-    """Flash `success_message` if the block succeeds.
-
-    If it raises `Refusal`, flash the error instead.
-    """
+    """Flash `success_message` if the block succeeds, or the error if it raises `Refusal`."""
     try:
         yield
     except Refusal as refusal:

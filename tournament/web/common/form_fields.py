@@ -54,9 +54,7 @@ class CourseDateTimeField(forms.DateTimeField):
 
 
 class ReasonField(forms.CharField):
-    """A field for a justification that other users will read, normalised to one line of
-    plain text.
-    """
+    """A justification that other users will read, normalised to one line of plain text."""
 
     def __init__(self, *, max_length: int = MAX_REASON, **options: Any) -> None:
         super().__init__(max_length=max_length, **options)

@@ -80,7 +80,6 @@ def _link_only_explicit_urls(linkify: Any) -> None:
 
 
 def _is_safe_link(url: str) -> bool:
-    """Return True for a relative URL, or a URL with a safe scheme."""
     return url.lower().startswith(_SAFE_LINKS) or ":" not in url.partition("/")[0]
 
 

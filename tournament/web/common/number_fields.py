@@ -23,9 +23,7 @@ class _NumberText(forms.IntegerField):
         return {"inputmode": self.input_mode, "autocomplete": "off", **limit}
 
     def normalise(self, value: Any) -> Any:
-        """Convert a typed number to the notation that Django parses. Return other
-        values unchanged.
-        """
+        """Convert a typed number to the notation that Django parses. Other values are kept."""
         if not isinstance(value, str) or (number := parse_number(value)) is None:
             return value
         if (large := as_thousands(value.strip())) is not None:

@@ -33,8 +33,7 @@ class TimeUse:
 
     @classmethod
     def of_match(cls, evidence: Mapping[str, Any], starter: int, side: str) -> TimeUse | None:
-        """Build a `TimeUse` for one side (red or blue) from the `evidence` section of a match's
-        replay.
+        """Build a `TimeUse` for one side from the `evidence` section of a replay.
 
         Times are calculated from the number of WebAssembly instructions that the agents executed.
         Return None if the match has no such counts. `starter` is the index of the agent that moved
@@ -57,9 +56,7 @@ class TimeUse:
 
     @classmethod
     def of_check(cls, time: Mapping[str, Any] | None) -> TimeUse | None:
-        """Build a `TimeUse` from the report of a submission's check, counting only the team's own
-        moves.
-        """
+        """Build a `TimeUse` from a check's report, counting only the team's own moves."""
         if not time:
             return None
         startup = {int(agent): seconds for agent, seconds in time["startup"].items()}
@@ -123,17 +120,14 @@ class TimePlot:
 
     @property
     def total(self) -> str:
-        """The formatted total time of the team's moves."""
         return format_seconds(self.seconds)
 
     @property
     def largest(self) -> str:
-        """The formatted time of the team's slowest move."""
         return format_seconds(self.slowest[2])
 
     @property
     def largest_move(self) -> int:
-        """The move number of the team's slowest move."""
         return self.slowest[0]
 
     @property
@@ -155,8 +149,7 @@ class Scale:
 
     @classmethod
     def of(cls, use: TimeUse) -> Scale:
-        """Return a time axis that covers the durations of a team's moves and the time limits per
-        move.
+        """Return a time axis that covers a team's moves and the time limits per move.
 
         The axis starts at the power of ten below the fastest move. It starts no higher than a tenth
         of the duration at which a move gets a warning. Moves that are close to the limits can then
@@ -233,9 +226,7 @@ def _x(number: int, last: int) -> float:
 
 
 def format_seconds(seconds: float) -> str:
-    """Format a duration with up to three digits and a suitable unit: "0.12 ms", "34
-    ms", "1.5 s".
-    """
+    """Format a duration with up to three digits and a unit: "0.12 ms", "34 ms", "1.5 s"."""
     value, unit = (seconds, "s") if seconds >= 0.1 else (seconds * 1000, "ms")
     digits = 0 if value >= 100 else 1 if value >= 10 else 2
     text = f"{value:.{digits}f}"

@@ -36,9 +36,7 @@ def get_tournament(request: HttpRequest, slug: str) -> Tournament:
 
 
 def get_tournament_with_results(request: HttpRequest, slug: str) -> Tournament:
-    """Return the tournament, or raise `PermissionDenied` if its results are hidden from
-    the user.
-    """
+    """Return the tournament, or raise `PermissionDenied` if the user may not see its results."""
     tournament = get_tournament(request, slug)
     if tournament.is_hidden and not tournament.shows_all:
         _deny_hidden_results(request, tournament)

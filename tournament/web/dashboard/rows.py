@@ -27,7 +27,7 @@ class TeamRow:
 
 
 def team_rows(course: Course, teams: Sequence[TeamStatus]) -> list[TeamRow]:
-    """Return a row for each of `teams`, in the same order. Two queries."""
+    """Return a row for each of `teams`, in the same order."""
     members = members_of(course, [team.pk for team in teams])
     shown = Q(pk__in=[team.agent for team in teams if team.agent])
     shown |= Q(team__in=[team.pk for team in teams if not team.agent])
@@ -37,7 +37,7 @@ def team_rows(course: Course, teams: Sequence[TeamStatus]) -> list[TeamRow]:
 
 
 def members_of(course: Course, teams: Collection[int]) -> defaultdict[int, list[Enrolment]]:
-    """Map the primary keys of `teams` to their members' enrolments. One query."""
+    """Map the primary keys of `teams` to their members' enrolments."""
     found = Enrolment.objects.filter(course=course, user__memberships__team__in=teams)
     members: defaultdict[int, list[Enrolment]] = defaultdict(list)
     for person in found.annotate(team=F("user__memberships__team")).select_related("user"):

@@ -37,8 +37,7 @@ class UploadForm(forms.Form):
 
 
 class FillForm(forms.Form):
-    """Options for filling grades into an uploaded gradebook, such as the column to fill and the
-    maximum points.
+    """Options for filling grades into an uploaded gradebook.
 
     The form carries the gradebook's contents between requests in a signed, hidden field. The
     constructor raises BadSignature if that field is missing.

@@ -37,7 +37,6 @@ class WeightsForm(forms.Form):
         return [(scheme, self[name]) for name, scheme in self.schemes.items()]
 
     def total(self) -> str:
-        """Return the sum of the weights in the fields, formatted for display."""
         values = (parse_number(str(field.value()).rstrip("% ")) for field in self)
         return format_number(sum(filter(None, values), Decimal()))
 

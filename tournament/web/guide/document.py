@@ -33,7 +33,6 @@ class GuidePage:
 
     @property
     def chapters(self) -> list[Section]:
-        """The second-level sections, which are listed in the page's table of contents."""
         return [section for section in self.sections if section.level == 2]
 
     def chapter(self, anchor: str) -> SafeString:
@@ -42,6 +41,5 @@ class GuidePage:
         return SafeString("".join(section.html for section in (first, *self.subsections(first))))
 
     def subsections(self, parent: Section) -> list[Section]:
-        """Return the sections that are nested in `parent`."""
         following = self.sections[self.sections.index(parent) + 1 :]
         return list(takewhile(lambda section: section.level > parent.level, following))

@@ -14,9 +14,7 @@ _UNCHANGED_LINK = re.compile(r"https?://|#")
 
 
 def site_url(link: str) -> str:
-    """Return the site URL for a link in `docs/`, or "" if the site does not serve the
-    linked file.
-    """
+    """Return the site URL for a link in `docs/`, or "" if the site does not serve the file."""
     if _UNCHANGED_LINK.match(link):
         return link
     found = _PAGE_LINK.fullmatch(link)
@@ -26,9 +24,7 @@ def site_url(link: str) -> str:
 
 
 def link_text(link: str, text: str) -> str:
-    """Return the text to show for a link, replacing a guide page's bare file name with
-    its title.
-    """
+    """Return the text for a link, replacing a guide page's bare file name with its title."""
     found = _PAGE_LINK.fullmatch(link)
     if found is None or text != link or found["name"] not in NAMES:
         return text
@@ -36,5 +32,4 @@ def link_text(link: str, text: str) -> str:
 
 
 def image_url(link: str) -> str:
-    """Return the static URL of an image in `docs/images/`."""
     return static(f"guide/{link.removeprefix('images/')}")

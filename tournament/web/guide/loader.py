@@ -25,5 +25,4 @@ def load_page(name: str) -> GuidePage:
 
 @cache
 def pages_by_reader() -> dict[Reader, list[tuple[str, GuidePage]]]:
-    """Return all guide pages as (name, page) pairs, grouped by audience."""
     return {reader: [(name, load_page(name)) for name in names] for reader, names in PAGES.items()}

@@ -65,9 +65,7 @@ def _rewrite_links(tokens: Sequence[Token]) -> None:
 
 
 def _label_cells(tokens: Sequence[Token]) -> None:
-    """Label each table cell with its column heading, which phones show when they stack
-    the cells.
-    """
+    """Label each table cell with its column heading, which phones show in stacked cells."""
     names: list[str] = []
     for token, inline in pairwise(tokens):
         if token.type == "table_open":

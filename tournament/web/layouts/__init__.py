@@ -1,5 +1,4 @@
-"""Pages for viewing, adding and downloading a course's layouts (the maps that matches are played
-on).
+"""Pages for viewing, adding and downloading a course's layouts.
 
 Start with `views.py`. `svg.py` renders the previews.
 """

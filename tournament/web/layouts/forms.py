@@ -103,11 +103,7 @@ class LayoutForm(forms.Form):
         return data
 
     def clean_text(self) -> str:
-        """Parse and validate the layout text.
-
-        The parsed layout is stored in `self.layout`, and warnings about unfairness in
-        `self.remarks`.
-        """
+        """Parse the text into `self.layout`, and put warnings of unfairness in `self.remarks`."""
         if self._file_error:
             raise ValidationError(self._file_error)
         text: str = self.cleaned_data["text"]

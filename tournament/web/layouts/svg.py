@@ -13,10 +13,7 @@ _PILLAR = "m-2-2h4v4h-4z"
 
 
 class Drawing:
-    """The SVG path data of a layout, for the `layouts/_drawing.html` template.
-
-    The layout may be incomplete or invalid.
-    """
+    """The SVG path data of a possibly incomplete or invalid layout, for `_drawing.html`."""
 
     def __init__(self, text: str) -> None:
         rows = [line.strip()[:MAX_SIDE] for line in text.strip().splitlines()[:MAX_SIDE]]
@@ -38,11 +35,7 @@ class Drawing:
 
     @property
     def walls(self) -> str:
-        """The SVG path data of the walls.
-
-        Adjacent wall cells are joined by lines, square blocks of four are filled, and an isolated
-        cell becomes a pillar.
-        """
+        """The SVG path data of the walls."""
         columns = ["".join(column) for column in zip(*self._rows, strict=True)]
         lines = []
         for y, row in enumerate(self._rows):
@@ -75,7 +68,6 @@ class Drawing:
 
 
 def _centre(cell: int) -> int:
-    """Return the SVG coordinate of the centre of the cell with this row or column index."""
     return cell * CELL + CELL // 2
 
 

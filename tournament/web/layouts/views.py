@@ -33,9 +33,7 @@ _BATCH = "Each layout will be named after its file. Files that cannot be used wi
 
 @dataclass(frozen=True)
 class Card:
-    """A layout on the list page. `row` is None for built-in layouts, which are not in
-    the database.
-    """
+    """A layout on the list page. `row` is None for a built-in layout."""
 
     layout: Layout
     row: CourseLayout | None = None
@@ -130,7 +128,6 @@ def _preview_context(form: LayoutForm) -> dict[str, Any]:
 @require_POST
 @requires(Resource.MANAGE)
 def control(request: HttpRequest, pk: int, action: str) -> HttpResponse:
-    """Retire, restore or delete a layout, depending on `action`."""
     layout = get_object_or_404(CourseLayout, pk=pk)
     if action == "remove":
         try:

@@ -127,7 +127,6 @@ def _merge(totals: dict[Labels, Times], more: dict[Labels, Times]) -> None:
 
 
 def recorder() -> Recorder:
-    """Return this process's recorder."""
     return _recorder(settings.VAR)
 
 

@@ -11,9 +11,7 @@ from tournament.classroom.rosters.table_reader import TOO_LARGE
 
 
 def bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
-    """Render the "Bad request" page. If a form was too large, state the limit and use
-    status 413.
-    """
+    """Render the "Bad request" page. For an oversized form, state the limit with status 413."""
     limit = ""
     if isinstance(exception, RequestDataTooBig):
         is_roster = request.resolver_match and "rosters" in request.resolver_match.app_names

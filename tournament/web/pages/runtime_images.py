@@ -116,10 +116,7 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
 
 
 def _gzipped_path(image: Image) -> Path | None:
-    """Return the path of the image's gzipped copy, which is created on first use.
-
-    Return None if the copy cannot be stored.
-    """
+    """Return the path of the gzipped copy, created on first use, or None if it cannot be stored."""
     with _COMPRESSION_LOCK:
         compress(image.path)
     return compressed_copy(image.path)

@@ -48,10 +48,7 @@ class Opponent:
 
 
 def page_context(course: AnyCourse) -> dict[str, Any]:
-    """Return the context for the match settings, the Rules panel and the comparison dialog.
-
-    Runs one query.
-    """
+    """Return the context for the match settings, the Rules panel and the comparison dialog."""
     return {
         "ladder": _ladder(),
         "published": _published(course),

@@ -1,6 +1,4 @@
-"""Forms for requesting practice matches and comparisons, and for setting a course's
-limits on them.
-"""
+"""Forms for requesting practice matches and comparisons, and for a course's limits on them."""
 
 from __future__ import annotations
 

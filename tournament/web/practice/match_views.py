@@ -41,9 +41,7 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
 
 
 def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
-    """Look up a practice match for the replay viewer's JSON endpoints, if the visitor
-    may see it.
-    """
+    """Look up a practice match for the viewer's JSON endpoints, if the visitor may see it."""
     found = get_match(request, pk, number)
     if days := found.practice.pruned_after_days:
         raise Pruned(days, found.get_absolute_url())

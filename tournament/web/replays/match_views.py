@@ -1,6 +1,4 @@
-"""The replay viewer page for a tournament match, and the match look-up for the viewer's
-JSON views.
-"""
+"""The replay viewer page for a tournament match, and the look-up for its JSON views."""
 
 from __future__ import annotations
 
@@ -60,9 +58,7 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def find(request: HttpRequest, pk: int) -> WatchableMatch:
-    """Look up a tournament match for the replay viewer's JSON endpoints, unless its result is
-    hidden.
-    """
+    """Look up a tournament match for the viewer's JSON endpoints, unless its result is hidden."""
     require(request.user, Resource.REPLAY)
     match = get_match_with_replay(request, pk)
     return _watchable(match, list(match.faults.all()))

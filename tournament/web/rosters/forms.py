@@ -36,9 +36,7 @@ _SALT = "tournament.rosters"
 
 
 class RosterUploadForm(forms.Form):
-    """A roster, uploaded as a file or pasted as text. `cleaned_data["table"]` is the
-    parsed table.
-    """
+    """A roster as a file or pasted text. `cleaned_data["table"]` is the parsed table."""
 
     file = forms.FileField(
         label="Drop a file here or choose one", required=False, allow_empty_file=True

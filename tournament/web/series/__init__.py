@@ -1,5 +1,4 @@
-"""Pages for managing a series, which runs tournaments automatically on a schedule, and the calendar
-feed.
+"""Pages for managing a series of scheduled tournaments, and the calendar feed.
 
 The scheduling is in `tournament.classroom.series`. Start with `views.py`.
 """

@@ -61,12 +61,7 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
 
 
 def _kept_runs_warning(series: Series) -> str:
-    """Return a warning that lists the draft tournaments that would survive the end of the series.
-
-    A draft survives if it has its own deadline, a deadline extension or a grading scheme. Such a
-    draft is also kept when its date is removed from the series. Return "" if there are no such
-    drafts.
-    """
+    """Return a warning that lists the drafts that would survive the end of the series, or ""."""
     runs = [
         f"{one} (deadline: {format_moment(one.submissions_close_at, series.course.zone)})"
         if one.submissions_close_at

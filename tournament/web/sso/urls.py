@@ -1,6 +1,4 @@
-"""The subset of django-allauth's URLs that single sign-on needs, under the names
-allauth expects.
-"""
+"""The django-allauth URLs that single sign-on needs, under the names that allauth expects."""
 
 from __future__ import annotations
 

@@ -42,21 +42,19 @@ def record_sweep() -> None:
 
 
 def last_sweep() -> datetime | None:
-    """Return the time of the latest heartbeat of any background worker, or None. One query."""
+    """Return the time of the latest heartbeat of any background worker, or None."""
     last: datetime | None = QueueSweep.objects.aggregate(last=Max("swept_at"))["last"]
     return last
 
 
 def is_worker_running(swept_at: datetime | None) -> bool:
-    """Return True if `swept_at`, the result of `last_sweep`, is recent."""
     return swept_at is not None and age(swept_at) < PICKUP_TIMEOUT
 
 
 def stalls(backlogs: list[Backlog] | None = None) -> list[Stall]:
     """Return a `Stall` for each background queue that is making no progress.
 
-    `backlogs` is the result of `unfinished`, if the caller already has it. Nothing else is queried
-    if all queues are empty.
+    `backlogs` is the result of `unfinished`, if the caller already has it.
     """
     backlogs = unfinished() if backlogs is None else backlogs
     if not backlogs:
@@ -79,9 +77,7 @@ def stalls(backlogs: list[Backlog] | None = None) -> list[Stall]:
 
 
 def failures() -> list[Stall]:
-    """Return a `Stall` for each kind of background work with failed tasks for an instructor to
-    retry.
-    """
+    """Return a `Stall` for each kind of work with failed tasks for an instructor to retry."""
     return [
         Stall(
             f"{counted(backlog.failed, 'background task')} failed ({backlog.label}).",

@@ -1,7 +1,7 @@
 """A list of the work other than tournaments that the master process should be doing.
 
 The master process schedules matches. Besides tournaments, it handles practice matches, re-runs of
-disputed matches and scheduled actions. The list is used to detect when this work is stuck.
+disputed matches and scheduled actions.
 """
 
 from __future__ import annotations
@@ -36,9 +36,6 @@ class MasterTask:
 
 
 def master_tasks(course: Course) -> list[MasterTask]:
-    """Return the work other than tournaments that the master process should be doing
-    for a course.
-    """
     return [*_queued(course), *_scheduled(course)]
 
 

@@ -36,9 +36,7 @@ The delay leaves time for the process to restart.
 
 
 def site_stalls() -> list[Stall]:
-    """Return all stuck work on the site, for the operator, including work that needs an
-    instructor.
-    """
+    """Return all stuck work on the site, including work that needs an instructor."""
     found = [*background.stalls(), *background.failures()]
     courses = list(Course.objects.filter(archived_at=None))
     for course in courses:
@@ -54,8 +52,9 @@ def site_stalls() -> list[Stall]:
 
 
 def course_stalls(course: Course, queues: list[Backlog]) -> list[Stall]:
-    """Return a course's stuck work, including stalls in the background queues shared by all
-    courses. `queues` is the result of `backlog.unfinished`.
+    """Return a course's stuck work, including stalls in the shared background queues.
+
+    `queues` is the result of `backlog.unfinished`.
     """
     return [*background.stalls(queues), *master_stalls(course)]
 
@@ -92,10 +91,7 @@ def tournament_stalls(tournament: Tournament) -> list[Stall]:
 
 
 def _due_since(tournament: Tournament) -> datetime | None:
-    """Return the time since which the tournament has been waiting for the master process to act.
-
-    Return None if the tournament is not waiting for the master process.
-    """
+    """Return since when the tournament has been waiting for the master process, or None."""
     if tournament.state == TournamentState.RUNNING:
         return tournaments.last_result_time(tournament)
     if tournament.state == TournamentState.STARTING:

@@ -1,6 +1,4 @@
-"""Detection of tournaments that fail to start or progress although the master process
-is running.
-"""
+"""Detection of tournaments that fail to start or progress although the master is running."""
 
 from __future__ import annotations
 
@@ -126,9 +124,7 @@ def ready_since(tournament: Tournament) -> datetime | None:
 
 
 def start_stall(tournament: Tournament, since: datetime) -> Stall | None:
-    """Return a `Stall` if a tournament that was due to start at `since` is overdue,
-    otherwise None.
-    """
+    """Return a `Stall` if a tournament that was due to start at `since` is overdue."""
     if age(since) <= START_TIMEOUT:
         return None
     return Stall(

@@ -104,8 +104,6 @@ def cross_table(
 ) -> CrossTable:
     """Build one page of the table that shows each team's result against every other team.
 
-    Two queries.
-
     `lines` are the rows of the standings, one per team. They are split into blocks of `BLOCK_SIZE`
     teams. `row_block` and `column_block` are the indexes of the blocks to use as the rows and as
     the columns.

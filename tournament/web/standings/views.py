@@ -74,7 +74,6 @@ def compare_teams(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def statistics_page(request: HttpRequest) -> HttpResponse:
-    """Show statistics over all the matches in the course."""
     return render(
         request,
         "standings/statistics.html",

@@ -1,4 +1,4 @@
-"""A tournament's standings, ratings and pairings, loaded with a fixed number of queries."""
+"""A tournament's standings, ratings and pairings, loaded for a report."""
 
 from __future__ import annotations
 

@@ -27,7 +27,6 @@ AddLinks = Callable[[Row, Pairing, Entry], None]
 
 
 def team_context(contents: Contents, line: StandingsLine, add_links: AddLinks) -> dict[str, Any]:
-    """Return the context for `static_report/_team_results.html`."""
     pairings = contents.pairings_of[line.entry.pk]
     rows = []
     has_rounds = len({one.job.round for one in pairings}) > 1

@@ -24,9 +24,6 @@ class DeviceForm(forms.Form):
 
 
 class ReasonForm(forms.Form):
-    """An instructor's reason for blocking a host.
-
-    The reason is stored and shown to the host's owner.
-    """
+    """An instructor's reason for blocking a host."""
 
     reason = forms.CharField(max_length=MAX_REASON_LENGTH)

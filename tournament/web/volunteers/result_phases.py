@@ -8,9 +8,7 @@ from tournament.volunteers.states import Outcome, ServerState, ValidateState
 
 
 class Phase(TextChoices):
-    """The progress of a BOINC result. Each combination of BOINC's states maps to
-    exactly one phase.
-    """
+    """The progress of a result. Each combination of BOINC's states maps to exactly one phase."""
 
     UNSENT = "unsent", "Waiting for a host"
     COMPUTING = "computing", "In progress"

@@ -81,17 +81,12 @@ class Platform:
 
     @property
     def warning(self) -> str:
-        """A warning that the app may not work on this platform, or an empty string if it is known
-        to work.
-        """
+        """A warning that the app may not work on this platform, or "" if it is known to work."""
         return "" if self.confirmed else UNTESTED_WARNINGS.get(self.name, "")
 
 
 def systems(*, url: str, key: str, platforms: Collection[Platform]) -> list[System]:
-    """Return the setup instructions for each operating system, in display order.
-
-    `platforms` are the BOINC platforms for which the volunteer app is published.
-    """
+    """Return the setup instructions for each operating system, in display order."""
     attach = f"--project_attach {url} {key or YOUR_KEY}"
 
     def published(*names: str) -> tuple[Platform, ...]:
@@ -111,9 +106,7 @@ def systems(*, url: str, key: str, platforms: Collection[Platform]) -> list[Syst
 
 
 def commands(url: str) -> dict[str, str]:
-    """Return the shell commands for managing an attached client: suspend, resume, detach and
-    messages.
-    """
+    """Return the shell commands for an attached client: suspend, resume, detach and messages."""
     operations = {name: f"--project {url} {name}" for name in ("suspend", "resume", "detach")}
     return {
         name: f"{BOINCCMD} {arguments}"

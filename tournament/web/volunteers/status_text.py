@@ -1,6 +1,4 @@
-"""Plain-language explanations of the status of hosts and results, for people who do not
-know BOINC.
-"""
+"""Explanations of the status of hosts and results, for people who do not know BOINC."""
 
 from __future__ import annotations
 
@@ -69,7 +67,7 @@ def _failure_reason(result: Result) -> str:
 
 
 def explain_trust(host: Host, *, admitted: bool) -> str:
-    """Explain whether and when the host's results are accepted. Runs no queries."""
+    """Explain whether and when the host's results are accepted."""
     if host.is_server:
         return "Results computed by this server are accepted without confirmation."
     if host.distrusted:

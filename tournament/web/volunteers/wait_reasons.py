@@ -135,9 +135,7 @@ def _trusted_host_reason(present: Sequence[OnlineHost], master: bool) -> str:
 
 
 def shortage(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> Shortage | None:
-    """Return the reason why none of the `present` hosts may take the workunit, or None
-    if one may.
-    """
+    """Return why none of the `present` hosts may take the workunit, or None if one may."""
     if not workunit.has_program:
         return Shortage.NO_APP
     if not present:

@@ -96,7 +96,6 @@ def points_of(grade: Marks, weight: Decimal) -> Decimal:
 
 
 def share(grade: Marks) -> Decimal:
-    """Return the grade as a fraction of its maximum."""
     return grade.value / grade.most if grade.most else Decimal()
 
 

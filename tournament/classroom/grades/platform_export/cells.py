@@ -23,7 +23,6 @@ def raw_cell(cells: list[str], at: int) -> str:
 
 
 def values_in(texts: Iterable[str]) -> list[str]:
-    """Return the cells that are neither blank nor a dash."""
     return [text for text in texts if text not in NO_GRADE]
 
 
@@ -32,7 +31,6 @@ def is_number(text: str) -> bool:
 
 
 def is_text_column(texts: Iterable[str]) -> bool:
-    """Return True if most of the cells that have a value are not numbers."""
     values = values_in(texts)
     return 2 * sum(map(is_number, values)) < len(values)
 

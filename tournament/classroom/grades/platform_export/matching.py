@@ -94,9 +94,6 @@ def suggest_column(sheet: Sheet, title: str) -> int | None:
 
 
 def _padded_words(text: str) -> str:
-    """Return the normalised words with a space at each end, for whole-word substring tests.
-
-    The spaces prevent `Week 1` from matching `Week 10`.
-    """
+    """Return the normalised words between spaces, so that `Week 1` does not match `Week 10`."""
     words = " ".join(map(normalise, re.findall(r"\w+", text)))
     return f" {words} "

@@ -78,8 +78,6 @@ class _Display(Enum):
 
 @dataclass(frozen=True)
 class Gradebook:
-    """Column indexes of a gradebook export."""
-
     person: list[int]
     items: list[int]
     feedback: dict[int, int]  # feedback column by grade column
@@ -168,9 +166,9 @@ def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> di
 def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
     """Classify the columns whose headings end in `suffix` as points, feedback or something else.
 
-    An example of a suffix is "Real" in "Quiz (Real)". `texts` has the cells of these columns.
-    Moodle can export several columns per assignment, in the order points, percentage, letter,
-    feedback. `is_first` is True if one of the columns is the first of its assignment.
+    An example of a suffix is "Real" in "Quiz (Real)". Moodle can export several columns per
+    assignment, in the order points, percentage, letter, feedback. `is_first` is True if one of the
+    columns is the first of its assignment.
     """
     values = values_in(texts)
     if normalise(suffix) in _POINTS:
@@ -187,10 +185,7 @@ def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
 
 @dataclass(frozen=True)
 class Worksheet:
-    """Column indexes of Moodle's grading worksheet for one assignment.
-
-    An index is None if the file does not have that column.
-    """
+    """Column indexes of Moodle's grading worksheet. An index is None if the column is missing."""
 
     grade: int | None
     modified: int | None
@@ -265,8 +260,7 @@ def _find_grade_column(rows: Rows, end: int) -> int | None:
     """Return the index of a worksheet's grade column, or None, without using the headings.
 
     Grades may be blank, so the search looks for the column just after them. That column has the
-    same maximum grade or grading scale in every row, and is followed by a column of text. Only the
-    columns before index `end` are searched.
+    same maximum grade or grading scale in every row, and is followed by a column of text.
     """
     for at in range(2, end - 1):
         text, *others = {raw_cell(cells, at) for _, cells in rows} - {""} or {""}

@@ -137,10 +137,7 @@ class Sheet(ABC):
 
     @cached_property
     def identifying(self) -> dict[int, Meaning]:
-        """The columns that identify a person.
-
-        Maps each column's index to the kind of data in it: email address, login or student number.
-        """
+        """The kind of data in each column that identifies a person, by column index."""
         kept = set(self.copied_columns)
         return {at: one for at, one in self.meanings.items() if one in IDENTIFYING and at in kept}
 
@@ -210,7 +207,6 @@ class Sheet(ABC):
         return [self.title(column)]
 
     def existing(self, column: int) -> list[str]:
-        """Return the grades that the column already has."""
         texts = [] if column == NEW else values_in(column_of(self.people, column))
         return [text for text in texts if text.upper() != "N/A"]
 

@@ -45,7 +45,6 @@ def follows_convention(entry: Entry) -> bool:
 
 
 def submission(entry: Entry, files: Iterable[DownloadFile]) -> Submission:
-    """Return the submission that consists of `files` and is named after `entry`."""
     name, time = _name_and_time(entry)
     return Submission(
         key=f"team:{same_name_key(name)}",

@@ -14,9 +14,7 @@ from tournament.domain.tournaments.models.tournament import Tournament
 
 
 class AuditEvent(StoredSentence):
-    """An entry in a tournament's append-only activity log. `actor` is None for
-    automatic actions.
-    """
+    """An entry in a tournament's append-only activity log. `actor` is None if it was automatic."""
 
     tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="events")
     at = models.DateTimeField(default=timezone.now, editable=False)

@@ -82,9 +82,7 @@ class Match(models.Model):
         return reverse("replays:match", args=[self.pk])
 
     def ruling_words(self, ruling: str | None = None) -> str:
-        """Return the label of `ruling`, by default this match's own, with the team
-        names filled in.
-        """
+        """Return the label of `ruling`, by default this match's, with the teams' names."""
         label = Ruling(self.ruling if ruling is None else ruling).label
         return label.format(red=self.red.team, blue=self.blue.team)
 

@@ -7,9 +7,7 @@ from django.utils import timezone
 
 
 class QueueSweep(models.Model):
-    """The times when a worker last checked one background queue, and last found no task
-    due in it.
-    """
+    """The times when a worker last checked a background queue, and last found no task due."""
 
     kind = models.CharField(max_length=40, primary_key=True)
     swept_at = models.DateTimeField(default=timezone.now)

@@ -44,10 +44,7 @@ HIDDEN = datetime(2000, 1, 1, tzinfo=UTC)
 
 
 class Tournament(models.Model):
-    """A competition between a course's teams.
-
-    Everything that affects results is fixed at the start.
-    """
+    """A competition between a course's teams. All that affects results is fixed at the start."""
 
     TRANSITIONS = TOURNAMENT_TRANSITIONS
 
@@ -216,8 +213,7 @@ class Tournament(models.Model):
     def shows(self, moment: datetime | None) -> bool:
         """Return True if a result or other event that happened at `moment` may be shown.
 
-        If the tournament has a `cutoff` time, all later events are hidden. Pass None for an event
-        that has not happened yet.
+        Pass None for an event that has not happened yet.
         """
         return self.cutoff is None or (moment is not None and moment <= self.cutoff)
 
@@ -278,10 +274,7 @@ class Entry(models.Model):
         self.byes.append([number, timezone.now().isoformat()])
 
     def byes_in(self, tournament: Tournament) -> list[int]:
-        """Return the numbers of the rounds in which this entry had a bye (no opponent).
-
-        If `tournament` hides its results after a cutoff time, byes after that time are omitted.
-        """
+        """Return the rounds in which this entry had a bye, except those after the cutoff."""
         return [number for number, at in self.byes if tournament.shows(datetime.fromisoformat(at))]
 
 

@@ -66,7 +66,6 @@ def running_clients(program: str, site: SiteProcess, instructor: User) -> Iterat
 
 
 def connected_hosts() -> list[Host]:
-    """Return the hosts of the clients that have contacted the site."""
     found = Host.objects.filter(user__username__in=COMPUTERS).select_related("user")
     return list(found.order_by("user__username"))
 

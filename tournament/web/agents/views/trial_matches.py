@@ -49,10 +49,7 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
 
 
 def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
-    """Look up a trial match for the replay viewer's JSON endpoints.
-
-    Only the submission's team and the staff have access.
-    """
+    """Look up a trial match for the viewer. Only the team and the staff have access."""
     return _watchable(*_get_match_or_404(request, pk, number))
 
 

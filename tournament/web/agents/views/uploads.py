@@ -103,7 +103,6 @@ def get_submission_for(request: HttpRequest, pk: int, resource: Resource) -> Age
 @require_safe
 @sign_in_reason(TEAM_ONLY_REASON)
 def report(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Render the report of a submission's automatic check."""
     return _report(request, pk, "agents/agent.html")
 
 
@@ -149,9 +148,7 @@ def source(request: HttpRequest, pk: int) -> HttpResponse:
 
 @require_safe
 def gif(request: HttpRequest, pk: int) -> HttpResponse:
-    """Send the GIF of the match that the submission played against the baseline during
-    its check.
-    """
+    """Send the GIF of the submission's match against the baseline during its check."""
     return _file_response(
         get_submission_for(request, pk, Resource.LOGS).check_row.gif_sha256, "image/gif"
     )

@@ -109,13 +109,11 @@ def tone(state: str) -> str:
 
 @register.filter
 def state_icon(state: str) -> str:
-    """Return the name of the icon for a state."""
     return STATE_STYLES.get(str(state), UNKNOWN_STYLE).icon
 
 
 @register.filter
 def state_word(state: str) -> str:
-    """Return the label for a state, or the value itself if it is not a known state."""
     return STATE_STYLES.get(str(state), UNKNOWN_STYLE).word or str(state)
 
 
@@ -135,7 +133,6 @@ def signed(number: float | None) -> str:
 
 @register.filter
 def margin(score: int | None) -> int:
-    """Return the winning margin of a match, which is the absolute value of its score."""
     return abs(score or 0)
 
 
@@ -149,9 +146,7 @@ def took(seconds: float | None) -> str:
 
 @register.filter
 def moment(seconds: float | None) -> datetime | None:
-    """Convert a BOINC timestamp (seconds since the epoch) to a datetime. Return None
-    for 0 (never).
-    """
+    """Convert a BOINC timestamp (seconds since the epoch) to a datetime, or 0 (never) to None."""
     return datetime.fromtimestamp(seconds, tz=UTC) if seconds else None
 
 
@@ -165,15 +160,12 @@ def credit(cobblestones: float | None) -> str:
 
 @register.filter
 def plain(text: str | None) -> str:
-    """Replace the control characters in untrusted text with visible symbols."""
     return plain_text(text or "")
 
 
 @register.filter
 def lasts(state: str) -> bool:
-    """Return True if the state is temporary and is shown with a duration, as in "running for 3
-    min".
-    """
+    """Return True if the state is shown with a duration, as in "running for 3 min"."""
     return STATE_STYLES.get(str(state), UNKNOWN_STYLE).lasts
 
 
@@ -296,24 +288,18 @@ def frame_runs(frames: Iterable[dict[str, Any]] | None) -> list[dict[str, Any]]:
 
 @register.filter
 def last_own(frames: Iterable[dict[str, Any]] | None) -> dict[str, Any] | None:
-    """Return the last traceback frame that is in the team's own files, or None."""
     return next((frame for frame in reversed([*(frames or [])]) if frame.get("own")), None)
 
 
 @register.filter
 def join_id(prefix: str, number: int) -> str:
-    """Concatenate a prefix and a number. Django's `add` filter would try to add them
-    numerically.
-    """
+    """Concatenate a prefix and a number, which Django's `add` filter would try to add."""
     return f"{prefix}{number}"
 
 
 @register.filter
 def search_query(search: str) -> str:
-    """Return the query string that preserves a search in pagination links.
-
-    `search` must already be URL-encoded.
-    """
+    """Return the query string that keeps an already URL-encoded search in pagination links."""
     return f"q={search}" if search else ""
 
 
@@ -335,5 +321,4 @@ FAULT_TITLES = {
 
 @register.filter
 def fault_title(kind: str) -> str:
-    """Return the heading that describes a kind of agent error to the team."""
     return FAULT_TITLES.get(str(kind), "Your agent failed")

@@ -72,9 +72,7 @@ def _accept(request: HttpRequest, entry: Enrolment, form: SignUpForm) -> None:
 @require_POST
 @requires(Resource.ACCOUNT)
 def resend_invitation(request: SignedInRequest) -> HttpResponse:
-    """Resend the course invitations of a user who is on a roster but signed up without an
-    invitation.
-    """
+    """Resend the course invitations of a user who is on a roster but signed up without one."""
     message = f"Your invitation is being sent to {request.user.email}. Check your spam folder too."
     with flash_result(request, message):
         for entry in unclaimed_entries_for(request.user):

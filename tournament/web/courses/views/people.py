@@ -71,9 +71,7 @@ def person(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.TEAMS)
 def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
-    """Email a course invitation to everyone on the roster who has not joined, or only to person
-    `pk`.
-    """
+    """Email an invitation to everyone on the roster who has not joined, or only to person `pk`."""
     with flash_result(request):
         sent = invitations.invite(course=course_of(request), people=None if pk is None else [pk])
         if sent:

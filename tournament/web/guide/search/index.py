@@ -45,8 +45,6 @@ _lock = threading.Lock()
 
 @dataclass(frozen=True)
 class Location:
-    """A section of the guide, with the page that contains it."""
-
     reader: Reader
     name: str
     text: GuidePage
@@ -83,10 +81,7 @@ class Passage:
 
 @cache
 def locations() -> list[Location]:
-    """Return every section of the guide.
-
-    The index refers to a section by its position in this list.
-    """
+    """Return every section of the guide. The index refers to them by position."""
     return [
         Location(reader, name, text, section)
         for reader, texts in pages_by_reader().items()
@@ -125,10 +120,7 @@ def find_headings(expression: str) -> list[tuple[int, str]]:
 
 
 def unmatched_words(expression: str) -> dict[str, str]:
-    """Search the guide's headings with the FTS5 query `expression`.
-
-    Return a dict from each matching heading to the same heading without the words that matched.
-    """
+    """Return each heading that matches an FTS5 query, mapped to its unmatched words."""
     rows = _execute(
         "SELECT heading, highlight(headings, 1, ?, ?) FROM headings WHERE headings MATCH ?",
         *(_OPEN, _CLOSE, expression),
@@ -137,7 +129,6 @@ def unmatched_words(expression: str) -> dict[str, str]:
 
 
 def first_passage(location: int) -> int:
-    """Return the ID of a section's first passage."""
     return bisect_left(passages(), location, key=lambda passage: passage.location)
 
 

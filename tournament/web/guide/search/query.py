@@ -126,10 +126,7 @@ def _correction(word: str) -> str:
 
 
 def _split(word: str) -> str:
-    """Split a compound word in two, so that "filename" becomes "file name".
-
-    Return "" unless the word can be split into two words that are both in the search index.
-    """
+    """Split "filename" into "file name" if both words are in the index, or else return ""."""
     cuts = range(_MIN_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1)
     candidates = ([word[:cut].lower(), word[cut:].lower()] for cut in cuts)
     known = index.vocabulary().keys()

@@ -68,9 +68,8 @@ class _Matches:
     def score(self, fit: dict[str, float]) -> float:
         """Return the section's relevance to the search question.
 
-        This is the sum of three scores: for the section's whole text, for its best heading and for
-        its best passage. `fit` maps each heading to a multiplier that is higher if the heading
-        resembles the question.
+        `fit` maps each heading to a multiplier that is higher if the heading resembles the
+        question.
         """
         headings = (_HEADING * weight * fit[heading] for heading, weight in self.headings.items())
         return self.text + max(headings, default=0.0) + max(self.passages.values(), default=0.0)
@@ -80,8 +79,7 @@ def _heading_fit(heading: str, unmatched: str, typed: set[str]) -> float:
     """Score how closely a heading in the guide fits the user's search question.
 
     `unmatched` is the heading without the words that the search matched. `typed` is the set of
-    words in the question. The score is higher if `unmatched` has few keywords, and if the heading
-    shares many words with `typed`.
+    words in the question.
     """
     precision = 1 - len(keywords(unmatched)) / max(1, len(keywords(heading)))
     own = set(words(heading.replace(WORD_SEPARATOR, "").lower()))
@@ -121,8 +119,8 @@ def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list
 def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
     """Search the guide for one term, and increase the score of each section that contains the term.
 
-    `sections` maps section IDs to their scores so far. Return the term's importance, a multiplier
-    that is higher for rare terms and for code identifiers.
+    Return the term's importance, a multiplier that is higher for rare terms and for code
+    identifiers.
     """
     locations, passages = index.locations(), index.passages()
     headings = {

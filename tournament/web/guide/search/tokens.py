@@ -1,6 +1,4 @@
-"""Tokenisation for the guide's search, which matches identifiers in camelCase and
-snake_case alike.
-"""
+"""Tokenisation for the guide's search, which treats camelCase and snake_case alike."""
 
 from __future__ import annotations
 
@@ -36,19 +34,15 @@ grade".
 
 
 def words(text: str) -> list[str]:
-    """Return the words of a text in order."""
     return _WORD.findall(text)
 
 
 def keywords(text: str) -> list[str]:
-    """Return the words of a text that are not stop words."""
     return [word for word in words(text) if word.lower() not in STOP_WORDS]
 
 
 def split_camel_case(text: str) -> str:
-    """Insert `WORD_SEPARATOR` into camelCase identifiers, so `getLegalActions` becomes
-    three words.
-    """
+    """Insert `WORD_SEPARATOR` into camelCase, so `getLegalActions` becomes three words."""
     return _CAMEL_BOUNDARY.sub(WORD_SEPARATOR, text)
 
 

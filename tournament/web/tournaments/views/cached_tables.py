@@ -28,8 +28,10 @@ if TYPE_CHECKING:
 
 
 def standings_table(tournament: Tournament, user: Person | None) -> str:
-    """Return the standings. Once the tournament has ended, they name the members that `user` may
-    see. Without a user, they name nobody.
+    """Return the standings.
+
+    Once the tournament has ended, they name the members that `user` may see. Without a user, they
+    name nobody.
     """
 
     def make() -> str:

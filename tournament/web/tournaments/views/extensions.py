@@ -1,6 +1,4 @@
-"""A tournament's Extensions tab, where instructors give a team more time or add it
-after the start.
-"""
+"""A tournament's Extensions tab, where instructors give a team more time or add it late."""
 
 from __future__ import annotations
 

@@ -1,6 +1,4 @@
-"""The page of one job (a pairing of two teams), with its three matches, GIF, faults and
-debug logs.
-"""
+"""The page of one job, with its three matches, GIF, faults and debug logs."""
 
 from __future__ import annotations
 
@@ -51,9 +49,7 @@ class MatchCard:
 
 @dataclass(frozen=True)
 class TeamLogs:
-    """One team's debug logs from the three matches of a job. Only the team and the
-    staff see them.
-    """
+    """One team's debug logs from a job's three matches. Only the team and the staff see them."""
 
     entry: Entry
     side: str
@@ -67,9 +63,7 @@ class TeamLogs:
 
 @dataclass(frozen=True)
 class PreviousResult:
-    """The result that a job had before it was requeued, and the hosts that had computed that
-    result.
-    """
+    """The result that a job had before it was requeued, and the hosts that computed it."""
 
     verdict: str
     players: list[HostDescription]
@@ -84,10 +78,7 @@ def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -
 @require_safe
 @requires(Resource.GIF)
 def gif_fragment(request: HttpRequest, pk: int) -> HttpResponse:
-    """Render the GIF of one of a job's matches, as an HTML fragment for the results table.
-
-    Respond with 404 if none of the matches has a GIF.
-    """
+    """Render the GIF of one of a job's matches as a fragment, or 404 if there is none."""
     found = get_job(request, pk)
     gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
     if gif is None:
@@ -209,9 +200,7 @@ def _verdict(job: Job, outcome: str, wins: Sequence[int], score: int) -> str:
 
 
 def _logs(request: HttpRequest, job: Job) -> list[TeamLogs]:
-    """Return the debug logs that the visitor may read, each with plots of that team's
-    time usage.
-    """
+    """Return the debug logs that the visitor may read, each with plots of its time usage."""
     pairs = [(job.first, "first", job.first_logs), (job.second, "second", job.second_logs)]
     readable = [
         pair for pair in pairs if pair[2] and allowed(request.user, Resource.LOGS, pair[0].team)
@@ -264,7 +253,6 @@ def _debug_url(match: Match, side: str) -> str:
 
 
 def _plot(replay: dict[str, Any], colour: str) -> TimePlot | None:
-    """Return one team's time usage plot, or None if no times were recorded."""
     if "evidence" not in replay:
         return None
     return time_plot(TimeUse.of_match(replay["evidence"], replay["starter"], colour))

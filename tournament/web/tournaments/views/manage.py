@@ -123,7 +123,6 @@ def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def set_visibility(request: HttpRequest, slug: str) -> HttpResponse:
-    """Hide, freeze or publish the tournament's results."""
     tournament = get_tournament(request, slug)
     form = VisibilityForm(request.POST, initial=visibility_settings(tournament))
     form.fields["results"].required = True

@@ -75,9 +75,7 @@ def index(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def detail(request: HttpRequest, slug: str) -> HttpResponse:
-    """Show the tournament's standings, or a preview of its teams and pairings if it has not
-    started.
-    """
+    """Show the standings, or a preview of the teams and pairings before the start."""
     tournament = get_tournament(request, slug)
     if tournament.state in (TournamentState.DRAFT, TournamentState.STARTING):
         return render_tab(
@@ -100,11 +98,9 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
-    """Render the submission checks that must finish before a tournament starts, as an HTML
-    fragment.
+    """Render the checks that must finish before a tournament starts, as a polled fragment.
 
-    The browser polls this view. Once the tournament has started, the fragment makes the whole page
-    reload.
+    Once the tournament has started, the fragment makes the whole page reload.
     """
     tournament = get_tournament(request, slug)
     awaited = [entrant for entrant in entrants_of(tournament) if entrant.is_awaited]
@@ -247,9 +243,7 @@ def _feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) 
 
 
 def _since(tournament: Tournament) -> datetime | None:
-    """Return when the tournament finished, or else when it started. Return None while
-    it is paused.
-    """
+    """Return when the tournament finished, or else started. Return None while it is paused."""
     if tournament.state == TournamentState.PAUSED:
         return None
     return tournament.finished_at or tournament.started_at

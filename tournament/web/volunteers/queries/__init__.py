@@ -1,6 +1,4 @@
 """Read-only queries behind the volunteer pages.
 
-Each function runs a fixed number of database queries.
-
 Start with `own_hosts.py` for a volunteer's own pages, or `staff.py` for the instructors' pages.
 """

@@ -51,10 +51,7 @@ def count_working_hosts(tournament: Tournament) -> int:
 
 
 def _predicted_shortage(tournament: Tournament) -> Shortage | None:
-    """Predict why no host could take the tournament's workunits, before any have been created.
-
-    Return None if no shortage of hosts is expected.
-    """
+    """Predict why no host could take the workunits before they exist, or return None."""
     app = APPS.get(tournament.engine_version or ENGINE_VERSION)
     workunit = WaitingWorkunit(_reach(tournament), has_program=app in playable_apps())
     present = online_hosts(tournament.course_id)
@@ -66,8 +63,7 @@ def _predicted_shortage(tournament: Tournament) -> Shortage | None:
 
 
 def _reach(tournament: Tournament) -> Reach:
-    """Return the hosts that may compute the tournament's jobs: all volunteers, or only trusted
-    hosts.
+    """Return the hosts that may compute the jobs: all volunteers, or only trusted hosts.
 
     The tournament is assumed to start now, or at its scheduled time if it starts automatically.
     """

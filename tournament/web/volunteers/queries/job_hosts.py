@@ -66,10 +66,7 @@ class JobAttempts:
 
 
 def job_attempts(job: Job, viewer: Visitor | None) -> JobAttempts | None:
-    """Return the hosts' attempts at the job, or None if it was never offered to hosts.
-
-    Runs at most two queries.
-    """
+    """Return the hosts' attempts at the job, or None if it was never offered to hosts."""
     workunit = Workunit.objects.filter(key=job.task_key).order_by("-pk").first()
     if workunit is None:
         return _from_recorded_hosts(job, viewer)
@@ -89,7 +86,7 @@ def _from_recorded_hosts(job: Job, viewer: Visitor | None) -> JobAttempts | None
 
 
 def describe_hosts(hosts: Sequence[int], viewer: Visitor | None) -> list[HostDescription]:
-    """Describe the hosts with these primary keys, as stored in `Job.hosts`. One query."""
+    """Describe the hosts with these primary keys, as stored in `Job.hosts`."""
     found = Host.objects.filter(pk__in=hosts).select_related("user__volunteer")
     return [_describe_host(host, host.user, viewer) for host in found.order_by("pk")]
 
@@ -104,10 +101,7 @@ def _waits_for(lines: list[ResultRow]) -> str:
 
 
 def describe_result_host(result: Result, viewer: Visitor | None) -> HostDescription:
-    """Describe the host that the result was sent to.
-
-    Runs no queries if the result was loaded with its host, user and volunteer.
-    """
+    """Describe the result's host. Load the result with its host, user and volunteer."""
     if result.host is None:
         return HostDescription("a trusted computer" if result.for_trusted else "a computer")
     return _describe_host(result.host, result.user, viewer)

@@ -38,8 +38,6 @@ class Contribution:
 
 @dataclass(frozen=True)
 class HostRow:
-    """A row in a list of hosts, with the host's status and the results that it is computing."""
-
     host: Host
     state: str
     trust: str
@@ -53,7 +51,7 @@ class HostRow:
 
 
 def devices_of(user: User) -> list[Device]:
-    """Return the user's BOINC account keys (`Device` rows) that are not revoked. One query.
+    """Return the user's BOINC account keys (`Device` rows) that are not revoked.
 
     Each row is annotated with `host_count`, the number of hosts attached with that key.
     """
@@ -62,12 +60,12 @@ def devices_of(user: User) -> list[Device]:
 
 
 def volunteer_of(user: User) -> Volunteer | None:
-    """Return the user's `Volunteer` row, or None if the user has never volunteered. One query."""
+    """Return the user's `Volunteer` row, or None if the user has never volunteered."""
     return Volunteer.objects.filter(user=user).select_related("user").first()
 
 
 def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse) -> bool:
-    """Return True if the user's hosts are approved to get work from the course. One query.
+    """Return True if the user's hosts are approved to get work from the course.
 
     For a user who has not volunteered yet, return True if the approval will be automatic.
     """
@@ -78,7 +76,7 @@ def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse) -> b
 
 
 def contribution_of(user: User) -> Contribution:
-    """Return the total contribution of the user's hosts, including former ones. Two queries."""
+    """Return the total contribution of the user's hosts, including former ones."""
     own = Host.objects.filter(user=user)
     sums = own.aggregate(
         hosts=Count("pk", filter=Q(merged_into=0)), valid=Sum("valid"), credit=Sum("credit")
@@ -99,7 +97,7 @@ def hosts_of(user: User) -> QuerySet[Host]:
 def build_host_rows(
     hosts: list[Host], hidden_courses: Collection[int], *, admitted: bool
 ) -> list[HostRow]:
-    """Return a display row for each host, with its results in progress. Two queries."""
+    """Return a display row for each host, with its results in progress."""
     running: dict[int, list[ResultRow]] = {host.pk: [] for host in hosts}
     for line in running_on(hosts, hidden_courses):
         running[line.result.host_id or 0].append(line)
@@ -107,14 +105,13 @@ def build_host_rows(
 
 
 def running_on(hosts: list[Host], hidden_courses: Collection[int]) -> list[ResultRow]:
-    """Return the results that the hosts are computing, in the order they were sent. Two queries."""
+    """Return the results that the hosts are computing, in the order they were sent."""
     rows = Result.objects.filter(host__in=hosts, server_state=ServerState.IN_PROGRESS)
     rows = rows.select_related("workunit").defer("stderr").order_by("sent", "pk")
     return build_result_rows(rows, hidden_courses)
 
 
 def build_host_row(host: Host, running: list[ResultRow], *, admitted: bool) -> HostRow:
-    """Build the display row for one host. Runs no queries."""
     return HostRow(
         host=host,
         state="here" if is_online(host.last_rpc) else "away",
@@ -126,7 +123,6 @@ def build_host_row(host: Host, running: list[ResultRow], *, admitted: bool) -> H
 
 
 def trust_of(host: Host) -> str:
-    """Return the host's trust level: "trusted", "distrusted" or "ordinary"."""
     if host.distrusted:
         return "distrusted"
     return "trusted" if host.trusted else "ordinary"

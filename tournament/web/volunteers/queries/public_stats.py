@@ -1,6 +1,4 @@
-"""Queries for public information about volunteers: totals, the ranking and the
-supported platforms.
-"""
+"""Queries for public information about volunteers: totals, the ranking and the platforms."""
 
 from __future__ import annotations
 
@@ -15,9 +13,7 @@ from tournament.web.volunteers.setup_instructions import Platform
 
 @dataclass(frozen=True)
 class OnlineCapacity:
-    """The number of volunteers' hosts that are online and may get work, and their total
-    CPU cores.
-    """
+    """The number of volunteers' hosts that are online and may get work, and their cores."""
 
     hosts: int = 0
     cores: int = 0
@@ -34,7 +30,7 @@ class Totals:
 
 
 def online_capacity() -> OnlineCapacity:
-    """Count the volunteers' available hosts and their cores. One query."""
+    """Count the volunteers' available hosts and their cores."""
     sums = available_hosts().aggregate(hosts=Count("pk"), cores=Sum("ncpus"))
     return OnlineCapacity(hosts=sums["hosts"], cores=sums["cores"] or 0)
 
@@ -46,7 +42,7 @@ def available_hosts() -> QuerySet[Host]:
 
 
 def totals() -> Totals:
-    """Return the total contribution of all volunteers. Two queries."""
+    """Return the total contribution of all volunteers."""
     hosts = Host.objects.filter(user__isnull=False)
     sums = hosts.aggregate(
         hosts=Count("pk", filter=Q(merged_into=0)), valid=Sum("valid"), credit=Sum("credit")
@@ -56,11 +52,7 @@ def totals() -> Totals:
 
 
 def contributors() -> QuerySet[Volunteer]:
-    """Return the volunteers who have earned credit, highest credit first.
-
-    The rows are annotated with everything that the ranking table shows, so it needs no further
-    queries.
-    """
+    """Return the volunteers with credit, highest first, annotated for the ranking table."""
     counts = {
         "host_count": Count("user__hosts", filter=Q(user__hosts__merged_into=0)),
         "valid": Sum("user__hosts__valid"),
@@ -70,20 +62,20 @@ def contributors() -> QuerySet[Volunteer]:
 
 
 def rank_of(volunteer: Volunteer) -> int | None:
-    """Return the volunteer's rank by credit, or None if they have no credit yet. One query."""
+    """Return the volunteer's rank by credit, or None if they have no credit yet."""
     if volunteer.credit <= 0:
         return None
     return Volunteer.objects.filter(credit__gt=volunteer.credit).count() + 1
 
 
 def platforms() -> list[str]:
-    """Return the names of the platforms for which the volunteer app is published. One query."""
+    """Return the names of the platforms for which the volunteer app is published."""
     usable = AppVersion.objects.workers().order_by("platform")
     return list(usable.values_list("platform", flat=True).distinct())
 
 
 def platform_details() -> list[Platform]:
-    """Return the BOINC platforms for which this site publishes the volunteer app. Two queries.
+    """Return the BOINC platforms for which this site publishes the volunteer app.
 
     Each platform comes with the number of its hosts that have returned a valid result. Platforms
     that are known to work come first.

@@ -44,9 +44,7 @@ class ResultRow:
 
     @property
     def elapsed_text(self) -> str:
-        """The formatted computing time of a finished result, or an empty string if it
-        is unknown.
-        """
+        """The formatted computing time of a finished result, or "" if it is unknown."""
         row = self.result
         return format_duration(row.elapsed) if row.elapsed and not self.is_running else ""
 
@@ -64,9 +62,7 @@ class ResultRow:
 
     @property
     def since(self) -> datetime | None:
-        """The time at which the BOINC result reached its current status, estimated from its
-        timestamps.
-        """
+        """The time at which the result reached its status, estimated from its timestamps."""
         row = self.result
         if self.phase == Phase.UNSENT:
             return moment(row.created)
@@ -74,7 +70,6 @@ class ResultRow:
 
 
 def build_result_row(result: Result, job: Job | None = None) -> ResultRow:
-    """Build the display row for a result. Runs no queries."""
     phase = phase_of(result.server_state, result.outcome, result.validate_state)
     return ResultRow(result, phase, explain_result(result, phase), job)
 
@@ -82,7 +77,7 @@ def build_result_row(result: Result, job: Job | None = None) -> ResultRow:
 def build_result_rows(
     results: Iterable[Result], hidden_courses: Collection[int]
 ) -> list[ResultRow]:
-    """Build a table row for each BOINC result, including its tournament job. One query.
+    """Build a table row for each BOINC result, including its tournament job.
 
     The jobs of `hidden_courses` are left out, so that their teams are not named.
 
@@ -94,12 +89,11 @@ def build_result_rows(
 
 
 def job_key(task_key: str) -> str:
-    """Extract the key of a tournament job from the key of its PyMW task (see `Job.task_key`)."""
     return task_key.rpartition("#")[0]
 
 
 def jobs_by_key(task_keys: Iterable[str], hidden_courses: Collection[int] = ()) -> dict[str, Job]:
-    """Return the tasks' jobs, with both teams loaded, in a dict keyed by job key. One query."""
+    """Return the tasks' jobs, with both teams loaded, in a dict keyed by job key."""
     keys = {job_key(key) for key in task_keys} - {""}
     jobs = Job.objects.filter(key__in=keys).exclude(tournament__course__in=hidden_courses)
     jobs = jobs.select_related("first__team", "second__team")

@@ -64,15 +64,13 @@ def people(*, show: str = "", course: AnyCourse) -> QuerySet[Volunteer]:
 
 
 def waiting_people(course: AnyCourse) -> int:
-    """Count the volunteers who have an account key but are not yet approved. One query."""
+    """Count the volunteers who have an account key but are not yet approved."""
     has_device = Exists(Device.objects.filter(user=OuterRef("user"), revoked_at=None))
     return people(show="waiting", course=course).filter(has_device).count()
 
 
 def todo_items(course: AnyCourse) -> list[TodoItem]:
-    """Return an instructor's to-do item if volunteers are waiting for approval. At most
-    one query.
-    """
+    """Return an instructor's to-do item if volunteers are waiting for approval."""
     waiting = waiting_people(course) if uses_volunteers() else 0
     if not waiting:
         return []
@@ -106,7 +104,7 @@ def all_hosts(*, show: str = "", course: AnyCourse) -> QuerySet[Host]:
 
 
 def host_rows(hosts: list[Any]) -> list[HostRow]:
-    """Build table rows from hosts returned by `all_hosts`. Runs no queries."""
+    """Build table rows from hosts returned by `all_hosts`."""
     return [build_host_row(host, [], admitted=host.is_in) for host in hosts]
 
 
@@ -115,9 +113,7 @@ def host_rows(hosts: list[Any]) -> list[HostRow]:
 
 @dataclass(frozen=True)
 class QueueRow:
-    """A table row for an unfinished workunit. `wait_reason` is empty while a host is
-    computing it.
-    """
+    """An unfinished workunit's row. `wait_reason` is empty while a host is computing it."""
 
     workunit: Workunit
     results: list[ResultRow]
@@ -138,15 +134,13 @@ def _results_of(course: AnyCourse) -> QuerySet[Result]:
 
 
 def open_workunits(course: AnyCourse) -> QuerySet[Workunit]:
-    """Return the BOINC workunits whose outcome has not been processed (assimilated) yet, oldest
-    first.
-    """
+    """Return the workunits whose outcome has not been assimilated yet, oldest first."""
     unfinished = (AssimilateState.INIT, AssimilateState.READY)
     return workunits_of(course).filter(assimilate_state__in=unfinished).order_by("pk")
 
 
 def workunit_counts(course: AnyCourse) -> dict[str, int]:
-    """Return the numbers of "open", "done" and "failed" workunits. One query."""
+    """Return the numbers of "open", "done" and "failed" workunits."""
     rows = workunits_of(course).aggregate(
         open=Count("pk", filter=~Q(assimilate_state=AssimilateState.DONE)),
         done=Count("pk", filter=Q(canonical__gt=0)),
@@ -156,7 +150,7 @@ def workunit_counts(course: AnyCourse) -> dict[str, int]:
 
 
 def result_counts(course: AnyCourse) -> dict[Phase, int]:
-    """Count the course's BOINC results by `Phase`, such as unsent or valid. One query."""
+    """Count the course's BOINC results by `Phase`, such as unsent or valid."""
     states = ("server_state", "outcome", "validate_state")
     rows = _results_of(course).order_by().values_list(*states).annotate(n=Count("pk"))
     found: Counter[Phase] = Counter()
@@ -166,10 +160,7 @@ def result_counts(course: AnyCourse) -> dict[Phase, int]:
 
 
 def queue_rows(workunits: list[Workunit], course: AnyCourse) -> list[QueueRow]:
-    """Build the queue's table rows, with each workunit's results, job and wait reason.
-
-    Five queries.
-    """
+    """Build the queue's table rows, with each workunit's results, job and wait reason."""
     results = _result_lines(workunits)
     jobs = jobs_by_key(workunit.key for workunit in workunits)
     present, master = online_hosts(course), current_master() is not None
@@ -183,7 +174,7 @@ def queue_rows(workunits: list[Workunit], course: AnyCourse) -> list[QueueRow]:
 
 
 def waiting_states(workunits: list[Workunit]) -> list[WaitingWorkunit]:
-    """Return, for each workunit, the facts that determine which hosts may take it. Two queries."""
+    """Return, for each workunit, the facts that determine which hosts may take it."""
     results, apps = _result_lines(workunits), playable_apps()
     return [_waiting(workunit, results[workunit.pk], apps) for workunit in workunits]
 
@@ -211,7 +202,7 @@ def _waiting(workunit: Workunit, lines: list[ResultRow], apps: set[str]) -> Wait
 
 
 def online_hosts(course: AnyCourse) -> list[OnlineHost]:
-    """Return the online hosts that may get work from the course. One query.
+    """Return the online hosts that may get work from the course.
 
     A host counts as busy if it has a job for each of its cores.
     """
@@ -244,9 +235,7 @@ def events(course: AnyCourse) -> QuerySet[ProjectEvent]:
 
 
 def oldest_wait(course: AnyCourse) -> float | None:
-    """Return the age in seconds of the oldest unsent result, or None if there is none.
-    One query.
-    """
+    """Return the age in seconds of the oldest unsent result, or None if there is none."""
     unsent = _results_of(course).filter(server_state=ServerState.UNSENT).order_by("created")
     created = unsent.values_list("created", flat=True).first()
     return None if created is None else max(0.0, time.time() - created)

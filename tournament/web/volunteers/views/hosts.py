@@ -1,6 +1,4 @@
-"""The list of a volunteer's own hosts, and the page of one host for its owner and the
-instructors.
-"""
+"""A volunteer's list of hosts, and the page of one host for its owner and the instructors."""
 
 from __future__ import annotations
 

@@ -1,6 +1,4 @@
-"""Instructors' pages for overseeing volunteers, their hosts, the work queue, results
-and activity.
-"""
+"""Instructors' pages for overseeing volunteers, hosts, the work queue, results and activity."""
 
 from __future__ import annotations
 
@@ -193,7 +191,6 @@ WORKUNIT_ACTIONS: dict[str, tuple[Callable[..., object], str]] = {
 @require_POST
 @requires(Resource.MANAGE)
 def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
-    """Abort or reissue an unfinished workunit."""
     found = get_object_or_404(staff.workunits_of(course_of(request)), pk=pk)
     act, done = WORKUNIT_ACTIONS[action]
     try:
@@ -221,10 +218,7 @@ def _render_tab(request: HttpRequest, current: str, **context: Any) -> HttpRespo
 
 
 def _fallback_delay() -> str:
-    """Return the formatted time that a job waits for a host before this server plays it.
-
-    Return an empty string if the server never takes over.
-    """
+    """Return how long a job waits before this server plays it, as text, or "" if it never does."""
     fallback = settings.PYMW_INTERFACE == "fallback"
     return format_duration(settings.VOLUNTEER_PATIENCE) if fallback else ""
 
