@@ -69,13 +69,13 @@ def bring_up_to_date(write: Callable[[str], object]) -> None:
 
 
 def prepare_quickly(write: Callable[[str], object]) -> None:
-    """Bring an SQLite database up to date, like `bring_up_to_date` but several seconds faster.
+    """Bring the database up to date, like `bring_up_to_date` but several seconds faster.
 
-    An empty database gets its tables directly from the models. Nothing is done for a database that
-    is already up to date.
+    An empty SQLite database gets its tables directly from the models. Nothing is done for a
+    database that is already up to date.
     """
     loader = MigrationLoader(connection)
-    if not connection.introspection.table_names():
+    if connection.vendor == "sqlite" and not connection.introspection.table_names():
         create_tables(loader)
     elif set(loader.applied_migrations) != set(loader.disk_migrations):
         bring_up_to_date(write)

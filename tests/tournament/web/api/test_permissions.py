@@ -66,7 +66,6 @@ def test_the_matching_pages_are_open_to_the_same_roles(api_samples, people):
     assert violations(pages, api_samples, people) == []
 
 
-@pytest.mark.slow
 def test_a_token_needs_exactly_the_endpoints_scope(api_samples, users):
     for endpoint in ENDPOINTS:
         role = M if M in endpoint.open_to else I

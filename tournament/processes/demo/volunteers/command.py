@@ -19,7 +19,7 @@ from tournament.processes.demo.base_command import DemoCommand
 from tournament.processes.demo.site_process import SiteExited, SiteProcess, running_site
 from tournament.processes.demo.volunteers import clients, environment
 from tournament.processes.demo.volunteers.report import format_hosts
-from tournament.processes.migrate import bring_up_to_date
+from tournament.processes.migrate import prepare_quickly
 from tournament.processes.sandbox_images import prepare_image
 from tournament.processes.terminal import Reading, count_progress
 from tournament.volunteers.services import releases
@@ -40,7 +40,7 @@ class Command(DemoCommand):
             self._check_port(settings.WEB_HOST, settings.WEB_PORT)
             self._write(f"Setting up an empty site in {settings.VAR}")
             environment.delete_earlier_run(settings.VAR)
-            bring_up_to_date(self._write)
+            prepare_quickly(self._write)
             prepare_image(self._write)
             try:
                 with running_site() as site:

@@ -15,7 +15,7 @@ from tournament.processes.demo import people, progress, report
 from tournament.processes.demo import tournament as demo_tournament
 from tournament.processes.demo.base_command import DemoCommand
 from tournament.processes.demo.site_process import SiteExited, SiteProcess, running_site
-from tournament.processes.migrate import bring_up_to_date
+from tournament.processes.migrate import prepare_quickly
 from tournament.processes.sandbox_images import prepare_image
 
 
@@ -37,7 +37,7 @@ class Command(DemoCommand):
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        bring_up_to_date(self._write)
+        prepare_quickly(self._write)
         if options["close_accounts"]:
             closed = people.close_accounts()
             return self._write(f"Deactivated {counted(closed, 'demo account')}.")
