@@ -21,4 +21,9 @@ def pytest_runtestloop() -> None:
 
 
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
-    return call_in_one_block(runner.pytest_runtest_protocol, item, nextitem)
+    call_in_one_block(runner.pytest_runtest_protocol, item, nextitem)
+    if nextitem is None or nextitem.path != item.path:
+        # What outlives a module's tests, such as templates and reports, also lives until the end.
+        gc.collect()
+        gc.freeze()
+    return True

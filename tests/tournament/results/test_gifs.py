@@ -11,6 +11,7 @@ from django.utils import timezone
 from PIL import Image
 
 from pacman_engine.replay import verify
+from tests.tournament.built_once import built_once
 from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import (
     make_builtin_teams,
@@ -28,6 +29,7 @@ from tournament.results.replays.models import Gif
 
 
 @pytest.fixture
+@built_once
 def gif(transactional_db, finish_work):
     """Play a real match, render it with the real background work, and return its `Gif` row."""
     started_tournament(make_builtin_teams("baseline", "greedy"), length=24)

@@ -19,6 +19,7 @@ from tournament.domain.permissions import Audience
 from tournament.domain.tournaments.models import HIDDEN, Match
 
 LINK = re.compile(r'<a\b[^>]*?\shref="([^"#]+)')
+PRIMARY_KEY = re.compile(r"/\d+\b")
 # These are the same for every role and expensive to build, and they have tests of their own.
 NOT_FOLLOWED = ("/guide/", "/kit/", "/images/", "/static/")
 
@@ -47,6 +48,7 @@ def broken_links(client):
     """Return the links that end in an error, and the names of the views that were reached.
 
     Links that differ only in the values of their query, such as a page number, are followed once.
+    So are links on one page that differ only in a primary key, such as those in a list of matches.
     """
     queue, seen, broken, views = deque([("/", "")]), {("/",)}, [], set()
     while queue:
@@ -59,10 +61,14 @@ def broken_links(client):
         path = response.request["PATH_INFO"]
         views.add(getattr(response.wsgi_request.resolver_match, "view_name", ""))
         is_page = response["Content-Type"].startswith("text/html")
+        kinds = set()
         for href in LINK.findall(content.decode()) if is_page else ():
             link = urlsplit(urljoin(path, unescape(href)))
             key = (link.path, *sorted(parse_qs(link.query)))
-            if not (link.scheme or key in seen or link.path.startswith(NOT_FOLLOWED)):
+            kind = (PRIMARY_KEY.sub("", link.path), *key[1:])
+            is_new = key not in seen and kind not in kinds
+            kinds.add(kind)
+            if is_new and not (link.scheme or link.path.startswith(NOT_FOLLOWED)):
                 seen.add(key)
                 queue.append((link.geturl(), url))
     return broken, views

@@ -8,7 +8,7 @@ import re
 
 from tests.live_site import ROOT
 from tournament.domain.tournaments import labels
-from tournament.web.tournaments import forms
+from tournament.domain.tournaments.settings_table import SETTINGS
 
 COMMENT = re.compile(r"{#.*?#}|{% comment %}.*?{% endcomment %}", re.DOTALL)
 SERVER_COMMAND_OR_SETTING = re.compile(r"manage\.py|\b[A-Z]+(_[A-Z]+)+\b|\b[A-Z_]+=[a-z0-9]")
@@ -26,5 +26,5 @@ def test_no_template_mentions_a_server_command_or_setting():
 
 
 def test_no_backend_choice_label_mentions_a_server_command_or_setting():
-    texts = [*forms.BACKENDS.values(), *labels.COMPUTED_BY_DESCRIPTIONS.values()]
+    texts = [*SETTINGS["backend"].choices.values(), *labels.COMPUTED_BY_DESCRIPTIONS.values()]
     assert [text for text in texts if SERVER_COMMAND_OR_SETTING.search(text)] == []

@@ -5,6 +5,7 @@ from django.core.cache import cache
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated, schemes
@@ -19,6 +20,7 @@ from tournament.results.ratings.bradley_terry import Fit
 
 
 @pytest.fixture
+@built_once
 def grading(rivals, vic):
     """Return a scheme without calculated grades, as on a site that has just been upgraded."""
     (baseline,) = make_baselines(1)

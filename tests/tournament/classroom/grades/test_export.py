@@ -7,6 +7,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from xlsxwriter import Workbook
 
+from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import calculate_grades
@@ -26,6 +27,7 @@ WORKSHEET = (
 
 
 @pytest.fixture
+@built_once
 def grading(rivals):
     """A grading scheme that awards 18 marks for participation, which the student bob earns."""
     cup = started_tournament([*rivals, *make_baselines(1)])

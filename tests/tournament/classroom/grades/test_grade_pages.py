@@ -5,6 +5,7 @@ from datetime import date
 
 import pytest
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import override, page_of, preview, publish
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
@@ -19,6 +20,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def grading(course, rivals):
     """A scheme that counts the best two of three runs."""
     series = Series.objects.create(course=course, name="Weekly", at="02:00")

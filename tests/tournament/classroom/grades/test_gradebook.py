@@ -11,6 +11,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 from python_calamine import CalamineWorkbook
 
+from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
@@ -33,6 +34,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def cup(rivals, vic):
     cup = started_tournament([*rivals, *make_baselines(1)])
     play_to_completion()

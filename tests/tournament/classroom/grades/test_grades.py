@@ -3,6 +3,7 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -31,6 +32,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def grading(rivals, staff, vic):
     others, (baseline,) = make_teams(1), make_baselines(1)
     started_tournament([*rivals, *others, baseline])

@@ -5,6 +5,7 @@ from decimal import Decimal
 import pytest
 from django.utils import timezone
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import (
     override,
     page_of,
@@ -28,6 +29,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def grading(rivals, vic):
     """A scheme that gives bob 100 and eve 60. vic has no team."""
     tournament = started_tournament(list(rivals))

@@ -8,6 +8,7 @@ from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import override, page_of, preview, publish
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -38,6 +39,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def grading(rivals, vic):
     """A scheme that gives bob 100 and eve 80. vic has no team."""
     tournament = started_tournament([*rivals, *make_teams(1)])

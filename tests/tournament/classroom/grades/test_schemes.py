@@ -6,6 +6,7 @@ from decimal import Decimal
 import pytest
 from django.utils import timezone
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import preview, publish
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -40,6 +41,7 @@ def play_run(series, day, teams, **how):
 
 
 @pytest.fixture
+@built_once
 def runs(series, rivals):
     """Play three runs. Bob gets 100%, 0% and 100% of the points, and eve misses the last run."""
     (other,) = make_teams(1)

@@ -5,6 +5,7 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
+from tests.tournament.built_once import built_once
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, play_jobs, tick
@@ -40,9 +41,15 @@ def play_run(clock, course, rivals):
 
 
 @pytest.fixture
-def run(play_run, clock, settings):
+def run(old_run, settings):
     """Return the first of two runs. Both are older than the retention period of 30 days."""
     settings.RETENTION_DAYS = 30
+    return old_run
+
+
+@pytest.fixture
+@built_once
+def old_run(play_run, clock):
     first = play_run()
     play_run()
     clock.shift(timedelta(days=31))

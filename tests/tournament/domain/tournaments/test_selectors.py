@@ -55,7 +55,7 @@ def test_there_is_no_progress_without_jobs_and_no_eta_without_results(tournament
     assert progress.progress(tournament).eta == ""
 
 
-def test_the_live_strip_shows_the_oldest_running_tournament(django_assert_max_num_queries):
+def test_the_live_strip_shows_the_oldest_running_tournament(course, django_assert_max_num_queries):
     assert progress.live_strip(FIRST) is None
     for number, name in enumerate(("first", "second")):
         tournament = make_tournament(name, state=TournamentState.RUNNING)
@@ -63,7 +63,7 @@ def test_the_live_strip_shows_the_oldest_running_tournament(django_assert_max_nu
         tournament.save()
         enter_teams(tournament, make_teams(2))
     with django_assert_max_num_queries(4):
-        strip = progress.live_strip(FIRST)
+        strip = progress.live_strip(course)
     assert (strip.name, strip.done, strip.total) == ("first", 0, 3)
 
 
