@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test test-db test-mysql test-all lint bench soak worker pins screenshots
+.PHONY: help demo demo-volunteers up check test-affected test test-db test-mysql test-all lint bench soak worker pins screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -22,6 +22,10 @@ up: ## Run the site (web server, background worker and master) until you press C
 check: ## Run the linter, the type checker and the quick tests (needs only Python)
 	@scripts/setup.sh check
 	@scripts/test.sh check
+
+test-affected: ## Run only the quick tests that your changes can affect
+	@scripts/setup.sh check
+	@scripts/test.sh affected
 
 test: ## Run `make check`, then the end-to-end tests (upgrades, browser, BOINC client, installation)
 	@scripts/setup.sh test

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs checks and tests, and stops at the first step that fails.
 # Usage: scripts/test.sh check      lint, types and the quick tests, which need only Python
+#        scripts/test.sh affected   the quick tests that a change can affect
 #        scripts/test.sh test       the same, and the end-to-end tests marked `journey`
 #        scripts/test.sh database   the `database` tests on MariaDB
 #        scripts/test.sh mysql      the `database` tests on MySQL
@@ -11,6 +12,14 @@ cd "$(dirname "$0")/.."
 bin=.venv/bin
 python_only="not stack and not browser and not numpy and not system and not conda"
 not_run=""
+cores=$(nproc)
+workers=$cores
+background=""
+in_memory=$(mktemp -d -p "$($bin/python -m tests.memory_folder)")
+chmod 755 "$in_memory" # some tests start programs as another user
+# shellcheck disable=SC2064 # the folder is known now
+trap "chmod -R u+rwx '$in_memory'; rm -rf '$in_memory'; kill \$background 2>/dev/null || :" EXIT
+trap 'exit 130' INT TERM
 
 step() {
     printf '\n== %s\n' "$1"
@@ -20,23 +29,48 @@ step() {
 tests() { # tests TITLE DISTRIBUTION MARKERS [PYTEST ARGUMENT...]
     title=$1 distribution=$2 markers=$3
     shift 3
-    step "$title" $bin/pytest -q -n auto --dist "$distribution" -m "$markers" "$@"
+    step "$title" $bin/pytest -q -n "$workers" --dist "$distribution" -m "$markers" "$@"
+}
+python_tests() { # python_tests TITLE MARKERS [PYTEST ARGUMENT...]
+    title=$1 markers=$2
+    shift 2
+    (export TMPDIR="$in_memory" && tests "$title" worksteal "$python_only and $markers" "$@")
+}
+waiting_tests() { # waiting_tests TITLE MARKERS [PYTEST ARGUMENT...]
+    title=$1 markers=$2
+    shift 2
+    # Real clients and browsers wait so much that an extra worker is needed to keep the cores busy.
+    (workers=$((cores + 1)) && tests "$title" loadgroup "$markers" "$@")
 }
 database() { # database TITLE SERVER_MODULE
-    step "database tests on $1" $bin/python -m "$2" \
+    step "database tests on $1" env TMPDIR="$in_memory" $bin/python -m "$2" \
         $bin/pytest -q -n auto --dist worksteal -m "database and $python_only" tests/tournament
 }
 omit() { # omit TESTS ADVICE: records tests that cannot run on this machine
     not_run=$(printf '%s\n- %s\n  %s' "$not_run" "$1" "$2")
 }
 check() {
+    $bin/mypy >"$in_memory/mypy.log" 2>&1 &
+    background=$!
     step "ruff check" $bin/ruff check .
     step "ruff format" $bin/ruff format --check .
     step "import rules" $bin/lint-imports
-    step "mypy" $bin/mypy
     step "Django's checks" $bin/python manage.py check
     step "check for missing migrations" $bin/python manage.py makemigrations --check --dry-run
-    tests "quick tests" worksteal "$python_only and not slow" --durations=5 --durations-min=3
+    step "mypy" finished "$in_memory/mypy.log"
+    python_tests "quick tests" "not slow" --durations=5 --durations-min=3
+}
+finished() { # finished LOG: waits for the program in the background, and prints its log if it failed
+    wait "$background" || { cat "$1"; return 1; }
+    background=""
+}
+affected() {
+    # pytest exits with 5 if no test is selected.
+    TESTMON_DATAFILE=var/testmon.sqlite3 \
+        python_tests "tests of changed Python code" "not slow" --testmon --testmon-forceselect || [ $? = 5 ]
+    files=$($bin/python -m tests.affected)
+    # shellcheck disable=SC2086 # one word for each file
+    [ -z "$files" ] || python_tests "tests of other changed files" "not slow" $files || [ $? = 5 ]
 }
 
 # Compile the bytecode once, because hundreds of processes import the same modules and sandboxed
@@ -45,23 +79,20 @@ unset PYTHONDONTWRITEBYTECODE
 $bin/python -m compileall -q -x '/(agents|starters)/' pacman_engine pymw_bridge
 case $1 in
 check) check ;;
+affected) affected ;;
 test)
     check
-    tests "end-to-end tests" loadgroup journey tests/system
+    waiting_tests "end-to-end tests" journey tests/system
     ;;
 database) database MariaDB tests.mariadb ;;
 mysql) database MySQL tests.mysql ;;
 rest)
     # The last step needs this image, so it is built in the background meanwhile.
     $bin/python -m pacman_engine image build --numpy >var/numpy.log 2>&1 &
-    numpy=$!
-    trap 'kill $numpy 2>/dev/null || :' EXIT
-    built() {
-        wait "$numpy" || { cat var/numpy.log; return 1; }
-    }
-    tests "slow tests" worksteal "$python_only and slow"
+    background=$!
+    python_tests "slow tests" slow
     external="(stack or browser or system) and not journey and not conda"
-    tests "tests that need external programs" loadgroup "$external" --ignore=tests/system/attacks
+    waiting_tests "tests that need external programs" "$external" --ignore=tests/system/attacks
     # These tests watch their whole process, so no browser or broker may start or stop in it.
     tests "sandbox escape tests" worksteal "$external" tests/system/attacks
     if scripts/conda-programs.sh --check; then
@@ -76,11 +107,11 @@ rest)
         omit "All tests on MySQL, and the checks of the container set-up and the GitHub workflows." \
             "They need micromamba, mamba or conda. Run scripts/conda-programs.sh for details."
     fi
-    step "build the numpy runtime image" built
+    step "build the numpy runtime image" finished var/numpy.log
     tests "tests with numpy" load numpy tests/system tests/pymw_bridge/interpreter
     ;;
 *)
-    echo "Usage: $0 check|test|database|mysql|rest" >&2
+    echo "Usage: $0 check|affected|test|database|mysql|rest" >&2
     exit 2
     ;;
 esac

@@ -20,7 +20,7 @@ import pytest
 EXTERNAL = ("browser", "conda", "numpy", "stack", "system")
 BASIC_PROGRAMS = """
     awk basename bash cat chmod cp cut dirname env false getconf git grep gzip head id ldconfig ln
-    ls make mkdir mktemp mv nice rm sed sh sha256sum sleep sort tar tee touch tr true uname
+    ls make mkdir mktemp mv nice nproc rm sed sh sha256sum sleep sort tar tee touch tr true uname
 """.split()  # noqa: SIM905
 HINT = (
     "Optional programs such as bwrap, chromium and mariadbd were hidden from this test. "

@@ -14,6 +14,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from tests import database_server
+from tests.memory_folder import memory_folder
 from tests.subprocesses import find_program
 
 PACKAGE = "mariadb-server-core"
@@ -23,7 +24,7 @@ _OPTIONS = ("--skip-networking", "--character-set-server=utf8mb4", "--innodb-log
 @contextmanager
 def server() -> Iterator[str]:
     """Start an empty MariaDB server and yield its `DATABASE_URL`."""
-    with tempfile.TemporaryDirectory(prefix="mariadb-") as name:
+    with tempfile.TemporaryDirectory(prefix="mariadb-", dir=memory_folder()) as name:
         directory = Path(name)
         database_server.initialise(
             [

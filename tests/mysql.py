@@ -16,6 +16,7 @@ from pathlib import Path
 
 from tests import conda_programs, database_server
 from tests.live_site import free_port
+from tests.memory_folder import memory_folder
 
 _OPTIONS = (
     # The defaults of Oracle's builds. conda-forge's build defaults to utf8mb3.
@@ -34,7 +35,7 @@ def server(*, tcp: bool = False) -> Iterator[str]:
     in `compose.yaml`: over TCP (on loopback), with a password, and without global privileges.
     """
     program = conda_programs.find("mysqld")
-    with tempfile.TemporaryDirectory(prefix="mysql-") as name:
+    with tempfile.TemporaryDirectory(prefix="mysql-", dir=memory_folder()) as name:
         directory = Path(name)
         folders = database_server.folder_options(directory)
         fast = [*database_server.FAST_OPTIONS, *_OPTIONS]

@@ -8,6 +8,7 @@ response.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import cache
@@ -188,7 +189,8 @@ def course_access(user: Person) -> dict[int, CourseAccess]:
     if found is None:
         sql, parameters = _access_query()
         key = user.pk or 0
-        courses = Course.objects.raw(sql, [key if one == _USER else one for one in parameters])
+        values = [key if one == _USER else one for one in parameters]
+        courses: Iterable[Any] = Course.objects.raw(sql, values)
         found = {one.pk: CourseAccess(one, one.role or "", one.team) for one in courses}
         if getattr(user, "_views_as_student", False):
             found = {pk: _as_student(access) for pk, access in found.items()}

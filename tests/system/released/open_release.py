@@ -24,6 +24,7 @@ differs.
 from __future__ import annotations
 
 import argparse
+import gc
 import html
 import json
 import logging
@@ -58,6 +59,7 @@ from tests.system.released.comparison import (
 from tests.system.released.dump import load_dump
 from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
+from tournament.core.frame_stack import call_in_one_block
 
 PASSWORD = "correct horse battery"
 
@@ -260,4 +262,5 @@ def files(folder: Path) -> Iterator[str]:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    gc.set_threshold(20_000)
+    sys.exit(call_in_one_block(main))
