@@ -30,7 +30,8 @@ def volume(monkeypatch, settings):
     [((PLENTY, PLENTY), 0), ((100, PLENTY), 1), ((PLENTY, 100), 1), ((PLENTY, 0, 0), 0)],
     ids=["enough", "few bytes", "few inodes", "no inode limit"],
 )
-def test_each_volume_with_low_space_is_reported_once(volume, free, warnings):
+def test_each_volume_with_low_space_is_reported_once(volume, free, warnings, settings, monkeypatch):
+    monkeypatch.setitem(settings.DATABASES["default"], "NAME", settings.VAR / "store")
     volume(*free)
     assert len(disk.low_space()) == warnings
 

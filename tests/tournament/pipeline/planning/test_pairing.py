@@ -96,7 +96,9 @@ def test_late_teams_catch_up_on_swiss_rounds_without_affecting_others(db):
     after = {line.entry: line.tally for line in standings(cup)}
     assert before.items() < after.items()
     assert {tally.jobs for tally in after.values()} == {3}
-    assert len(set(pairs(cup))) == len(pairs(cup))
+    # The late teams may meet twice, because each of their pairings counts for only one of them.
+    others = [pair for pair in pairs(cup) if pair != {late.pk, later.pk}]
+    assert len(set(others)) == len(others)
 
 
 def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):

@@ -1,5 +1,5 @@
 """Fixtures for the tests of pruning."""
 
-from tests.tournament.classroom.retention.conftest import play_run, practice, run
+from tests.tournament.classroom.retention.conftest import old_run, play_run, practice, run
 
-__all__ = ["play_run", "practice", "run"]
+__all__ = ["old_run", "play_run", "practice", "run"]
