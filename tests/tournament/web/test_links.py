@@ -19,7 +19,7 @@ from tournament.domain.permissions import Audience
 from tournament.domain.tournaments.models import HIDDEN, Match
 
 LINK = re.compile(r'<a\b[^>]*?\shref="([^"#]+)')
-PRIMARY_KEY = re.compile(r"/\d+\b")
+KEY_OR_FILE_TYPE = re.compile(r"/\d+\b|\.(csv|xlsx)$")
 # These are the same for every role and expensive to build, and they have tests of their own.
 NOT_FOLLOWED = ("/guide/", "/kit/", "/images/", "/static/")
 
@@ -48,7 +48,7 @@ def broken_links(client):
     """Return the links that end in an error, and the names of the views that were reached.
 
     Links that differ only in the values of their query, such as a page number, are followed once.
-    So are links on one page that differ only in a primary key, such as those in a list of matches.
+    So are links on one page that differ only in a primary key or in a table's file type.
     """
     queue, seen, broken, views = deque([("/", "")]), {("/",)}, [], set()
     while queue:
@@ -65,7 +65,7 @@ def broken_links(client):
         for href in LINK.findall(content.decode()) if is_page else ():
             link = urlsplit(urljoin(path, unescape(href)))
             key = (link.path, *sorted(parse_qs(link.query)))
-            kind = (PRIMARY_KEY.sub("", link.path), *key[1:])
+            kind = (KEY_OR_FILE_TYPE.sub("", link.path), *key[1:])
             is_new = key not in seen and kind not in kinds
             kinds.add(kind)
             if is_new and not (link.scheme or link.path.startswith(NOT_FOLLOWED)):

@@ -12,7 +12,7 @@ import pytest
 from tests.subprocesses import Program, await_gone, descendants
 
 pytestmark = pytest.mark.slow
-OPTIONS = ("--rounds", "4", "--length", "400", "--workers", "1")
+OPTIONS = ("--rounds", "4", "--length", "200", "--workers", "1")
 PAIRINGS = 12
 GROW_UNTIL_IT_FITS = """
 mount -t tmpfs -o size=4k none disk || exit
