@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from django.db import connection
-from django.test import Client
+from django.test import Client, override_settings
 from hypothesis import HealthCheck, settings
 
 from tests.migrated_db import copy_migrated_db
@@ -124,19 +124,25 @@ def folder_of_sites(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(autouse=True)
-def _private_site(settings: Any, folder_of_sites: Path) -> None:
-    """Give each test its own file store and fast password hashing. The runtime image is shared."""
-    settings.VAR = Path(tempfile.mkdtemp(prefix="var", dir=folder_of_sites))
-    settings.SANDBOX = "wasm"
-    settings.ALLOW_LIGHT_ISOLATION = settings.NATIVE_TRUSTED = False
-    settings.WHITENOISE_AUTOREFRESH = True  # otherwise each client scans all static files first
-    settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
+def _private_site(folder_of_sites: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Give each test its own file store, command-line login and empty cache.
 
-
-@pytest.fixture(autouse=True)
-def _private_login(_private_site: None, settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Give each test its own folder for the command line's login. The folder does not exist yet."""
-    monkeypatch.setenv("PACMAN_CONFIG_DIR", f"{settings.VAR}-login")
+    The runtime image is shared. The numpy image is hidden, so that results do not depend on whether
+    it has been built. This is one fixture because each one adds seconds to a run of all tests.
+    """
+    var = Path(tempfile.mkdtemp(prefix="var", dir=folder_of_sites))
+    monkeypatch.setenv("PACMAN_CONFIG_DIR", f"{var}-login")
+    monkeypatch.setattr("pacman_engine.numpy_image.find", lambda: None)
+    cache.clear_all()  # Rows created by different tests can have the same primary keys.
+    with override_settings(
+        VAR=var,
+        SANDBOX="wasm",
+        ALLOW_LIGHT_ISOLATION=False,
+        NATIVE_TRUSTED=False,
+        WHITENOISE_AUTOREFRESH=True,  # otherwise each client scans all static files first
+        PASSWORD_HASHERS=["django.contrib.auth.hashers.MD5PasswordHasher"],
+    ):
+        yield
 
 
 @pytest.fixture
@@ -167,15 +173,6 @@ def log_in(site_url: str) -> Callable[..., Login]:
     return save
 
 
-@pytest.fixture(autouse=True)
-def _plain_image(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Hide the numpy runtime image, so that results do not depend on whether it has been built.
-
-    Tests that need the image request it explicitly.
-    """
-    monkeypatch.setattr("pacman_engine.numpy_image.find", lambda: None)
-
-
 @pytest.fixture
 def light_isolation(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """Allow agents to run in plain processes, for tests of the weakly isolated
@@ -183,12 +180,6 @@ def light_isolation(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """
     settings.ALLOW_LIGHT_ISOLATION = True
     monkeypatch.setenv("ALLOW_LIGHT_ISOLATION", "1")
-
-
-@pytest.fixture(autouse=True)
-def _empty_cache() -> None:
-    """Clear the cache, because rows created by different tests can have the same primary keys."""
-    cache.clear_all()
 
 
 @pytest.fixture(scope="session", autouse=True)
