@@ -40,7 +40,7 @@ from tournament.domain.accounts.tokens import create_token
 settings.SITE_URL = sys.argv[1]
 seed_site.people()
 for user in User.objects.exclude(username="ada"):
-    create_team(user=user, name=f"Team {user.username}")
+    create_team(user=user, name=f"Team {user.username}", course=1)
     expiry = timezone.now() + timedelta(days=1)
     _, token = create_token(user=user, name="Test", scopes=["submit"], expires_at=expiry)
     print(user.username, token)
