@@ -27,7 +27,8 @@ for n in range(5):
         accounts.sign_up(username=name, email=name + "@uni.example", password={PASSWORD!r})
         for name in (f"ann{{n}}", f"ben{{n}}")
     )
-    membership.join(team=membership.create_team(user=ann, name=f"Team {{n}}"), user=ben)
+    team = membership.create_team(user=ann, name=f"Team {{n}}", course=1)
+    membership.join(team=team, user=ben)
 """
 STORE_OLD_DRAFT = """async () => {
     const { Store } = await import("/static/js/indexed-db.js");
