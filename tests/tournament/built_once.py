@@ -19,7 +19,8 @@ def built_once(build):
 
     The copy has the rows, the files, the return value and, if the fixture requests `clock`, the
     time. A fixture that changes anything else, such as settings, must not use this. It is built
-    again if other rows were created before it, and always on a database server.
+    again if other rows were created before it, and always on a database server. Without `clock`,
+    the copy's timestamps can be minutes old.
     """
     copies = {}
 
