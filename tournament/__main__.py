@@ -33,7 +33,7 @@ def main() -> None:
     Invalid settings and database errors are reported as a one-line message. Pass `--traceback` to
     see the full traceback instead.
     """
-    gc.set_threshold(5_000)  # With the default of 700, collections take a sixth of the start-up.
+    gc.set_threshold(5_000)  # The default of 700 slows down the imports at start-up.
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     try:
         from django.core.exceptions import ImproperlyConfigured

@@ -42,9 +42,7 @@ def test_the_data_of_a_release_loads_on_sqlite(release: str) -> None:
 @pytest.mark.parametrize("database", SERVERS)
 @pytest.mark.parametrize("release", IMAGES)
 def test_the_data_of_a_release_loads_on_a_server(release: str, database: str) -> None:
-    """The pages of the latest release include every kind of page that the others have."""
-    options = [] if release == LATEST else ["--quick"]
-    assert open_release(release, database, *options) == "All of it is there.\n"
+    assert open_release(release, database) == "All of it is there.\n"
 
 
 @pytest.mark.parametrize("database", ["sqlite", *SERVERS])

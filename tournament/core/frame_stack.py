@@ -2,7 +2,7 @@
 
 CPython keeps frames in blocks of 16 kB, and frees a block as soon as it is empty. A loop that runs
 near the end of a block therefore maps and unmaps memory on every call. Django's stacks are deep
-enough for that to happen hundreds of times in one request.
+enough for that to happen in ordinary requests.
 """
 
 from __future__ import annotations

@@ -112,7 +112,7 @@ class LiveStrip:
 
 def live_strip(course: AnyCourse) -> LiveStrip | None:
     """Return the banner data for the course's oldest running tournament."""
-    # Every page asks, and the database's ordering would double the cost of building this query.
+    # Every page asks, and Django builds this query faster without an ordering.
     running = Tournament.objects.filter(state=TournamentState.RUNNING, course=course).order_by()
     tournament = min(running, key=lambda one: (one.started_at, one.pk), default=None)
     if tournament is None:
