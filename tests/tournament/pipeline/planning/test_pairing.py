@@ -87,7 +87,8 @@ def test_removing_and_reinstating_a_swiss_team_costs_nobody_a_job(db):
 
 def test_late_teams_catch_up_on_swiss_rounds_without_affecting_others(db):
     *teams, late, later = make_teams(10)
-    cup = started_tournament(teams, system="swiss", rounds=3)
+    # With this secret, each late team is given the other as an opponent.
+    cup = started_tournament(teams, system="swiss", rounds=3, secret=f"{3:064x}")
     play_to_completion(play_quickly)
     before = {line.entry: line.tally for line in standings(cup)}
     for team in (late, later):
@@ -96,9 +97,9 @@ def test_late_teams_catch_up_on_swiss_rounds_without_affecting_others(db):
     after = {line.entry: line.tally for line in standings(cup)}
     assert before.items() < after.items()
     assert {tally.jobs for tally in after.values()} == {3}
-    # The late teams may meet twice, because each of their pairings counts for only one of them.
-    others = [pair for pair in pairs(cup) if pair != {late.pk, later.pk}]
-    assert len(set(others)) == len(others)
+    counted = list(cup.jobs.values_list("first", "second"))
+    counted += cup.jobs.filter(one_sided=False).values_list("second", "first")
+    assert len(set(counted)) == len(counted), "a team has two results against one opponent"
 
 
 def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):
