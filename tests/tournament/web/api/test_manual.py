@@ -18,10 +18,11 @@ from tests import seed_site
 from tests.tournament.web.api.clients import token_for
 from tournament.classroom.teams.membership import create_team
 from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import FIRST
 
 seed_site.people()
 seed_site.teams("bob", "Owls", "baseline", "eve", "Hares", "baseline")
-create_team(user=User.objects.get(username="kim"), name="Larks")
+create_team(user=User.objects.get(username="kim"), name="Larks", course=FIRST)
 print(token_for(User.objects.get(username="ada"), "staff"))
 """
 
