@@ -19,7 +19,6 @@ from tournament.domain.permissions import Audience
 from tournament.domain.tournaments.models import HIDDEN, Match
 
 LINK = re.compile(r'<a\b[^>]*?\shref="([^"#]+)')
-KEY_OR_FILE_TYPE = re.compile(r"/\d+\b|\.(csv|xlsx)$")
 # These are the same for every role and expensive to build, and they have tests of their own.
 NOT_FOLLOWED = ("/guide/", "/kit/", "/images/", "/static/")
 
@@ -48,7 +47,6 @@ def broken_links(client):
     """Return the links that end in an error, and the names of the views that were reached.
 
     Links that differ only in the values of their query, such as a page number, are followed once.
-    So are links on one page that differ only in a primary key or in a table's file type.
     """
     queue, seen, broken, views = deque([("/", "")]), {("/",)}, [], set()
     while queue:
@@ -61,14 +59,10 @@ def broken_links(client):
         path = response.request["PATH_INFO"]
         views.add(getattr(response.wsgi_request.resolver_match, "view_name", ""))
         is_page = response["Content-Type"].startswith("text/html")
-        kinds = set()
         for href in LINK.findall(content.decode()) if is_page else ():
             link = urlsplit(urljoin(path, unescape(href)))
             key = (link.path, *sorted(parse_qs(link.query)))
-            kind = (KEY_OR_FILE_TYPE.sub("", link.path), *key[1:])
-            is_new = key not in seen and kind not in kinds
-            kinds.add(kind)
-            if is_new and not (link.scheme or link.path.startswith(NOT_FOLLOWED)):
+            if not (link.scheme or key in seen or link.path.startswith(NOT_FOLLOWED)):
                 seen.add(key)
                 queue.append((link.geturl(), url))
     return broken, views
