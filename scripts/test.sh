@@ -92,21 +92,22 @@ rest)
     background=$!
     python_tests "slow tests" slow
     external="(stack or browser or system) and not journey and not conda"
-    waiting_tests "tests that need external programs" "$external" --ignore=tests/system/attacks
-    # These tests watch their whole process, so no browser or broker may start or stop in it.
-    tests "sandbox escape tests" worksteal "$external" tests/system/attacks
+    installed=$external
     if scripts/conda-programs.sh --check; then
         database MySQL tests.mysql
         if [ "$(id -u)" = 0 ] || { command -v newuidmap && grep "^$(id -un):" /etc/subuid; } >/dev/null; then
-            tests "tests that need conda-forge's programs" loadgroup conda
+            installed="$external or conda"
         else
-            tests "tests that need conda-forge's programs" loadgroup "conda and not xdist_group(name='container')"
+            installed="$external or conda and not xdist_group(name='container')"
             omit "The tests of the container image." "They need root, or the uidmap package and an entry in /etc/subuid."
         fi
     else
         omit "All tests on MySQL, and the checks of the container set-up and the GitHub workflows." \
             "They need micromamba, mamba or conda. Run scripts/conda-programs.sh for details."
     fi
+    waiting_tests "tests that need external programs" "$installed" --ignore=tests/system/attacks
+    # These tests watch their whole process, so no browser or broker may start or stop in it.
+    tests "sandbox escape tests" worksteal "$external" tests/system/attacks
     step "build the numpy runtime image" finished var/numpy.log
     tests "tests with numpy" load numpy tests/system tests/pymw_bridge/interpreter
     ;;

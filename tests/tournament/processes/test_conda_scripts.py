@@ -85,7 +85,7 @@ def test_the_tests_run_on_mysql_if_it_is_installed(checkout: Checkout) -> None:
     done = checkout.run(*RUN_TESTS)
     assert done.returncode == 0
     assert checkout.calls("-m tests.mysql")
-    assert checkout.calls("-m conda")
+    assert checkout.calls(" or conda")
     assert INSTALL[0] not in done.stdout
 
 
