@@ -26,10 +26,14 @@ def graded_tournaments(grading: Grading) -> list[Tournament]:
     of the others. If nothing public is there to grade, all count, and only staff see the grades.
     """
     sources = source_tournaments(grading)
-    public = [run for run in sources if not run.withholds]
+    public = [run for run in sources if is_public(grading, run)]
     if grading.tournament:
-        return sources if grading.tournament.withholds else public
+        return public if is_public(grading, grading.tournament) else sources
     return public if any(run.state == TournamentState.FINISHED for run in public) else sources
+
+
+def is_public(grading: Grading, run: Tournament) -> bool:
+    return not run.withholds or run.pk in grading.released_runs
 
 
 def source_tournaments(grading: Grading) -> list[Tournament]:

@@ -54,13 +54,18 @@ class Grading(models.Model):
     for_place = models.DecimalField(max_digits=6, decimal_places=2, default=0)
     for_points = models.DecimalField(max_digits=6, decimal_places=2, default=0)
     baselines = models.JSONField(default=list)  # primary keys of the baseline teams to beat
-    confidence = models.PositiveSmallIntegerField(default=90)
+    # The confidence, in percent, that beating a baseline needs. None means winning the pairings.
+    confidence = models.PositiveSmallIntegerField(null=True, default=90)
     nights = models.PositiveSmallIntegerField(default=1)
     absent_get_zero = models.BooleanField(default=False)
     # Pairs of a baseline team's primary key and the marks for beating it, as a decimal string.
     thresholds = models.JSONField(null=True)
     # The percentage of the maximum mark that each started day of lateness costs.
     late_penalty = models.DecimalField(max_digits=5, decimal_places=2, default=0, db_default=0)
+    # The most that lateness can cost, as a percentage of the maximum mark. None means no limit.
+    late_penalty_cap = models.DecimalField(max_digits=5, decimal_places=2, null=True)
+    # Set for a manual column, whose grades staff enter as overrides.
+    manual_maximum = models.DecimalField(max_digits=6, decimal_places=2, null=True)
     # The scheme's share of the term's total, in percent. None leaves it out of the total.
     weight = models.DecimalField(max_digits=5, decimal_places=2, null=True)
     is_shown_to_students = models.BooleanField(default=False, db_default=False)
@@ -69,6 +74,9 @@ class Grading(models.Model):
     has_unpublished_changes = models.BooleanField(default=False, db_default=False)
     # A digest of the data from which the scheme's `CalculatedGrade` rows were calculated.
     calculated_from = models.CharField(max_length=64, default="", db_default="")
+
+    released_runs: frozenset[int] = frozenset()
+    """The IDs of tournaments with hidden results that count as public, to preview a release."""
 
     class Meta:
         ordering = ["pk"]
@@ -124,6 +132,7 @@ class Grade(models.Model):
     value = models.DecimalField(max_digits=7, decimal_places=2)
     most = models.DecimalField(max_digits=7, decimal_places=2)
     reason = models.TextField()
+    is_excused = models.BooleanField(default=False, db_default=False)
     # The team whose override applies. Grades of earlier releases have only `entry`.
     team = models.ForeignKey("agents.Team", on_delete=models.SET_NULL, null=True, related_name="+")
     # The grade before overrides. Both fields are None if it equals `value` and `reason`. If the
@@ -180,6 +189,7 @@ class Override(models.Model):
     class Kind(models.TextChoices):
         SET = "set", "Set the grade"
         ADJUST = "adjust", "Add or deduct marks"
+        EXCUSE = "excuse", "Excuse"
 
     grading = models.ForeignKey(Grading, on_delete=models.CASCADE, related_name="overrides")
     person = models.ForeignKey(

@@ -23,7 +23,7 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.visibility import SETTLED
 
 from . import calculated, missing_baselines, overrides
-from .calculation import graded_tournaments, source_tournaments
+from .calculation import graded_tournaments, is_public, source_tournaments
 from .models import Grade, Grading
 from .preview import Change, Preview, compare
 
@@ -111,7 +111,7 @@ def publication_blocker(grading: Grading) -> str:
         if tournament.state != TournamentState.FINISHED:
             return f"{tournament} has not finished."
     for tournament in sources:
-        if tournament.withholds:
+        if not is_public(grading, tournament):
             return f"The results of {tournament} are not public, and grades would reveal them."
     return missing_baselines.blocker(grading, sources)
 
