@@ -13,6 +13,7 @@ from django.utils.functional import SimpleLazyObject
 
 from tournament import __version__
 from tournament.domain.permissions import Resource, course_access, is_viewing_as_student
+from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.progress import live_strip
 from tournament.results.notices.selectors import unread
 from tournament.web.common.access import may
@@ -131,6 +132,7 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
         "student_view": is_viewing_as_student(request.user),
         "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
         "retention_days": settings.RETENTION_DAYS,
+        "uses_volunteers": uses_volunteers(),
         "version": __version__,
         "assets": assets_without(),
     }
