@@ -7,6 +7,7 @@ from typing import Any
 from pydantic import Field
 
 from tournament.classroom.grades.models import Grading
+from tournament.web.grades.marks_form import FULL_MARKS
 from tournament.web.grades.scheme_forms import GradingForm
 
 from .error_handlers import cleaned_data, invalid
@@ -75,7 +76,7 @@ def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
     given = body.model_dump(exclude_none=True, exclude={"marks"})
     if body.baselines is not None:
         given["baselines"] = team_keys(grading.course, "baselines", body.baselines)
-    if marks := body.marks:
+    if marks := body.marks or _default_marks(blank):
         given |= {f"marks.{name}": value for name, value in marks if name != "thresholds"}
         keys = team_keys(grading.course, "marks.thresholds", marks.thresholds)
         for key, (slug, value) in zip(keys, marks.thresholds.items(), strict=True):
@@ -86,8 +87,14 @@ def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
     if missing := [name for name, value in values.items() if value and name not in blank.fields]:
         message = "This needs a baseline that takes part in the tournament."
         raise invalid(*((names.get(name, name), message) for name in missing))
-    form = GradingForm(initial_values(blank) | values, grading=grading)
+    unchanged = initial_values(blank) | {field.name: "" for field in blank.thresholds()}
+    form = GradingForm(unchanged | values, grading=grading)
     if field := form.fields.get("baselines"):
         field.error_messages["invalid_choice"] = "Each team must be a baseline in the tournament."
     cleaned_data(form, names)
     return form.settings
+
+
+def _default_marks(form: GradingForm) -> GradingMarks:
+    part = "baselines_beaten" if form.baseline_names else "points"
+    return GradingMarks.model_validate({part: FULL_MARKS})

@@ -97,7 +97,7 @@ def test_a_threshold_for_a_baseline_that_did_not_play_is_refused(staff, rivals):
     cup, (baseline,) = started_tournament(rivals), make_baselines(1)
     field = f"threshold_{baseline.pk}"
     page = submit(staff, NEW, name="A", source=f"tournament-{cup.pk}", **{field: 70})
-    assert set(page.context["form"].errors) == {field, "baselines"}
+    assert set(page.context["form"].errors) == {field}
 
 
 def test_the_second_of_two_editors_sees_the_first_version_before_replacing_it(staff, course):
