@@ -66,7 +66,7 @@ class Grading(models.Model):
     late_penalty_cap = models.DecimalField(max_digits=5, decimal_places=2, null=True)
     # Set for a manual column, whose grades staff enter as overrides.
     manual_maximum = models.DecimalField(max_digits=6, decimal_places=2, null=True)
-    # The scheme's share of the term's total, in percent. None leaves it out of the total.
+    # The weight in the term's total, relative to the other schemes'. None leaves it out.
     weight = models.DecimalField(max_digits=5, decimal_places=2, null=True)
     is_shown_to_students = models.BooleanField(default=False, db_default=False)
     published_at = models.DateTimeField(null=True)
@@ -95,8 +95,14 @@ class Grading(models.Model):
     @property
     def most(self) -> Decimal:
         """The maximum total number of marks."""
+        if self.manual_maximum is not None:
+            return self.manual_maximum
         parts = self.for_playing + self.for_baselines + self.for_place + self.for_points
         return parts + self.for_thresholds
+
+    @property
+    def is_manual(self) -> bool:
+        return self.manual_maximum is not None
 
     @property
     def threshold_marks(self) -> dict[int, Decimal]:
@@ -148,7 +154,7 @@ class Grade(models.Model):
         constraints = [models.UniqueConstraint(fields=["grading", "person"], name="graded_once")]
 
     def __str__(self) -> str:
-        return f"{self.value} of {self.most.normalize():f}"
+        return "Excused" if self.is_excused else f"{self.value} of {self.most.normalize():f}"
 
 
 class CalculatedGrade(models.Model):

@@ -153,7 +153,7 @@ def chart(summary: Summary, options: Options, people: Sequence[int]) -> dict[str
         return None
     key = options.chart or (str(max(book.graded)) if book.total_obstacle else TOTAL)
     scheme = next((one for one in book.schemes if str(one.pk) == key), None)
-    most = scheme.most if scheme else book.counted_weight
+    most = scheme.most if scheme else book.counted_share
     known = summary.values(key)
     values = [known[pk] for pk in people if pk in known]
     histogram = histogram_of(values, most)

@@ -8,7 +8,7 @@ from decimal import Decimal
 from django import forms
 from django.http import QueryDict
 
-from tournament.classroom.grades.gradebook.totals import FULL_WEIGHT
+from tournament.classroom.grades.gradebook.weights import MAX_WEIGHT
 from tournament.classroom.grades.models import Grading
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.web.common.number_fields import DecimalField
@@ -28,7 +28,7 @@ class WeightsForm(forms.Form):
                 label=scheme.name,
                 initial=scheme.weight,
                 min_value=0,
-                max_value=FULL_WEIGHT,
+                max_value=MAX_WEIGHT,
                 decimal_places=2,
                 required=False,
             )

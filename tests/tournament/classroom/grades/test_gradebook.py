@@ -252,17 +252,14 @@ def test_sorting_notices_that_a_grade_of_zero_moved_to_another_student(staff, ra
     assert names(staff, show="missing") == []
 
 
-def test_deleting_a_weighted_scheme_removes_the_total(staff, rank, entry, bob, client_of):
+def test_deleting_a_weighted_column_raises_the_others_shares(staff, rank, entry, bob, client_of):
     publish(staff, rank)
     staff.post(f"/gradings/{entry.pk}/remove/")
-    assert "60%" in staff.get(BOOK).context["book"].total_obstacle
-    assert totals(staff)["bob"] is None
-    assert client_of(bob).get(OWN).context["report"].total is None
-    file = SimpleUploadedFile("a", b"Student ID,Student Name,Term [100]\nbob,Bob,\n")
-    assert "60%" in staff.post(FILL, {"file": file}, follow=True).text
+    assert totals(staff)["bob"] == "100.0"
+    assert client_of(bob).get(OWN).context["report"].total.value == 100
 
 
-@pytest.mark.parametrize("weights", [(60, 30), (60, 41), (110, -10), ("x", 100), ("33.333", 60)])
+@pytest.mark.parametrize("weights", [(60, 1000), (110, -10), ("x", 100), ("33.333", 60)])
 def test_invalid_weights_save_nothing(staff, rank, entry, weights):
     response = save_weights(staff, dict(zip((rank, entry), weights, strict=True)))
     assert (response.status_code, saved_weights()) == (422, [60, 40])

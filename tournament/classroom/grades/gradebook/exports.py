@@ -14,6 +14,7 @@ from tournament.core.plurals import counted, listed
 from tournament.domain.courses.models import Course
 
 from .table import Columns, Gradebook, Row, rows_of, students
+from .totals import share_of
 
 TOTAL_TITLE = "Term grade"  # Canvas and Moodle treat some titles with "total" as calculated columns
 _NAMES_LISTED = 10
@@ -83,7 +84,7 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     return Source(
         course_id=course.pk,
         title=TOTAL_TITLE,
-        most=book.counted_weight,
+        most=book.counted_share,
         grades=grades,
         warnings=warnings,
         no_grade_note="This person has no total, or a weighted grade is missing.",
@@ -116,7 +117,8 @@ def _headings(schemes: Sequence[Grading]) -> dict[int, str]:
     """Return a unique column heading for each scheme, keyed by scheme ID."""
     headings: dict[int, str] = {}
     for scheme in schemes:
-        weight = f", weight {format_number(scheme.weight)}%" if scheme.weight else ""
+        share = share_of(scheme, schemes)
+        weight = "" if share is None else f", weight {format_number(share)}%"
         heading = f"{scheme} (out of {format_number(scheme.most)}{weight})"
         headings[scheme.pk] = f"{heading} #{scheme.pk}" if heading in headings.values() else heading
     return headings
@@ -148,7 +150,7 @@ def _total_warnings(book: Gradebook, rows: list[Row]) -> Iterator[str]:
     if book.pending:
         yield (
             f"Not graded yet: {_names(book.pending)}. The total covers only the other"
-            f" {format_number(book.counted_weight)}% of the term, and is scaled to the column's"
+            f" {format_number(book.counted_share)}% of the term, and is scaled to the column's"
             " maximum."
         )
     if running := [one for one in book.counted if _is_running(one)]:

@@ -12,7 +12,7 @@ from tournament.domain.agents.enrolled_people import SEARCH_FIELDS
 from tournament.domain.courses.models import Course
 
 from .table import Cell, Columns, Gradebook, students
-from .totals import share
+from .totals import fraction
 
 NAME, TOTAL = "name", "total"
 
@@ -36,7 +36,7 @@ class Summary:
         most = scheme.most
         # A grade may have been published before the scheme's maximum changed.
         return {
-            person: float(cell.value if cell.most == most else share(cell) * most)
+            person: float(cell.value if cell.most == most else fraction(cell) * most)
             for person, cell in self.cells(scheme).items()
         }
 

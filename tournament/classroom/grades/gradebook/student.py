@@ -9,7 +9,7 @@ from tournament.classroom.grades import description, selectors
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.domain.courses.models import Course
 
-from .totals import FULL_WEIGHT, Total, total_of, weight_sum
+from .totals import PERCENT, Total, percent_of, total_of, weight_sum
 
 
 @dataclass(frozen=True)
@@ -19,24 +19,25 @@ class Item:
     scheme: Grading
     grade: Grade | None
     rules: list[str]  # empty unless the scheme is shown to students
+    share: Decimal | None = None  # of this student's total, in percent
 
 
 @dataclass(frozen=True)
 class Report:
-    """A student's grades and total. `total` is None unless the weights add up to 100.
+    """A student's grades and total. `total` is None if no scheme has a weight.
 
     The total has the student's published grades only. Weighted schemes without such a grade are
-    listed in `total.pending` if they are shown to students, and summed in `unnamed_weight` if not.
+    listed in `total.pending` if they are shown to students, and summed in `unnamed_share` if not.
     """
 
     items: list[Item]
     total: Total | None
-    unnamed_weight: Decimal
+    unnamed_share: Decimal
 
     @property
-    def open_weight(self) -> Decimal:
-        """The weight of the schemes in which the student has no published grade."""
-        return FULL_WEIGHT - self.total.most if self.total else Decimal()
+    def open_share(self) -> Decimal:
+        """The share of the schemes in which the student has no published grade."""
+        return PERCENT - self.total.most if self.total else Decimal()
 
 
 def report_for(user_id: int, course: Course) -> Report:
@@ -46,7 +47,10 @@ def report_for(user_id: int, course: Course) -> Report:
     graded = [one for one in reversed(schemes) if one.pk in grades]
     announced = [one for one in schemes if one.pk in rules and one.pk not in grades]
     listed = [*graded, *announced]
-    items = [Item(one, grades.get(one.pk), rules.get(one.pk, [])) for one in listed]
-    if weight_sum(schemes) != FULL_WEIGHT:
-        return Report(items, None, Decimal())
-    return Report(items, total_of(grades, graded, announced), FULL_WEIGHT - weight_sum(listed))
+    total, whole = total_of(grades, schemes, graded, announced), weight_sum(schemes)
+    shares = {part.scheme: part.share for part in (*total.parts, *total.pending)}
+    items = [
+        Item(one, grades.get(one.pk), rules.get(one.pk, []), shares.get(one)) for one in listed
+    ]
+    unnamed = percent_of(whole - weight_sum(listed), whole - weight_sum(total.excused))
+    return Report(items, total if whole else None, unnamed)

@@ -15,11 +15,10 @@ from tournament.classroom.grades import overrides
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
 from tournament.classroom.grades.overrides import Mark, SchemeOverrides
 from tournament.classroom.grades.preview import kept_mark
-from tournament.core.number_parsing import format_number
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
-from .totals import FULL_WEIGHT, Total, total_of, weight_sum
+from .totals import Total, Weighting, total_of, weight_sum
 
 UNPUBLISHED, OVERRIDDEN, OUTDATED = "not published", "overridden", "out of date"
 KEPT = "kept above the recalculated grade"
@@ -34,6 +33,7 @@ class Cell(NamedTuple):
     is_overridden: bool
     is_outdated: bool = False
     is_kept: bool = False
+    is_excused: bool = False
 
     @property
     def labels(self) -> list[str]:
@@ -95,27 +95,28 @@ class Gradebook:
     def weight_sum(self) -> Decimal:
         return weight_sum(self.schemes)
 
+    @cached_property
+    def weighting(self) -> Weighting:
+        """The shares for a student without an excuse."""
+        return Weighting(self.counted, self.weight_sum)
+
     @property
-    def counted_weight(self) -> Decimal:
-        return weight_sum(self.counted)
+    def counted_share(self) -> Decimal:
+        return self.weighting.most
 
     @cached_property
     def total_obstacle(self) -> str:
         """The reason why there is no total, or "" if there is one."""
         if not self.weight_sum:
             return "There is no total, because no weights have been set."
-        if self.weight_sum != FULL_WEIGHT:
-            return (
-                "There is no total, because the weights add up to"
-                f" {format_number(self.weight_sum)}% instead of 100%. This happens when a weighted"
-                " scheme is deleted."
-            )
         if not self.counted:
-            return "There is no total yet, because no weighted scheme has been graded."
+            return "There is no total yet, because no weighted column has been graded."
         return ""
 
     def total(self, own: Mapping[int, Cell]) -> Total | None:
-        return None if self.total_obstacle else total_of(own, self.counted, self.pending)
+        if self.total_obstacle:
+            return None
+        return total_of(own, self.schemes, self.counted, self.pending)
 
 
 @dataclass(frozen=True)

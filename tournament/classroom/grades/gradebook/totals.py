@@ -1,8 +1,12 @@
-"""The weighted total of one student's grades, and its explanation."""
+"""The weighted total of one student's grades, and its explanation.
+
+Weights are relative. A column's share of the total is its weight divided by the sum of the weights
+of all columns from which the student is not excused.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Protocol
@@ -11,7 +15,9 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.team_marks import format_score, rounded
 from tournament.core.number_parsing import format_number
 
-FULL_WEIGHT = Decimal(100)
+PERCENT = Decimal(100)
+_ZERO, _HUNDREDTH = Decimal("0.00"), Decimal("0.01")
+_NOISE = Decimal("1e-18")  # far above the error of a division, and far below any real difference
 
 
 class Marks(Protocol):
@@ -22,39 +28,47 @@ class Marks(Protocol):
     def most(self) -> Decimal: ...
 
 
+class ExcusableMarks(Marks, Protocol):
+    @property
+    def is_excused(self) -> bool: ...
+
+
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One weighted scheme's share of a total. `points` is None if there is no grade."""
+    """One column's part of a total. `share` is in percent. `points` is None without a grade."""
 
     scheme: Grading
-    weight: Decimal
+    share: Decimal
     grade: Marks | None
     points: Decimal | None
 
 
 @dataclass(frozen=True, slots=True)
 class Total:
-    """A student's points in the weighted schemes.
+    """A student's points in the weighted columns, out of `most`.
 
-    `parts` has the schemes that count so far, and `pending` those that are not graded yet.
+    `parts` has the columns that count so far, and `pending` those that are not graded yet. If
+    `parts` is empty, nothing counts for this student, and `value` is not a grade.
     """
 
     parts: list[Part]
     pending: list[Part]
+    excused: list[Grading]
+    most: Decimal
 
     @property
     def value(self) -> Decimal:
-        """The sum of the parts that have a grade. Check `missing` before you use it."""
-        return sum((part.points for part in self.parts if part.points), Decimal("0.00"))
-
-    @property
-    def most(self) -> Decimal:
-        return sum((part.weight for part in self.parts), Decimal())
+        """The sum of the parts that have a grade. Check `is_complete` before you use it."""
+        return sum((part.points for part in self.parts if part.points), _ZERO)
 
     @property
     def missing(self) -> list[Grading]:
-        """The schemes that count so far and in which this student has no grade."""
+        """The columns that count so far and in which this student has no grade."""
         return [part.scheme for part in self.parts if part.grade is None]
+
+    @property
+    def is_complete(self) -> bool:
+        return bool(self.parts) and not self.missing
 
     def explanation(self) -> str:
         """Return the feedback for an exported total, in which missing grades count as 0."""
@@ -66,38 +80,102 @@ class Total:
                 outcome = f"{score} adds {format_number(part.points)}"
             lines.append(_sentence(part, outcome))
         lines += [_sentence(part, "not graded yet, left out") for part in self.pending]
+        lines += [f"Excused ({one.name}): the other parts count for more." for one in self.excused]
         return "\n".join(lines)
+
+
+class Weighting:
+    """The shares of the columns, which are the same for all students with the same excuses."""
+
+    def __init__(self, counted: Sequence[Grading], whole: Decimal) -> None:
+        self.whole = whole
+        self.weights = {one.pk: one.weight for one in counted if one.weight}
+        self.most = percent_of(weight_sum(counted), whole)
+        self._has_exact_shares = all(
+            percent_of(weight, whole) * whole == PERCENT * weight
+            for weight in self.weights.values()
+        )
+
+    def value(self, grades: Mapping[int, Marks]) -> Decimal:
+        """Return the sum of `points`, without the cost of sharing it out."""
+        return self._sum(self._exact_points(grades).values())
+
+    def points(self, grades: Mapping[int, Marks]) -> dict[int, Decimal]:
+        """Return what each grade adds to the total, in hundredths that add up to the total."""
+        exact = self._exact_points(grades)
+        points = {pk: rounded(one) for pk, one in exact.items()}
+        gap = self._sum(exact.values()) - sum(points.values())
+        step = _HUNDREDTH.copy_sign(gap)
+        closest = sorted(exact, key=lambda pk: (points[pk] - exact[pk]) * step)
+        for pk in closest[: int(gap / step)]:
+            points[pk] += step
+        return points
+
+    def _exact_points(self, grades: Mapping[int, Marks]) -> dict[int, Decimal]:
+        # Dividing last keeps a result such as 0.125 exact, so that it is rounded up.
+        return {
+            pk: PERCENT * weight * grade.value / (grade.most * self.whole) if grade.most else _ZERO
+            for pk, weight in self.weights.items()
+            if (grade := grades.get(pk)) is not None
+        }
+
+    def _sum(self, exact: Iterable[Decimal]) -> Decimal:
+        """Round each part, as a student would. Thirds would then give 99.99, so round their sum."""
+        if self._has_exact_shares:
+            return sum(map(rounded, exact), _ZERO)
+        return rounded(sum(exact, _ZERO).quantize(_NOISE))
 
 
 def weight_sum(schemes: Iterable[Grading]) -> Decimal:
     return sum((scheme.weight for scheme in schemes if scheme.weight), Decimal())
 
 
+def percent_of(weight: Decimal, whole: Decimal) -> Decimal:
+    return rounded(PERCENT * weight / whole) if whole else _ZERO
+
+
+def share_of(scheme: Grading, schemes: Iterable[Grading]) -> Decimal | None:
+    """Return a column's share of the total in percent, or None if it is not in the total.
+
+    `schemes` are all columns of the course, including `scheme`.
+    """
+    return percent_of(scheme.weight, weight_sum(schemes)) if scheme.weight else None
+
+
 def total_of(
-    grades: Mapping[int, Marks], counted: Iterable[Grading], pending: Iterable[Grading] = ()
+    grades: Mapping[int, ExcusableMarks],
+    schemes: Sequence[Grading],
+    counted: Sequence[Grading],
+    pending: Sequence[Grading] = (),
 ) -> Total:
     """Return the total of one student's `grades`, which are keyed by scheme ID.
 
-    Each part is rounded first, so that the numbers in the explanation add up to the total.
+    `schemes` are all columns of the course. `counted` are those that count so far.
     """
-    parts = []
-    for scheme in counted:
-        if weight := scheme.weight:
-            grade = grades.get(scheme.pk)
-            points = None if grade is None else points_of(grade, weight)
-            parts.append(Part(scheme, weight, grade, points))
-    return Total(parts, [Part(one, one.weight, None, None) for one in pending if one.weight])
+    excused = [one for one in schemes if one.weight and is_excused(grades, one)]
+    whole = weight_sum(schemes) - weight_sum(excused)
+    weighting = Weighting([one for one in counted if one not in excused], whole)
+    points = weighting.points(grades)
+    parts = [
+        Part(one, percent_of(one.weight, whole), grades.get(one.pk), points.get(one.pk))
+        for one in counted
+        if one.weight and one not in excused
+    ]
+    later = [
+        Part(one, percent_of(one.weight, whole), None, None)
+        for one in pending
+        if one.weight and one not in excused
+    ]
+    return Total(parts, later, excused, weighting.most)
 
 
-def points_of(grade: Marks, weight: Decimal) -> Decimal:
-    """Return the points that a grade adds to the total."""
-    # Dividing last keeps a result such as 0.125 exact, so that it is rounded up.
-    return rounded(weight * grade.value / grade.most) if grade.most else Decimal("0.00")
+def is_excused(grades: Mapping[int, ExcusableMarks], scheme: Grading) -> bool:
+    return scheme.pk in grades and grades[scheme.pk].is_excused
 
 
-def share(grade: Marks) -> Decimal:
+def fraction(grade: Marks) -> Decimal:
     return grade.value / grade.most if grade.most else Decimal()
 
 
 def _sentence(part: Part, outcome: str) -> str:
-    return f"Weighted part ({part.scheme.name}, {format_number(part.weight)}%): {outcome}."
+    return f"Weighted part ({part.scheme.name}, {format_number(part.share)}%): {outcome}."

@@ -1,4 +1,4 @@
-"""Saving the weights with which grading schemes count towards the term's total."""
+"""Saving the relative weights with which columns count towards the term's total."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from django.db import transaction
 from django.utils.text import Truncator
 
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.team_marks import rounded
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.accounts.models import User
@@ -17,7 +18,20 @@ from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH
 
-from .totals import FULL_WEIGHT, weight_sum
+from .totals import share_of
+
+MAX_WEIGHT = Decimal("999.99")
+_EQUAL = Decimal(1)
+
+
+def default_weight(course: Course | int) -> Decimal | None:
+    """Return the weight of a new column: 1 while all columns count equally with weight 1.
+
+    Otherwise staff have chosen the weights, and a new column stays out of the total until they
+    give it one.
+    """
+    weights = Grading.objects.filter(course=course).values_list("weight", flat=True)
+    return _EQUAL if all(weight == _EQUAL for weight in weights) else None
 
 
 def digest(schemes: Iterable[Grading]) -> str:
@@ -31,27 +45,31 @@ def save(*, course: Course, weights: Mapping[int, Decimal | None], seen: str, ac
     """Replace all of a course's weights. A scheme with no weight, or 0, is left out of the total.
 
     `weights` is keyed by scheme ID, and `seen` is the `digest` of the schemes that the user saw.
-    Raises Refusal if they have changed since, if the weights add up to neither 100 nor 0, or if the
-    course is archived.
+    Raises Refusal if they have changed since, if a weight is out of range, or if the course is
+    archived.
     """
     lock(course)
     schemes = list(course.gradings.all())
     if digest(schemes) != seen:
         raise Refusal(
-            "Someone else changed the weights or the grading schemes after you opened this page."
+            "Someone else changed the weights or the columns after you opened this page."
             " Nothing was saved. Compare your weights with the saved ones, then save again."
         )
+    if not weights.keys() <= {one.pk for one in schemes}:
+        raise Refusal("One of these columns is not in this course. Nothing was saved.")
     for scheme in schemes:
-        scheme.weight = weights.get(scheme.pk) or None
-    if (total := weight_sum(schemes)) not in (0, FULL_WEIGHT):
-        advice = "Add" if total < FULL_WEIGHT else "Remove"
-        raise Refusal(
-            f"The weights add up to {format_number(total)}%, but must add up to 100%. Nothing was"
-            f" saved. {advice} {format_number(abs(FULL_WEIGHT - total))}% and save again."
-        )
+        scheme.weight = weight = weights.get(scheme.pk) or None
+        if weight and not (0 < weight <= MAX_WEIGHT and weight == rounded(weight)):
+            raise Refusal(
+                f"The weight of “{scheme}” must be from 0 to {MAX_WEIGHT}, with at most two"
+                " decimal places. Nothing was saved."
+            )
     if digest(schemes) == seen:
         return
     Grading.objects.bulk_update(schemes, ["weight"])
-    listed = ", ".join(f"“{one}” {format_number(one.weight)}%" for one in schemes if one.weight)
+    shares = ((one, share_of(one, schemes)) for one in schemes)
+    listed = ", ".join(
+        f"“{one}” {format_number(part)}%" for one, part in shares if part is not None
+    )
     sentence = f"Set the grade weights: {listed}." if listed else "Removed all grade weights."
     course.events.create(actor=actor, sentence=Truncator(sentence).chars(MAX_MESSAGE_LENGTH))

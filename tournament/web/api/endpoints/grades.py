@@ -200,7 +200,7 @@ def _gradebook_row(row: Row) -> GradebookRow:
             GradebookGrade(grading=pk, out_of=float(cell.most), **cell._asdict())
             for pk, cell in sorted(row.cells.items())
         ],
-        total=_marks(total) if total and not total.missing else None,
+        total=_marks(total) if total and total.is_complete else None,
     )
 
 
@@ -208,6 +208,6 @@ def _own_grade(item: Item, *, shows_weight: bool) -> OwnGrade:
     return OwnGrade(
         name=item.scheme.name,
         grade=_explained(item.grade),
-        weight=float(item.scheme.weight) if shows_weight and item.scheme.weight else None,
+        weight=float(item.share) if shows_weight and item.share else None,
         rules=item.rules,
     )

@@ -1,0 +1,70 @@
+"""Tests for the arithmetic of relative weights."""
+
+import random
+from decimal import Decimal
+
+from tournament.classroom.grades.gradebook.totals import share_of, total_of
+from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.team_marks import rounded
+
+
+def columns(*weights):
+    return [
+        Grading(pk=pk, name=f"C{pk}", weight=weight and Decimal(weight))
+        for pk, weight in enumerate(weights, 1)
+    ]
+
+
+def total(weights, values, most=20):
+    schemes = columns(*weights)
+    grades = {
+        pk: Grade(value=Decimal(0 if one == "EX" else one), most=most, is_excused=one == "EX")
+        for pk, one in enumerate(values, 1)
+    }
+    return total_of(grades, schemes, schemes[: len(values)], schemes[len(values) :])
+
+
+def test_a_share_is_the_weight_divided_by_the_sum():
+    schemes = columns(1, 2, None)
+    shares = [share_of(one, schemes) for one in schemes]
+    assert shares == [Decimal("33.33"), Decimal("66.67"), None]
+
+
+def test_full_marks_in_equal_parts_give_exactly_100():
+    for count in range(1, 14):
+        found = total([1] * count, [20] * count)
+        assert (found.value, found.most) == (100, 100)
+
+
+def test_equal_parts_count_equally():
+    orders = ([20, 0, 0], [0, 20, 0], [0, 0, 20])
+    assert {total([1, 1, 1], values).value for values in orders} == {Decimal("33.33")}
+
+
+def test_percentages_round_each_part_and_proportional_weights_agree():
+    values = ["0.01", "0.01"]  # each adds 0.025
+    assert total([50, 50], values).value == total([1, 1], values).value == Decimal("0.06")
+
+
+def test_the_parts_add_up_to_the_exact_total():
+    draw = random.Random(1)
+    for _ in range(200):
+        weights, values = [draw.randint(1, 9) for _ in range(6)], draw.choices(range(21), k=6)
+        weights.append(61 - sum(weights))
+        found = total(weights, values)
+        exact = [Decimal(5 * w * v) / 61 for w, v in zip(weights, values, strict=False)]
+        assert found.value == rounded(sum(exact))
+        for part, points in zip(found.parts, exact, strict=True):
+            assert abs(part.points - points) < Decimal("0.01")
+
+
+def test_an_excuse_rescales_the_other_weights():
+    found = total([50, 30, 20], ["EX", 10, 20])
+    assert (found.value, found.most) == (70, 100)
+    assert "(C2, 60%): 10 of 20 adds 30" in found.explanation()
+    assert "Excused (C1)" in found.explanation()
+    assert total([50, 30, 20], ["EX", 10]).most == 60
+
+
+def test_a_student_who_is_excused_from_everything_has_no_total():
+    assert not total([1, 1], ["EX", "EX"]).is_complete
