@@ -18,6 +18,7 @@ from django.utils import timezone
 
 from tournament.core.background import work
 from tournament.core.background.work import WorkState
+from tournament.core.cache import cached
 from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
@@ -29,7 +30,7 @@ from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES
 
 from .calculation import calculate_grades, graded_tournaments
-from .models import RULES, SOURCE, CalculatedGrade, Grade, Grading, Recalculation
+from .models import CalculatedGrade, Grade, Grading, Recalculation
 from .team_marks import rounded
 
 KIND = "grades"
@@ -56,7 +57,7 @@ def load(grading: Grading) -> Calculation:
     is_outdated = not is_current(grading)
     if is_outdated:
         _enqueue_once(grading.pk)
-        if not (grading.series_id or grading.compares_with_baselines):
+        if not (grading.series_id or grading.needs_ratings):
             return Calculation(calculate_grades(grading), is_pending=False)
     return Calculation(_stored(grading), is_outdated)
 
@@ -64,6 +65,17 @@ def load(grading: Grading) -> Calculation:
 def read(grading: Grading) -> list[Grade]:
     """Return a scheme's current grades without writing anything. This may fit ratings."""
     return _stored(grading) if is_current(grading) else calculate_grades(grading)
+
+
+def for_release(grading: Grading) -> list[Grade]:
+    """Return the grades of a scheme whose `released_runs` are set. This may fit ratings, once.
+
+    These grades cannot be stored, because the stored ones must leave hidden runs out.
+    """
+    digest = _digest(grading)
+    if digest == grading.calculated_from:
+        return _stored(grading)
+    return cached(f"released-grades-{grading.pk}", digest, partial(calculate_grades, grading))
 
 
 def _stored(grading: Grading) -> list[Grade]:
@@ -193,7 +205,7 @@ def _digest(grading: Grading) -> str:
     events = AuditEvent.objects.filter(tournament__in=sources)
     inputs = (
         CALCULATION_VERSION,
-        [getattr(grading, name) for name in (*RULES, *SOURCE)],
+        grading.digest_values,
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
         events.exclude(action__in=(Action.GRADES, Action.PRUNED)).count(),

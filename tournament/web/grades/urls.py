@@ -1,5 +1,7 @@
 from django.urls import path
 
+from tournament.web.release import views as release
+
 from . import export_views, gradebook_views, override_views, scheme_views, student_views, views
 
 app_name = "grades"
@@ -21,7 +23,7 @@ urlpatterns = [
     path("tournaments/<slug:slug>/grades/", scheme_views.create, name="create"),
     path("gradings/<int:pk>/", views.detail, name="detail"),
     path("gradings/<int:pk>/edit/", scheme_views.edit, name="edit"),
-    path("gradings/<int:pk>/publish/", views.publish, name="publish"),
+    path("gradings/<int:pk>/publish/", release.of_scheme, name="publish"),
     path("gradings/<int:pk>/students/<int:person>/", override_views.student, name="override"),
     path("gradings/<int:pk>/teams/<int:team>/", override_views.team, name="team_override"),
     path("gradings/<int:pk>/remove/", scheme_views.remove, name="remove"),

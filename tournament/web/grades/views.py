@@ -5,18 +5,16 @@ from __future__ import annotations
 from statistics import median
 from typing import Any
 
-from django.contrib import messages
 from django.core.paginator import Paginator
 from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect, render
-from django.views.decorators.http import require_http_methods, require_safe
+from django.shortcuts import get_object_or_404, render
+from django.views.decorators.http import require_safe
 
-from tournament.classroom.grades import description, missing_baselines, selectors, services
+from tournament.classroom.grades import description, selectors
 from tournament.classroom.grades.models import Grading
 from tournament.domain.permissions import Resource
-from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.access import requires
 
 from .export_forms import UploadForm
 
@@ -48,42 +46,6 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
         "form": UploadForm(),
     }
     return render(request, "grades/detail.html", context)
-
-
-@require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
-def publish(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Let the instructor choose the teams to publish and the grades to lower, and publish them."""
-    grading, data = get_grading(pk), request.POST
-    # The form sends one empty `only`, so that selecting no team does not mean all teams.
-    only, lower = data.getlist("only") if "only" in data else None, data.getlist("lower")
-    if request.method == "POST":
-        with flash_result(request):
-            outcome = services.publish(
-                grading=grading,
-                seen=data.get("seen", ""),
-                actor=request.user,
-                only=only,
-                lower=lower,
-            )
-            messages.success(request, f"Grades published ({outcome}).")
-            return redirect(grading)
-        if only is None:
-            return redirect(grading)
-    context = _preview_context(grading)
-    if not context["obstacle"]:
-        for warning in missing_baselines.warnings(grading):
-            messages.warning(request, warning)
-    groups = selectors.groups_of(context["preview"], context["issues"])
-    if only is None:
-        clear = request.GET.get("select") == "none"
-        only = [one.key for one in groups if one.is_suggested and not clear]
-    # After a refusal the grades may differ from those that the user chose to lower.
-    is_current = data.get("seen") == context["preview"].digest
-    context |= {"groups": groups, "only": set(only), "lower": set(lower if is_current else ())}
-    kept = Paginator(context["preview"].kept, PER_PAGE)
-    context["kept_page"] = kept.get_page(request.GET.get("kept"))
-    return render(request, "grades/publish.html", context, status=422 if data else 200)
 
 
 def get_grading(pk: int) -> Grading:

@@ -13,8 +13,8 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.progress import live_strip
 from tournament.results.standings.selectors import StandingsLine, standings
 from tournament.web.standings.cross_table import axes, blocks
+from tournament.web.tournaments.frame import header_context, public_header_context
 from tournament.web.tournaments.views import cached_tables
-from tournament.web.tournaments.views.pages import header_context, public_header_context
 
 
 class TableChoice(NamedTuple):

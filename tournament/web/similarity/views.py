@@ -23,7 +23,8 @@ from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Entry
 from tournament.web.common.access import requires
 from tournament.web.common.tournament_lookups import get_tournament
-from tournament.web.tournaments.views.pages import PER_PAGE, render_tab
+from tournament.web.tournaments.frame import render_tab
+from tournament.web.tournaments.views.pages import PER_PAGE
 
 MAX_PASSAGES, MAX_PASSAGE_LENGTH = 30, 20_000  # on the page that compares two teams
 

@@ -1,10 +1,18 @@
-"""The one-line summary below a tournament's name."""
+"""The one-line summaries below the name of a tournament or a repeating tournament."""
 
 from __future__ import annotations
 
+from calendar import day_name
 from collections import Counter
 
+from django.utils import timezone
+
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.release import Source, schemes_of
+from tournament.classroom.series.models import Series
+from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.plurals import counted
+from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.labels import (
     COMPUTED_BY_PHRASES,
@@ -24,6 +32,34 @@ def summary(tournament: Tournament) -> str:
         COMPUTED_BY_PHRASES[effective_computed_by(tournament)] if computed_by_choices() else "",
     ]
     return " · ".join(part for part in parts if part)
+
+
+def series_summary(series: Series, schemes: list[Grading]) -> str:
+    """Return a summary of the schedule, the grade and the release. `schemes` are the course's."""
+    schedule = describe_schedule(series) if series.next_at else "Ended"
+    parts = [schedule, share_text(series, schemes), f"results {release_text(series)}"]
+    return " · ".join(filter(None, parts))
+
+
+def share_text(source: Source, schemes: list[Grading]) -> str:
+    """Return a phrase such as "30% of the grade", or "" if the source is not graded."""
+    if not (own := schemes_of(source, schemes)):
+        return ""
+    if not (weight := sum(one.weight or 0 for one in own)):
+        return "graded"
+    return f"{100 * weight / sum(one.weight or 0 for one in schemes):.0f}% of the grade"
+
+
+def release_text(source: Source) -> str:
+    """Return when results are released, as in "on Mondays at 09:00"."""
+    public_at = source.public_at
+    if source.shown_until is None or (public_at and public_at <= timezone.now()):
+        return "as they come in"
+    if isinstance(source, Series) and source.publish_weekday is not None:
+        return f"on {day_name[source.publish_weekday]}s at {source.publish_time:%H:%M}"
+    if public_at:
+        return f"on {format_moment(public_at, source.course.zone)}"
+    return "when you release them"
 
 
 def _size_and_format(tournament: Tournament) -> list[str]:

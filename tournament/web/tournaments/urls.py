@@ -4,6 +4,7 @@ from django.urls import path, re_path
 
 from tournament.web.deletion.views import delete_tournament
 from tournament.web.live import views as live
+from tournament.web.release import views as release
 from tournament.web.tournaments.views import extensions, participants
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
@@ -32,6 +33,8 @@ urlpatterns = [
     path(f"{_SLUG}audit/", views.audit, name="audit"),
     path(f"{_SLUG}settings/", manage_views.settings, name="settings"),
     path(f"{_SLUG}results/", manage_views.set_visibility, name="results"),
+    path(f"{_SLUG}release/", release.of_tournament, name="release"),
+    path(f"{_SLUG}teams/", extensions.index, name="teams"),
     path(f"{_SLUG}extensions/", extensions.index, name="extensions"),
     path(f"{_SLUG}extensions/<int:number>/withdraw/", extensions.revoke, name="withdraw"),
     path(f"{_SLUG}edit/", manage_views.edit, name="edit"),

@@ -14,7 +14,7 @@ from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.extensions.forms import ExtensionForm
 from tournament.web.extensions.granting import grant, has_published_code
 from tournament.web.extensions.rows import row_of
-from tournament.web.tournaments.views.pages import render_tab
+from tournament.web.tournaments.frame import render_tab
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

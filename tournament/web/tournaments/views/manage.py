@@ -35,7 +35,8 @@ from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.forms import RemoveEntryForm, TournamentForm
-from tournament.web.tournaments.views.pages import PER_PAGE, render_tab
+from tournament.web.tournaments.frame import render_tab
+from tournament.web.tournaments.views.pages import PER_PAGE
 from tournament.web.tournaments.visibility_form import VisibilityForm
 
 ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)

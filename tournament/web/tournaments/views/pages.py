@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Any
-from urllib.parse import urlencode
 
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
@@ -14,7 +12,7 @@ from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
-from tournament.classroom.series.calendar_feed import feed_url
+from tournament.classroom.series import calendar_feed
 from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.files.downloads import download
 from tournament.core.plurals import counted
@@ -22,14 +20,10 @@ from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments import deadlines, selectors
 from tournament.domain.tournaments.entrants import agents_of, entrants_of
 from tournament.domain.tournaments.labels import (
-    computed_by_alternatives,
-    computed_by_choices,
     effective_computed_by,
     format_duration,
-    uses_volunteers,
 )
 from tournament.domain.tournaments.models import ComputedBy, Participant, Tournament
-from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
@@ -38,9 +32,9 @@ from tournament.web.common.access import may, requires
 from tournament.web.common.context_processors import assets_without
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
-from tournament.web.stalls import host_shortage, report
+from tournament.web.stalls import host_shortage
 from tournament.web.standings.statistics_text import statistics_context
-from tournament.web.tournaments.summary import summary
+from tournament.web.tournaments.frame import feed_url, render_tab
 from tournament.web.tournaments.views.cached_tables import (
     blocks_of,
     crosstable,
@@ -68,7 +62,7 @@ def index(request: HttpRequest) -> HttpResponse:
     context["series"] = (
         [(one, describe_schedule(one)) for one in course.series.all()] if drafts else []
     )
-    context["calendar"] = feed_url(course, request.user.pk)
+    context["calendar"] = calendar_feed.feed_url(course, request.user.pk)
     return render(request, "tournaments/list.html", context)
 
 
@@ -81,7 +75,7 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
         return render_tab(
             request,
             tournament,
-            "draft",
+            "overview",
             "tournaments/draft.html",
             **_draft_context(request, tournament),
         )
@@ -89,10 +83,10 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
     context = {
         "table": highlight_team(standings_table(tournament, request.user), team),
         "own_team": team,
-        "feed": _feed_url(request, tournament, table="standings"),
+        "feed": feed_url(request, tournament, table="standings"),
         "page_assets": _STANDINGS_ASSETS,
     }
-    return render_tab(request, tournament, "standings", "tournaments/standings.html", **context)
+    return render_tab(request, tournament, "overview", "tournaments/standings.html", **context)
 
 
 @require_safe
@@ -122,7 +116,7 @@ def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
         "column_block": columns,
         "table": highlight_team(crosstable(tournament, rows, columns), team),
         "own_team": team,
-        "feed": _feed_url(request, tournament, table="crosstable", rows=rows, columns=columns),
+        "feed": feed_url(request, tournament, table="crosstable", rows=rows, columns=columns),
     }
     return render_tab(request, tournament, "crosstable", "tournaments/crosstable.html", **context)
 
@@ -194,61 +188,6 @@ def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
     return team or current_access(request).team
 
 
-def render_tab(
-    request: HttpRequest, tournament: Tournament, tab: str, template: str, **context: Any
-) -> HttpResponse:
-    """Render one tab of a tournament, with the header and tab bar that all tabs share.
-
-    If the results are hidden from the visitor, a notice is rendered instead.
-    """
-    shared = {**header_context(request, tournament), "tabs": _tabs(request, tournament, tab)}
-    shared["feed"] = _feed_url(request, tournament)
-    if tournament.is_hidden and not tournament.shows_all:
-        return render(request, "tournaments/results_hidden.html", shared)
-    return render(request, template, {**shared, **context})
-
-
-def header_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
-    context = public_header_context(tournament)
-    manage = may(request, Resource.MANAGE)
-    needs: list[selectors.TodoItem] = []
-    if manage:
-        needs = [
-            *report.tournament_stalls(tournament),
-            *selectors.tournament_todos(tournament, context["progress"]),
-        ]
-    return {**context, "may_manage": manage, "needs": needs}
-
-
-def public_header_context(tournament: Tournament) -> dict[str, Any]:
-    """Return the part of the header's context that is the same for every visitor."""
-    return {
-        "tournament": tournament,
-        "began": _since(tournament),
-        "lead": summary(tournament),
-        "played_by": effective_computed_by(tournament).label if computed_by_choices() else "",
-        "offered": effective_computed_by(tournament) != ComputedBy.SERVER,
-        "progress": progress(tournament),
-        "alternatives": computed_by_alternatives(tournament),
-        "has_volunteers": uses_volunteers(),
-    }
-
-
-def _feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) -> str:
-    """Return the URL that the visitor's page polls, or "" if the tournament is not live."""
-    if not tournament.is_live:
-        return ""
-    name = "tournaments:staff_feed" if may(request, Resource.STAFF) else "tournaments:feed"
-    return reverse(name, args=[tournament.slug]) + (f"?{urlencode(query)}" if query else "")
-
-
-def _since(tournament: Tournament) -> datetime | None:
-    """Return when the tournament finished, or else started. Return None while it is paused."""
-    if tournament.state == TournamentState.PAUSED:
-        return None
-    return tournament.finished_at or tournament.started_at
-
-
 def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     plan = plan_of(tournament)
     entering = Paginator(plan.entering, PREVIEW_TEAMS_PER_PAGE).get_page(request.GET.get("page"))
@@ -282,26 +221,3 @@ def _estimate_caption(tournament: Tournament, spread: str) -> str:
     """
     server_only = effective_computed_by(tournament) == ComputedBy.SERVER
     return f"estimated time{'' if server_only else ' on this server alone'} (± {spread})"
-
-
-def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[dict[str, Any]]:
-    base = tournament.get_absolute_url()
-    tabs = [
-        ("standings", "Standings", ""),
-        ("crosstable", "Cross-table", "cross-table/"),
-        ("jobs", "Pairings", "jobs/"),
-        ("numbers", "Statistics", "statistics/"),
-    ]
-    if tournament.started_at is None:
-        tabs = [("draft", "Preview", "")]
-    elif may(request, Resource.STAFF):
-        tabs.append(("similar", "Code similarity", "similar/"))
-    if may(request, Resource.STAFF):
-        tabs.append(("audit", "Activity log", "audit/"))
-    if may(request, Resource.MANAGE):
-        tabs.append(("extensions", "Extensions", "extensions/"))
-        tabs.append(("settings", "Settings", "settings/"))
-    return [
-        {"url": base + path, "word": label, "current": name == current}
-        for name, label, path in tabs
-    ]

@@ -1,0 +1,75 @@
+"""Releasing a tournament's hidden results and its grades in one step."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from copy import copy
+
+from django.db import transaction
+from django.db.models import F, Q, QuerySet
+from django.utils import timezone
+
+from tournament.classroom.grades import services
+from tournament.classroom.grades.calculation import source_tournaments
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
+from tournament.core.database.locks import lock_rows
+from tournament.domain.accounts.models import User
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline import controls
+
+Source = Tournament | Series
+
+
+def schemes_of(source: Source, schemes: Iterable[Grading]) -> list[Grading]:
+    """Return those of `schemes` that grade `source`."""
+    field = "series_id" if isinstance(source, Series) else "tournament_id"
+    return [one for one in schemes if getattr(one, field) == source.pk]
+
+
+def hidden_runs(source: Source) -> QuerySet[Tournament]:
+    """Return the tournaments whose results a release makes public, oldest first.
+
+    A run that is still being played is released only from its own page.
+    """
+    withholds = Q(shown_until__lt=F("finished_at"))
+    if isinstance(source, Series):
+        return source.nights.filter(withholds, state=TournamentState.FINISHED).order_by("pk")
+    withholds |= Q(finished_at=None, shown_until__lt=timezone.now())
+    return Tournament.objects.filter(withholds, pk=source.pk).exclude(started_at=None)
+
+
+def after_release(grading: Grading, runs: Iterable[Tournament]) -> Grading:
+    """Return a copy of a scheme whose selectors answer as they will once `runs` are public."""
+    later = copy(grading)
+    later.released_runs = frozenset(run.pk for run in runs)
+    return later
+
+
+@transaction.atomic
+def release(
+    *,
+    runs: Sequence[Tournament],
+    actor: User,
+    grading: Grading | None = None,
+    seen: str = "",
+    only: Collection[str] | None = None,
+    lower: Collection[str] = (),
+) -> services.Publication | None:
+    """Make the results of `runs` public, and then publish the grades of `grading`, if given.
+
+    If the grades are refused, the results stay hidden. `seen` is the digest of the preview that
+    `after_release` gave. The other arguments are those of `services.publish`.
+    """
+    if runs:
+        lock(runs[0].course_id)
+        graded = source_tournaments(grading) if grading else []
+        # No tournament may be locked after the stored totals, which the first run updates.
+        lock_rows(Tournament.objects.filter(pk__in=[run.pk for run in (*runs, *graded)]))
+    for run in runs:
+        controls.set_visibility(tournament=run, actor=actor)
+    if grading is None:
+        return None
+    return services.publish(grading=grading, seen=seen, actor=actor, only=only, lower=lower)

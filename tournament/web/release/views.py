@@ -1,0 +1,79 @@
+"""The *Release* page of a tournament, a repeating tournament or a column of the gradebook."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods
+
+from tournament.classroom import release
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.tournament_lookups import get_tournament
+
+from .review import Choice, review_context
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def of_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    return _page(request, tournament, _first_due(tournament))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def of_series(request: SignedInRequest, pk: int) -> HttpResponse:
+    series = get_object_or_404(Series, pk=pk)
+    return _page(request, series, _first_due(series))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def of_scheme(request: SignedInRequest, pk: int) -> HttpResponse:
+    grading = get_object_or_404(Grading.objects.select_related("tournament", "series"), pk=pk)
+    return _page(request, grading.tournament or grading.series, grading)
+
+
+def _first_due(source: release.Source) -> Grading | None:
+    schemes = source.gradings.select_related("tournament", "series")
+    return min(
+        schemes,
+        key=lambda one: bool(one.published_at) and not one.has_unpublished_changes,
+        default=None,
+    )
+
+
+def _page(
+    request: SignedInRequest, source: release.Source | None, grading: Grading | None
+) -> HttpResponse:
+    data = request.POST
+    if request.method == "POST":
+        # Only what the page showed is released, not a run that has finished since.
+        hidden = release.hidden_runs(source) if source else []
+        runs = [run for run in hidden if str(run.pk) in data.getlist("run")]
+        has_grades = grading is not None and data.get("what") != Choice.RESULTS
+        with flash_result(request):
+            outcome = release.release(
+                runs=runs,
+                actor=request.user,
+                grading=grading if has_grades else None,
+                seen=data.get("seen", ""),
+                # The form sends one empty `only`, so that no team does not mean all teams.
+                only=data.getlist("only") if "only" in data else None,
+                lower=data.getlist("lower"),
+            )
+            if outcome is None:
+                messages.success(request, "Results released.")
+            else:
+                what = "Results and grades" if runs else "Grades"
+                messages.success(request, f"{what} released ({outcome}).")
+            return redirect((grading if has_grades else source) or "tournaments:list")
+        if "only" not in data and grading:
+            return redirect(grading)
+    context = review_context(source, grading, request.GET, data)
+    return render(request, "release/page.html", context, status=422 if data else 200)

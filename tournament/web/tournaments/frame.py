@@ -1,0 +1,174 @@
+"""The header and the tabs that all pages of a tournament share, whether or not it repeats."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+from urllib.parse import urlencode
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.urls import reverse
+
+from tournament.classroom import release
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments import selectors
+from tournament.domain.tournaments.labels import (
+    computed_by_alternatives,
+    computed_by_choices,
+    effective_computed_by,
+    uses_volunteers,
+)
+from tournament.domain.tournaments.models import ComputedBy, Tournament
+from tournament.domain.tournaments.progress import progress
+from tournament.domain.tournaments.states import TournamentState
+from tournament.web.common.access import may
+from tournament.web.stalls import report
+from tournament.web.tournaments.summary import series_summary, share_text, summary
+
+Source = release.Source
+Links = list[dict[str, Any]]
+
+_RESULTS = {
+    "crosstable": ("Cross-table", "cross-table/"),
+    "jobs": ("Pairings", "jobs/"),
+    "numbers": ("Statistics", "statistics/"),
+}
+_STAFF_RESULTS = {"similar": ("Code similarity", "similar/"), "audit": ("Activity log", "audit/")}
+
+
+def render_tab(
+    request: HttpRequest, source: Source, tab: str, template: str, **context: Any
+) -> HttpResponse:
+    """Render a tab, or a notice if the results are hidden from the visitor.
+
+    `tab` is "overview", "teams", "results", "grades", "settings", or the key of a results table.
+    """
+    if isinstance(source, Series):
+        schemes = list(source.course.gradings.all())
+        shared = _series_header(request, source, schemes)
+        shared["tabs"] = _staff_tabs(request, source, tab, schemes)
+        return render(request, template, shared | context)
+    is_staff = may(request, Resource.STAFF)
+    if is_staff and source.withholds:
+        source = source.in_full()
+    schemes = list(Grading.objects.filter(course=source.course_id)) if is_staff else []
+    shared = header_context(request, source, schemes) | {"feed": feed_url(request, source)}
+    if source.is_hidden and not source.shows_all:
+        return render(request, "tournaments/results_hidden.html", shared)
+    if is_staff:
+        shared["tabs"] = _staff_tabs(request, source, tab, schemes)
+        if source.started_at and tab in (tables := _RESULTS | _STAFF_RESULTS):
+            shared["tables"] = _links(source, tables, tab)
+    else:
+        shared["tabs"] = _links(source, {"overview": ("Standings", "")} | _RESULTS, tab)
+    return render(request, template, shared | context)
+
+
+def header_context(
+    request: HttpRequest, tournament: Tournament, schemes: list[Grading] | None = None
+) -> dict[str, Any]:
+    """Return the header's context for one visitor. `schemes` are those of the whole course."""
+    context = public_header_context(tournament) | {"may_manage": may(request, Resource.MANAGE)}
+    if may(request, Resource.STAFF):
+        if schemes is None:
+            schemes = list(Grading.objects.filter(course=tournament.course_id))
+        context["lead"] = " · ".join(
+            filter(None, (context["lead"], share_text(tournament, schemes)))
+        )
+    if context["may_manage"]:
+        context["needs"] = [
+            *report.tournament_stalls(tournament),
+            *selectors.tournament_todos(tournament, context["progress"]),
+        ]
+        if tournament.started_at:
+            context |= _release_button(tournament, schemes or [])
+    return context
+
+
+def public_header_context(tournament: Tournament) -> dict[str, Any]:
+    """Return the part of the header's context that is the same for every visitor."""
+    return {
+        "tournament": tournament,
+        "began": _since(tournament),
+        "lead": summary(tournament),
+        "played_by": effective_computed_by(tournament).label if computed_by_choices() else "",
+        "offered": effective_computed_by(tournament) != ComputedBy.SERVER,
+        "progress": progress(tournament),
+        "alternatives": computed_by_alternatives(tournament),
+        "has_volunteers": uses_volunteers(),
+    }
+
+
+def feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) -> str:
+    """Return the URL that the visitor's page polls, or "" if the tournament is not live."""
+    if not tournament.is_live:
+        return ""
+    name = "tournaments:staff_feed" if may(request, Resource.STAFF) else "tournaments:feed"
+    return reverse(name, args=[tournament.slug]) + (f"?{urlencode(query)}" if query else "")
+
+
+def tab_url(source: Source, name: str) -> str:
+    """Return the URL of "teams", "settings" or "release", which both kinds of source have."""
+    return f"{source.get_absolute_url()}{name}/"
+
+
+def _series_header(request: HttpRequest, series: Series, schemes: list[Grading]) -> dict[str, Any]:
+    context = {"series": series, "lead": series_summary(series, schemes)}
+    if may(request, Resource.MANAGE) and series.nights.exclude(started_at=None).exists():
+        return context | _release_button(series, schemes)
+    return context
+
+
+def _release_button(source: Source, schemes: list[Grading]) -> dict[str, Any]:
+    own, has_hidden = release.schemes_of(source, schemes), release.hidden_runs(source).exists()
+    if not (own or has_hidden):
+        return {}
+    is_due = has_hidden or any(one.has_unpublished_changes or not one.published_at for one in own)
+    is_running = isinstance(source, Tournament) and source.state != TournamentState.FINISHED
+    return {"release_url": tab_url(source, "release"), "is_release_due": is_due and not is_running}
+
+
+def _since(tournament: Tournament) -> datetime | None:
+    """Return when the tournament finished, or else started. Return None while it is paused."""
+    if tournament.state == TournamentState.PAUSED:
+        return None
+    return tournament.finished_at or tournament.started_at
+
+
+def _staff_tabs(
+    request: HttpRequest, source: Source, current: str, schemes: list[Grading]
+) -> Links:
+    manages, is_series = may(request, Resource.MANAGE), isinstance(source, Series)
+    has_started = is_series or getattr(source, "started_at", None)
+    tabs = {"overview": ("Overview", "")}
+    if manages:
+        tabs["teams"] = ("Teams and extra time", "teams/")
+    if has_started:
+        tabs["results"] = ("Results", "results/" if is_series else "cross-table/")
+    if grades := _grades_url(source, schemes, manages):
+        tabs["grades"] = ("Grades", grades)
+    if manages:
+        tabs["settings"] = ("Settings", "settings/")
+    if current in _RESULTS | _STAFF_RESULTS:
+        current = "results" if has_started else "settings"
+    return _links(source, tabs, current)
+
+
+def _grades_url(source: Source, schemes: list[Grading], may_add: bool) -> str:
+    """A run without grades of its own leads to the grades of its repeating tournament."""
+    own = release.schemes_of(source, schemes)
+    if isinstance(source, Tournament):
+        own = own or [one for one in schemes if one.series_id == (source.series_id or 0)]
+        may_add = may_add and source.state != TournamentState.CANCELLED
+    return own[0].get_absolute_url() if own else "grades/" if may_add else ""
+
+
+def _links(source: Source, pages: dict[str, tuple[str, str]], current: str) -> Links:
+    base = source.get_absolute_url()
+    return [
+        {"url": path if path[:1] == "/" else base + path, "word": label, "current": key == current}
+        for key, (label, path) in pages.items()
+    ]
