@@ -35,6 +35,8 @@ def _source(grading: Grading) -> Iterator[str]:
         yield "Each run is graded with the team that you were in. A missed run is worth 0 marks."
     elif grading.tournament:
         yield f"The grade is based on your team's results in “{grading.tournament}”. {maximum}"
+    elif grading.manual_maximum is not None:
+        yield f"Staff enter these grades by hand. {maximum}"
     else:
         yield f"The tournament has not been chosen yet. {maximum}"
 
@@ -53,14 +55,17 @@ def _parts(grading: Grading, names: dict[int, str]) -> Iterator[str]:
             for team, worth in thresholds.items()
             if team in names
         )
-        yield f"Thresholds: {steps}. Only the highest threshold reached counts."
+        yield f"Baselines: {steps}. Only the best baseline that your team beats counts."
     if grading.compares_with_baselines:
         earlier = grading.nights - 1 if grading.tournament and grading.tournament.night else 0
-        runs = f" Its matches in up to {counted(earlier, 'earlier run')} count too."
-        yield (
-            f"A baseline counts as beaten if the results show with at least {grading.confidence}%"
-            f" confidence that your submission is stronger.{runs if earlier else ''}"
+        runs = f" Its results in up to {counted(earlier, 'earlier run')} count too."
+        rule = (
+            "your submission wins more pairings against it than it loses"
+            if grading.confidence is None
+            else f"the results show with at least {grading.confidence}% confidence that your"
+            " submission is stronger"
         )
+        yield f"A baseline counts as beaten if {rule}.{runs if earlier else ''}"
     if grading.for_place:
         yield f"Rank: {marks(grading.for_place)} for first place, falling evenly to 0 for last."
     if grading.for_points:
@@ -72,9 +77,10 @@ def _parts(grading: Grading, names: dict[int, str]) -> Iterator[str]:
 
 def _deductions(grading: Grading) -> Iterator[str]:
     if grading.late_penalty:
+        cap = f", up to {plain(grading.late_penalty_cap)}%" if grading.late_penalty_cap else ""
         yield (
             f"Late penalty: {plain(grading.late_penalty)}% of the maximum for each started day that"
-            " a submission is late without an excuse. A grade cannot go below 0."
+            f" a submission is late without an excuse{cap}. A grade cannot go below 0."
         )
     if grading.absent_get_zero:
         yield "Students who do not take part get 0 marks."

@@ -49,6 +49,9 @@ def _message(extension: Extension, days: int) -> str:
     # The rate is part of a scheme's rules, which staff may not have revealed yet.
     is_known = Q(is_shown_to_students=True) | Q(published_at__isnull=False)
     schemes = Grading.objects.filter(graded, is_known, late_penalty__gt=0)
-    rates = sorted(set(schemes.values_list("late_penalty", flat=True)))
-    rate = f" of {plain(rates[0])}% of the maximum per day" if len(rates) == 1 else ""
+    rules, rate = set(schemes.values_list("late_penalty", "late_penalty_cap")), ""
+    if len(rules) == 1:
+        daily, cap = rules.pop()
+        limit = f" (at most {plain(cap)}%)" if cap else ""
+        rate = f" of {plain(daily)}% of the maximum per day{limit}"
     return f"{late}, so the late penalty{rate} {applies}."

@@ -23,9 +23,9 @@ def blocker(grading: Grading, sources: list[Tournament]) -> str:
         return "All baselines were removed from the tournament, so no result counts. Reinstate one."
     where = "the tournament" if tournament else "any of the graded runs"
     if grading.for_baselines and playing.isdisjoint(grading.baselines):
-        return f"None of the chosen baselines is in {where}. Edit the grading scheme."
+        return f"None of the chosen baselines is in {where}. Edit the marks."
     if grading.thresholds and playing.isdisjoint(grading.threshold_marks):
-        return f"No baseline with a threshold is in {where}. Edit the grading scheme."
+        return f"No baseline that earns marks is in {where}. Edit the marks."
     return ""
 
 
@@ -46,7 +46,7 @@ def warnings(grading: Grading) -> list[str]:
     for team in Team.objects.filter(pk__in=list(grading.threshold_marks)).order_by("pk"):
         if lacking := [one for one in graded if team.pk not in playing[one.pk]]:
             found.append(
-                f"{team} is not in {_names(lacking)}, so no team can reach its threshold there."
+                f"{team} is not in {_names(lacking)}, so no team can earn its marks there."
             )
     return found
 

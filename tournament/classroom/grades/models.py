@@ -22,6 +22,7 @@ RULES = (
     "nights",
     "best_runs",
     "late_penalty",
+    "late_penalty_cap",
     "absent_get_zero",
 )
 """The fields of a grading scheme that define how results are converted into grades."""
@@ -55,7 +56,7 @@ class Grading(models.Model):
     for_points = models.DecimalField(max_digits=6, decimal_places=2, default=0)
     baselines = models.JSONField(default=list)  # primary keys of the baseline teams to beat
     # The confidence, in percent, that beating a baseline needs. None means winning the pairings.
-    confidence = models.PositiveSmallIntegerField(null=True, default=90)
+    confidence = models.PositiveSmallIntegerField(null=True)
     nights = models.PositiveSmallIntegerField(default=1)
     absent_get_zero = models.BooleanField(default=False)
     # Pairs of a baseline team's primary key and the marks for beating it, as a decimal string.
@@ -117,6 +118,19 @@ class Grading(models.Model):
     @property
     def compares_with_baselines(self) -> bool:
         return bool(self.for_baselines or self.thresholds)
+
+    @property
+    def needs_ratings(self) -> bool:
+        return self.compares_with_baselines and self.confidence is not None
+
+    @property
+    def digest_values(self) -> list[object]:
+        """The values of the `RULES` and the `SOURCE`, for digests.
+
+        A missing cap is left out, so that the digests of releases without caps still match.
+        """
+        unset = "" if self.late_penalty_cap else "late_penalty_cap"
+        return [getattr(self, name) for name in (*RULES, *SOURCE) if name != unset]
 
     @property
     def source_name(self) -> str:

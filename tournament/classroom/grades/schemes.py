@@ -20,13 +20,14 @@ from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
 
 from . import calculated
-from .models import RULES, SOURCE, Grading
+from .gradebook import weights
+from .models import RULES, Grading
 
 
 def version_of(grading: Grading) -> str:
     """Return a digest of the settings that the scheme's form can change."""
-    names = ("name", "is_shown_to_students", *RULES, *SOURCE)
-    return hashlib.sha256(repr([getattr(grading, name) for name in names]).encode()).hexdigest()
+    values = [grading.name, grading.is_shown_to_students, *grading.digest_values]
+    return hashlib.sha256(repr(values).encode()).hexdigest()
 
 
 @transaction.atomic
@@ -39,6 +40,8 @@ def save(*, grading: Grading, seen: str = "", **fields: object) -> None:
     lock(grading.course_id)
     if grading.pk:
         _check_unchanged(grading, seen, fields)
+    elif grading.weight is None:
+        grading.weight = weights.default_weight(grading.course_id)
     for name, value in fields.items():
         setattr(grading, name, value)
     if grading.tournament_id:

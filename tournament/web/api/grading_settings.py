@@ -55,12 +55,16 @@ class NewGrading(StrictBody):
     )
     confidence: int | None = Field(
         None,
-        description="How certain it must be, in percent, that a team is stronger than a baseline.",
+        description="How certain it must be, in percent, that a team is stronger than a baseline."
+        " By default, a team beats a baseline by winning more pairings against it than it loses.",
     )
     late_penalty: float | None = Field(
         None,
         description="The percentage of the maximum that each started day of lateness costs, for"
         " extensions with a late penalty. The default is 0.",
+    )
+    late_penalty_cap: float | None = Field(
+        None, description="The highest late penalty, in percent. By default, there is no limit."
     )
     absent_get_zero: bool | None = Field(
         None, description="Give 0 to students who did not take part. By default, they get no grade."

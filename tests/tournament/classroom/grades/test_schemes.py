@@ -129,11 +129,18 @@ def test_a_threshold_needs_the_same_confidence_as_a_beaten_baseline(rivals):
 
 
 @pytest.mark.parametrize(
-    ("percent", "is_penalised", "expected"),
-    [("10", True, 40), ("10", False, 50), ("0", True, 50), ("60", True, 0)],
+    ("percent", "cap", "is_penalised", "expected"),
+    [
+        ("10", None, True, 40),
+        ("10", None, False, 50),
+        ("0", None, True, 50),
+        ("60", None, True, 0),
+        ("10", 15, True, 42.5),
+        ("10", 20, True, 40),
+    ],
 )
 def test_each_started_day_of_lateness_costs_a_share_of_the_maximum(
-    rivals, percent, is_penalised, expected
+    rivals, percent, cap, is_penalised, expected
 ):
     cup = started_tournament(rivals)
     play_to_completion()
@@ -146,7 +153,9 @@ def test_each_started_day_of_lateness_costs_a_share_of_the_maximum(
     grading = Grading(
         tournament=Tournament.objects.get(), for_playing=50, late_penalty=Decimal(percent)
     )
+    grading.late_penalty_cap = cap
     assert values(grading) == {"bob": expected, "eve": 50}
+    assert ("limited to 15%" in grades(grading)["bob"].reason) == (cap == 15)
     assert ("2 days" in grades(grading)["bob"].reason) == (expected < 50)
 
 

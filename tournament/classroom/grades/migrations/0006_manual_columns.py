@@ -27,7 +27,7 @@ class Migration(migrations.Migration):
         migrations.AlterField(
             model_name="grading",
             name="confidence",
-            field=models.PositiveSmallIntegerField(default=90, null=True),
+            field=models.PositiveSmallIntegerField(null=True),
         ),
         migrations.AlterField(
             model_name="override",
