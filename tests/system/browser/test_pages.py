@@ -83,7 +83,7 @@ PAGES = {
     "all-extensions": ("ada", "/instructor/extensions/"),
     "extensions": ("ada", f"{CUP}extensions/"),
     "gradebook": ("ada", "/instructor/gradebook/"),
-    "weights": ("ada", "/instructor/gradebook/weights/"),
+    "add-column": ("ada", "/instructor/gradebook/columns/new/"),
     "rule-for-grades": ("ada", f"{CUP}grades/"),
     "new-scheme": ("ada", "/instructor/grades/new/"),
     "notices": ("bob", "/my-team/notices/"),

@@ -148,17 +148,15 @@ def override_eds_grade(page: Page, scheme: str) -> None:
     page.locator("[name=kind][value=adjust]").check()
     page.locator("[name=value]").fill("5")
     page.get_by_label("Comment").fill(COMMENT)
-    follow(page, "Save override")
+    follow(page, "Save grade")
     screenshot(page, "term-override")
 
 
 def export_total(page: Page) -> str:
     """Set the weights, and return the Canvas file with the term's totals."""
     page.goto("/instructor/gradebook/")
-    follow(page, "Edit weights", "link")
-    page.get_by_label("Qualifier").fill("40")
-    page.get_by_label("Final").fill("60")
-    expect(page.locator("output")).to_have_text("100")
+    page.get_by_label("Weight of Qualifier").fill("2")
+    page.get_by_label("Weight of Final").fill("3")
     follow(page, "Save weights")
     screenshot(page, "term-gradebook")
     follow(page, "Export total", "link")

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
+from datetime import datetime
 from decimal import Decimal
 
 from django.db import transaction
@@ -15,10 +17,11 @@ from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
-from tournament.domain.courses.models import Enrolment
+from tournament.domain.courses.models import CourseRole, Enrolment
 
+from .entries import Entry, parse_entry
 from .models import Grading, Override, OverrideEvent
-from .overrides import describe
+from .overrides import EXCUSED, ZERO, describe
 from .services import lock_scheme
 
 Target = Enrolment | Team
@@ -31,7 +34,14 @@ def override_of(grading: Grading, target: Target) -> Override | None:
 
 def version_of(override: Override | None) -> str:
     """Return a value that a form sends back to show which override its user saw."""
-    return f"{override.pk}-{override.changed_at.timestamp()}" if override else ""
+    return _version(override.pk, override.changed_at) if override else ""
+
+
+def versions_of(schemes: Iterable[Grading], people: Iterable[int]) -> dict[tuple[int, int], str]:
+    """Return the `version_of` the individual overrides, by scheme ID and enrolment ID."""
+    rows = Override.objects.filter(grading__in=schemes, person__in=people)
+    fields = rows.values_list("grading", "person", "pk", "changed_at")
+    return {(scheme, person): _version(pk, at) for scheme, person, pk, at in fields}
 
 
 def history(grading: Grading, target: Target, team: Team | None) -> QuerySet[CourseEvent]:
@@ -52,8 +62,11 @@ def save(
     actor: User,
     seen: str = "",
     is_extra_credit: bool = False,
+    needs_comment: bool = True,
 ) -> None:
     """Create or replace the override of a student or team.
+
+    An excuse ignores `value`. Neither an excuse nor a grade in a manual column needs a comment.
 
     Raises EditConflict unless `seen` is the `version_of` the stored override.
     """
@@ -61,7 +74,14 @@ def save(
     override = _check_unchanged(grading, target, seen) or Override(
         grading=grading, **_lookup(target)
     )
-    if not comment.strip():
+    comment = comment.strip()
+    if isinstance(target, Enrolment) and target.role != CourseRole.STUDENT:
+        raise Refusal("Only students can be given a grade.")
+    if kind == Override.Kind.EXCUSE:
+        if isinstance(target, Team):
+            raise Refusal("A team cannot be excused. Excuse each of its students.")
+        value, is_extra_credit = ZERO, False
+    if needs_comment and is_comment_required(grading, kind) and not comment:
         raise Refusal("Enter a comment.")
     if problem := value_problem(kind, value, grading.most, is_extra_credit=is_extra_credit):
         raise Refusal(problem)
@@ -69,7 +89,73 @@ def save(
     override.comment, override.is_extra_credit = comment, is_extra_credit
     override.actor, override.changed_at = actor, timezone.now()
     override.save()
-    _record(grading, target, actor, f"{describe(override, grading.most)}. Comment: “{comment}”")
+    note = f" Comment: “{comment}”" if comment else ""
+    _record(grading, target, actor, f"{describe(override, grading.most)}.{note}")
+
+
+@transaction.atomic
+def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: User) -> None:
+    """Save what was typed into a cell: marks, `EX` for an excuse, or nothing to remove either.
+
+    A correction keeps the comment of the grade that it corrects. Raises EditConflict like `save`.
+    """
+    grading = lock_scheme(grading)
+    old = _check_unchanged(grading, person, seen)
+    entry = parse_entry(text, grading.most, is_extra_credit=bool(old and old.is_extra_credit))
+    if entry is None:
+        if old is None:
+            origin = "the team's grade" if grading.is_manual else "the results"
+            raise Refusal(
+                f"There is nothing to remove, because this cell follows {origin}. Type the marks,"
+                f" or {EXCUSED} to excuse the student."
+            )
+        remove(grading=grading, target=person, seen=seen, actor=actor)
+        return
+    save(
+        grading=grading,
+        target=person,
+        kind=entry.kind,
+        value=entry.value,
+        comment=old.comment if old and old.kind == entry.kind else "",
+        actor=actor,
+        seen=seen,
+        is_extra_credit=entry.value > grading.most,
+        needs_comment=False,
+    )
+
+
+def replace_many(grading: Grading, entries: Mapping[Enrolment, Entry], actor: User) -> None:
+    """Save checked entries as individual overrides. The caller must hold `lock_scheme`.
+
+    Only the replacement of an override gets its own entry in the activity log.
+    """
+    existing, new = {one.person_id: one for one in grading.overrides.exclude(person=None)}, []
+    for person, entry in entries.items():
+        fields = {"maximum": grading.most, "actor": actor, **entry._asdict()}
+        if old := existing.get(person.pk):
+            comment = old.comment if old.kind == entry.kind else ""
+            override = Override(
+                pk=old.pk, grading=grading, person=person, comment=comment, **fields
+            )
+            override.save()
+            now, before = (describe(one, grading.most) for one in (override, old))
+            _record(grading, person, actor, f"{now} by an import (was: {before}).")
+        else:
+            new.append(Override(grading=grading, person=person, **fields))
+    Override.objects.bulk_create(new, batch_size=200)
+    if entries:
+        mark_as_changed(grading)
+
+
+def mark_as_changed(grading: Grading) -> None:
+    """Put a scheme whose grades have been published on the to-do list."""
+    if grading.published_at and not grading.has_unpublished_changes:
+        grading.has_unpublished_changes = True
+        grading.save(update_fields=["has_unpublished_changes"])
+
+
+def is_comment_required(grading: Grading, kind: str) -> bool:
+    return not grading.is_manual and kind != Override.Kind.EXCUSE
 
 
 @transaction.atomic
@@ -78,7 +164,8 @@ def remove(*, grading: Grading, target: Target, seen: str, actor: User) -> None:
     grading = lock_scheme(grading)
     if not (override := _check_unchanged(grading, target, seen)):
         raise Refusal("This grade has no override.")
-    _record(grading, target, actor, f"override removed (was: {describe(override, grading.most)}).")
+    change = "removed" if grading.is_manual else "override removed"
+    _record(grading, target, actor, f"{change} (was: {describe(override, grading.most)}).")
     override.delete()
 
 
@@ -97,6 +184,8 @@ def erase_overrides(user: User, own_teams: list[Team], replacement: str) -> None
 
 def value_problem(kind: str, value: Decimal, maximum: Decimal, *, is_extra_credit: bool) -> str:
     """Return the reason why an override cannot have this value, or "" if it can."""
+    if kind == Override.Kind.EXCUSE:
+        return ""
     if kind == Override.Kind.ADJUST:
         return "" if value else "Enter the marks to add or deduct, such as 5 or -5."
     if value < 0:
@@ -118,10 +207,12 @@ def _check_unchanged(grading: Grading, target: Target, seen: str) -> Override | 
     if version_of(override) == seen:
         return override
     if override is None:
-        raise EditConflict("The override was removed after you opened this page.")
+        removed = "grade" if grading.is_manual else "override"
+        raise EditConflict(f"Someone removed this {removed} after you opened the page.")
+    comment = f" (“{override.comment}”)" if override.comment else ""
     raise EditConflict(
         f"{override.actor or 'Someone'} changed this grade after you opened the page:"
-        f" {describe(override, grading.most)} (“{override.comment}”)."
+        f" {describe(override, grading.most)}{comment}."
     )
 
 
@@ -133,9 +224,11 @@ def _record(grading: Grading, target: Target, actor: User, change: str) -> None:
         sentence=f"“{grading}” grade of {name[:_MAX_NAME_LENGTH]}: {change}",
     )
     OverrideEvent.objects.create(event=event, grading=grading, **_lookup(target))
-    if grading.published_at:
-        grading.has_unpublished_changes = True
-        grading.save(update_fields=["has_unpublished_changes"])
+    mark_as_changed(grading)
+
+
+def _version(pk: int, changed_at: datetime) -> str:
+    return f"{pk}-{changed_at.timestamp()}"
 
 
 def _lookup(target: Target) -> dict[str, Target]:

@@ -8,15 +8,20 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import NamedTuple
 
-from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models import F, OuterRef, Q, QuerySet, Subquery
 
 from tournament.core.number_parsing import format_number
 from tournament.domain.courses.models import CourseRole, Enrolment
 
+from .hundredths import from_hundredths, hundredths
 from .models import Grading, Override
 from .team_marks import format_score, rounded
 
 ZERO = Decimal("0.00")
+EXCUSED = "EX"
+"""The text that stands for an excuse in a cell of the gradebook or of a spreadsheet."""
+_SET, _ADJUST = Override.Kind.SET.value, Override.Kind.ADJUST.value
+_EXCUSE = Override.Kind.EXCUSE.value
 # A comment is shown in double quotation marks.
 _NESTED_QUOTES = str.maketrans(
     "“”", "\N{LEFT SINGLE QUOTATION MARK}\N{RIGHT SINGLE QUOTATION MARK}"
@@ -30,20 +35,40 @@ class Mark(NamedTuple):
     team: int | None = None
     reason: str = ""
     is_overridden: bool = False
+    is_excused: bool = False
+
+
+class Rule(NamedTuple):
+    """The fields of an `Override` that affect a grade. A manual column has one for each student."""
+
+    kind: str
+    value: Decimal
+    maximum: Decimal | None
+    is_extra_credit: bool
+    comment: str
+    team_id: int | None
 
 
 @dataclass
 class SchemeOverrides:
     """The overrides of one grading scheme, by the primary key of the enrolment or team."""
 
-    people: dict[int, Override] = field(default_factory=dict)
-    teams: dict[int, Override] = field(default_factory=dict)
+    people: dict[int, Rule] = field(default_factory=dict)
+    teams: dict[int, Rule] = field(default_factory=dict)
     members: dict[int, int] = field(default_factory=dict)  # enrolment → current team, if in `teams`
+    is_manual: bool = False
+    explains: bool = True  # False saves the time to write explanations that nobody reads
 
 
-def of_course(course_id: int) -> defaultdict[int, SchemeOverrides]:
-    """Return a course's overrides by the primary key of their grading scheme."""
-    return _load(Override.objects.filter(grading__course=course_id))
+def of_course(
+    course_id: int, *, person: int | None = None, explains: bool = True
+) -> defaultdict[int, SchemeOverrides]:
+    """Return a course's overrides by the primary key of their grading scheme.
+
+    If `person` is given, the individual overrides of other students are left out.
+    """
+    found = Override.objects.filter(grading__course=course_id)
+    return _load(found.filter(Q(person=person) | Q(person=None)) if person else found, explains)
 
 
 def of_scheme(grading: Grading) -> SchemeOverrides:
@@ -86,38 +111,66 @@ def apply_to_student(
     mark = base._replace(team=team) if base else None
     for override in (overrides.teams.get(team or 0), overrides.people.get(person)):
         if override:
-            value, line = _apply_one(override, mark.value if mark else ZERO, maximum)
-            mark = Mark(value, team, f"{mark.reason if mark else ''}\n{line}".lstrip(), True)
+            before = mark.value if mark else ZERO
+            value, reason = _value_after(override, before, maximum), ""
+            is_excused = override.kind == _EXCUSE
+            if overrides.explains:
+                line = _explain(override, before, maximum, is_manual=overrides.is_manual)
+                stands_alone = is_excused or (overrides.is_manual and override.kind == _SET)
+                reason = line if stands_alone or not mark else f"{mark.reason}\n{line}".lstrip()
+            mark = Mark(value, team, reason, True, is_excused)
     return mark
 
 
-def scaled_value(override: Override, maximum: Decimal) -> Decimal:
+def scaled_value(override: Override | Rule, maximum: Decimal) -> Decimal:
     """Return the override's value in proportion to the scheme's current maximum."""
     factor = maximum / override.maximum if override.maximum else 1
     return rounded(override.value * factor)
 
 
-def describe(override: Override, maximum: Decimal) -> str:
+def describe(override: Override | Rule, maximum: Decimal) -> str:
     """Return a phrase such as "set to 80 of 100" or "5 marks added"."""
+    if override.kind == _EXCUSE:
+        return "excused"
     value = scaled_value(override, maximum)
-    if override.kind == Override.Kind.SET:
+    if override.kind == _SET:
         return f"set to {format_score(value, maximum)}"
     marks = f"{format_number(abs(value))} mark{'' if abs(value) == 1 else 's'}"
     return f"{marks} {'deducted' if value < 0 else 'added'}"
 
 
-def _apply_one(override: Override, before: Decimal, maximum: Decimal) -> tuple[Decimal, str]:
-    value, text = scaled_value(override, maximum), describe(override, maximum)
-    if override.kind == Override.Kind.ADJUST:
-        exact = before + value
-        value = max(exact if override.is_extra_credit else min(exact, max(before, maximum)), ZERO)
-        text += f", {'giving' if value == exact else 'limited to'} {format_score(value, maximum)}"
-    scope = "Team" if override.team_id else "Individual"
+def _value_after(override: Rule, before: Decimal, maximum: Decimal) -> Decimal:
+    if override.kind == _EXCUSE:
+        return ZERO
+    value = scaled_value(override, maximum)
+    if override.kind == _SET:
+        return value
+    exact = before + value
+    return rounded(
+        max(exact if override.is_extra_credit else min(exact, max(before, maximum)), ZERO)
+    )
+
+
+def _explain(override: Rule, before: Decimal, maximum: Decimal, *, is_manual: bool) -> str:
+    value = _value_after(override, before, maximum)
+    if override.kind == _EXCUSE:
+        text = "You are excused, so this does not count towards your total"
+    elif is_manual and override.kind == _SET:
+        work = "your team's work" if override.team_id else "your work"
+        text = f"The course staff gave {work} {format_score(value, maximum)}"
+    else:
+        text = f"{'Team' if override.team_id else 'Individual'} override: "
+        text += describe(override, maximum)
+    if override.kind == _ADJUST:
+        is_exact = value == before + scaled_value(override, maximum)
+        text += f", {'giving' if is_exact else 'limited to'} {format_score(value, maximum)}"
     comment = override.comment.translate(_NESTED_QUOTES)
-    return rounded(value), f"{scope} override: {text}. Comment: “{comment}”"
+    return f"{text}. Comment: “{comment}”" if comment else f"{text}."
 
 
-def _load(overrides: QuerySet[Override]) -> defaultdict[int, SchemeOverrides]:
+def _load(
+    overrides: QuerySet[Override], explains: bool = True
+) -> defaultdict[int, SchemeOverrides]:
     student = Enrolment.objects.filter(
         course=OuterRef("grading__course"),
         user=OuterRef("member_user"),
@@ -128,13 +181,19 @@ def _load(overrides: QuerySet[Override]) -> defaultdict[int, SchemeOverrides]:
     rows = overrides.annotate(member_user=F("team__members")).annotate(
         member=Subquery(student.values("pk"))
     )
+    numbers = (hundredths(name) for name in ("value", "maximum", "grading__manual_maximum"))
+    fields = ("grading", "person", "team", "member", "kind", "is_extra_credit", "comment", *numbers)
     found: defaultdict[int, SchemeOverrides] = defaultdict(SchemeOverrides)
-    for one in rows.order_by("pk", "member"):
-        scheme = found[one.grading_id]
-        if one.person_id:
-            scheme.people[one.person_id] = one
-        elif one.team_id:
-            scheme.teams[one.team_id] = one
-            if one.member:
-                scheme.members[one.member] = one.team_id
+    for row in rows.order_by("pk", "member").values_list(*fields):
+        pk, person, team, member, kind, is_extra_credit, comment, value, most, manual = row
+        maximum = None if most is None else from_hundredths(most)
+        rule = Rule(kind, from_hundredths(value), maximum, is_extra_credit, comment, team)
+        scheme = found[pk]
+        scheme.is_manual, scheme.explains = manual is not None, explains
+        if person:
+            scheme.people[person] = rule
+        elif team:
+            scheme.teams[team] = rule
+            if member:
+                scheme.members[member] = team
     return found

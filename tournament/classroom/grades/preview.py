@@ -2,7 +2,8 @@
 
 A recalculation never lowers or removes a published grade by default. The rule applies to the grade
 before overrides, so adding, changing or removing an override always takes effect. So does a new
-disqualification or late penalty, because staff decided it.
+disqualification or late penalty, because staff decided it. An excuse is an override, so the result
+beneath it stays protected for the day when the excuse is removed.
 """
 
 from __future__ import annotations
@@ -68,8 +69,10 @@ class Change:
 
     @property
     def is_lowered(self) -> bool:
-        """True if publishing `new` lowers or removes the published grade."""
+        """True if publishing `new` lowers or removes the published grade. An excuse does not."""
         old, new = self.old, self.new
+        if new and new.is_excused:
+            return False
         return bool(old and (not new or new.value < _scaled(old.value, old.most, new.most)))
 
     @property
@@ -80,12 +83,12 @@ class Change:
             is_late = all(key.startswith(LATE) for key in added)
             return "Late penalty" if is_late else "Team disqualified"
         if not self.is_kept:
-            return "Override changed"
+            return "Changed by staff" if old and old.grading.is_manual else "Override changed"
         if old and old.entry and old.entry.state == EntryState.WITHDRAWN:
             return "Team withdrawn"
         if not (old and new) or _team_of(old) != _team_of(new):
             return "No longer graded with this team" if old and _team_of(old) else "No result"
-        return "Maximum changed" if old.most != new.most else "Results or scheme changed"
+        return "Maximum changed" if old.most != new.most else "Results or marks changed"
 
 
 @dataclass(frozen=True)
@@ -157,6 +160,7 @@ def compare(
         if result:
             grade.entry, grade.sanctions = result.entry, result.sanctions
         grade.team, grade.value, grade.reason = teams.get(mark.team or 0), mark.value, mark.reason
+        grade.is_excused = mark.is_excused
         if not base or base.reason != mark.reason:
             grade.base_value, grade.base_reason = (base.value, base.reason) if base else (None, "")
         return grade

@@ -94,14 +94,21 @@ def preview_of(grading: Grading, grades: list[Grade] | None = None) -> Preview:
         {one.pk: one for one in Team.objects.filter(course=course)},
         dict(Membership.objects.filter(course=course).values_list("user", "team")),
     )
+    return Preview(rows, causes_of_changes(grading), current.is_pending)
+
+
+def causes_of_changes(grading: Grading) -> list[AuditEvent]:
+    """Return the events since the last complete publication that can affect grades."""
     if not grading.published_at:
-        return Preview(rows, is_pending=current.is_pending)
+        return []
     events = AuditEvent.objects.filter(
         action__in=_GRADE_CHANGING_ACTIONS,
         at__gt=grading.published_at,
-        tournament__in=graded_tournaments(grading),
+        tournament__course=grading.course_id,
     )
-    return Preview(rows, list(events), current.is_pending)
+    if not events.exists():  # saves loading the runs
+        return []
+    return list(events.filter(tournament__in=graded_tournaments(grading)))
 
 
 def publication_blocker(grading: Grading) -> str:
@@ -137,7 +144,7 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
             for entry in (job.first, job.second)
             if not entry.team.is_baseline
         ),
-        *(TeamIssue(one.team, "extension still open", postpones=True) for one in extended),
+        *(TeamIssue(one.team, "extra time has not ended", postpones=True) for one in extended),
         *(TeamIssue(one.team, "open dispute") for one in disputes if one.team),
     ]
     return list(dict.fromkeys(issues))
@@ -172,13 +179,13 @@ def grades_to_export(grading: Grading) -> list[Grade]:
 def export_warning(grading: Grading) -> str:
     if not grading.published_at:
         note = publication_blocker(grading) or hidden_runs_note(grading)
-        return f"These grades have not been published. {note}"
+        return f"These grades have not been released. {note}"
     preview, sentences = preview_of(grading), []
     if left_out := len(preview.unpublished):
-        sentences.append(f"The file leaves out {counted(left_out, 'unpublished grade')}.")
+        sentences.append(f"The file leaves out {counted(left_out, 'unreleased grade')}.")
     if len(preview.changes) > left_out or preview.is_pending:
         sentences.append(
-            "The file contains the grades as they were published. Later changes are not included."
+            "The file contains the grades as they were released. Later changes are not included."
         )
     if kept := sum(1 for row in preview.kept if row.old):
         sentences.append(f"It has {counted(kept, 'grade')} that a recalculation would lower.")
@@ -196,7 +203,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
             "login": one.person.login,
             "number": one.person.number,
             "team": one.entry.team.name if one.entry else one.team.name if one.team else "",
-            "grade": float(one.value),
+            "grade": overrides.EXCUSED if one.is_excused else float(one.value),
             "out_of": float(one.most),
             "reason": one.reason.replace("\n", " "),
             "kept": one.person_id in kept,
@@ -244,9 +251,9 @@ def todo_items(course: Course) -> list[TodoItem]:
     outdated = Q(has_unpublished_changes=True) | Exists(events) | Exists(new_runs)
     return [
         TodoItem(
-            f"{one}: some grades or overrides have not been published"
+            f"{one}: some grades have not been released"
             if one.has_unpublished_changes
-            else f"{one}: results have changed since the grades were published",
+            else f"{one}: results have changed since the grades were released",
             one.get_absolute_url(),
         )
         for one in Grading.objects.filter(outdated, course=course).exclude(published_at=None)

@@ -68,10 +68,10 @@ def publish(
     preview = preview_of(grading, current)
     if preview.digest != seen:
         raise Refusal(
-            "The grades have changed since you opened this page. Review them and publish again."
+            "The grades have changed since you opened this page. Review them and release again."
         )
     if not (preview.rows or grading.tournament or grading.published_at):
-        raise Refusal("There are no grades to publish yet.")
+        raise Refusal("There are no grades to release yet.")
     rows = _selected_rows(grading, preview, only, lower)
     selected = {row.person.pk for row in rows}
     others = [row for row in preview.rows if row.person.pk not in selected]
@@ -82,7 +82,7 @@ def publish(
         lowered=sum(row.is_lowered for row in rows),
         left_out=sum(row.changes_value for row in others),
     )
-    key = _log(grading, actor, f"Published the “{grading}” grades ({outcome}).")
+    key = _log(grading, actor, f"Released the “{grading}” grades ({outcome}).")
     now, grades = timezone.now(), [row.new for row in rows if row.new]
     runs = [run.pk for run in graded_tournaments(grading)]
     for row in rows:
@@ -98,7 +98,7 @@ def publish(
     grading.save(update_fields=["published_at", "has_unpublished_changes"])
     notifications = {}
     for change in changes:  # omit the grade itself, which must not be emailed
-        text = "Your grade has changed." if change.old else "Your grade has been published."
+        text = "Your grade has changed." if change.old else "Your grade has been released."
         notifications[change.person.user_id] = Notification(
             key, grading.name, text, "my-team/grades/", "View grade"
         )
@@ -110,7 +110,7 @@ def lock_scheme(grading: Grading) -> Grading:
     """Lock the scheme's course, and return the scheme as it is stored now."""
     lock(grading.course_id)
     if not (stored := Grading.objects.filter(pk=grading.pk).first()):
-        raise Refusal("This grading scheme has been deleted.")
+        raise Refusal("This column has been deleted from the gradebook.")
     return stored
 
 
@@ -129,7 +129,7 @@ def _selected_rows(
     allowed = [row for row in rows if row.group not in blocked]
     if len(allowed) < len(rows) and not (only is None and allowed):
         issue = next(blocked[row.group] for row in rows if row.group in blocked)
-        raise Refusal(f"The grades of {issue.team} cannot be published yet: {issue.label}.")
+        raise Refusal(f"The grades of {issue.team} cannot be released yet: {issue.label}.")
     if not rows and only is not None:
         raise Refusal("Choose at least one team.")
     selected = {row.person.pk for row in allowed}

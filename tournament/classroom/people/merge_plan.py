@@ -173,7 +173,7 @@ def _grades(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
         rows = tuple(pair.values())
         key, label = f"grade-{rows[0].grading_id}", f"Published grade: {rows[0].grading}"
         ours, theirs = (str(pair.get(one.pk, "")) for one in (kept, duplicate))
-        earned = [row for row in rows if row.entry_id or row.value]
+        earned = [row for row in rows if row.entry_id or row.value or row.base_reason is not None]
         if len(earned) == 1:
             side = Side.KEPT if earned[0].person_id == kept.pk else Side.DUPLICATE
             yield Item(key, label, ours, theirs, side, rows)
@@ -193,6 +193,9 @@ def _overrides(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
 def _describe(override: Override | None) -> str:
     if override is None:
         return ""
+    comment = f" ({override.comment})" if override.comment else ""
+    if override.kind == Override.Kind.EXCUSE:
+        return f"Excused{comment}"
     if override.kind == Override.Kind.SET:
-        return f"Set to {override.value} ({override.comment})"
-    return f"Adjusted by {override.value:+} ({override.comment})"
+        return f"Set to {override.value}{comment}"
+    return f"Adjusted by {override.value:+}{comment}"

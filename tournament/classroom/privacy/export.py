@@ -72,7 +72,10 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
             user.participations.annotate(rank=rank),
             "entry__tournament__name entry__team__name entry__agent__version rank",
         ),
-        "grades": (Grade.objects.filter(pk__in=grades), "grading__name value most reason"),
+        "grades": (
+            Grade.objects.filter(pk__in=grades),
+            "grading__name value most is_excused reason",
+        ),
         "overrides": (published_overrides(grades), "grading__name kind value comment changed_at"),
         "notices": (user.notices.filter(public_jobs()), "told_at title sentence"),
         "announcements": (Announcement.objects.filter(author=user), "posted_at title text"),

@@ -52,7 +52,7 @@ def fill_total(request: HttpRequest) -> HttpResponseBase:
         TotalFillForm,
         exports.TOTAL_TITLE,
         lambda: exports.total_source(course, missing_as_zero=as_zero),
-        {"up": "Grades", "up_url": reverse("grades:gradebook")},
+        {"up": "Gradebook", "up_url": reverse("grades:gradebook")},
     )
 
 

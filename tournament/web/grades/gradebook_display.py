@@ -8,34 +8,20 @@ from typing import Any
 from urllib.parse import urlencode
 
 from django.http import QueryDict
-from django.urls import reverse
 from django.utils.safestring import SafeString
 
+from tournament.classroom.grades import override_services
+from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.listing import NAME, TOTAL, Summary
-from tournament.classroom.grades.gradebook.table import (
-    KEPT,
-    OUTDATED,
-    OVERRIDDEN,
-    UNPUBLISHED,
-    Cell,
-    Gradebook,
-    Row,
-)
-from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.gradebook.table import Gradebook, Row, row_of
+from tournament.classroom.grades.gradebook.totals import share_of
 from tournament.core.number_parsing import format_number
+from tournament.domain.courses.models import Enrolment
+
+from .gradebook_cells import RowWriter, text_of, url_pattern
 
 MISSING, LEFT = "missing", "left"
-_MARKS = {
-    label: f'<span role="img" aria-label="{label}" class="mark-{name}"></span>'
-    for label, name in (
-        (UNPUBLISHED, "draft"),
-        (OVERRIDDEN, "override"),
-        (OUTDATED, "old"),
-        (KEPT, "kept"),
-    )
-}
-_ID_PLACEHOLDER = 987_654_321_987
 _BAR_HEIGHT, _BASELINE = 100, 120  # in pixels
 
 
@@ -99,48 +85,77 @@ class Options:
 
 
 def columns(summary: Summary, options: Options, recalculating: set[int]) -> list[dict[str, Any]]:
-    detail, export = _url_pattern("grades:detail"), _url_pattern("grades:fill")
-    return [
-        {
-            "name": scheme.name,
-            "key": str(scheme.pk),
-            "most": format_number(scheme.most),
-            "weight": format_number(scheme.weight) if scheme.weight else "",
-            "counts": _counts(summary.cells(scheme).values()),
-            "is_recalculating": scheme.pk in recalculating,
-            "detail_url": detail.format(scheme.pk),
-            "export_url": export.format(scheme.pk),
-            **options.heading(str(scheme.pk)),
-        }
-        for scheme in summary.book.schemes
-    ]
+    urls = {name: url_pattern(f"grades:{name}") for name in ("detail", "fill", "publish", "column")}
+    book, found = summary.book, []
+    for scheme in book.schemes:
+        share = share_of(scheme, book.schemes)
+        found.append(
+            {
+                "name": scheme.name,
+                "key": str(scheme.pk),
+                "most": format_number(scheme.most),
+                "weight": format_number(scheme.weight) if scheme.weight else "",
+                "share": "" if share is None else format_number(share),
+                "is_manual": scheme.is_manual,
+                "is_recalculating": scheme.pk in recalculating and not scheme.is_manual,
+                **_status(summary.cells(scheme).values(), is_graded=scheme.pk in book.graded),
+                **{f"{name}_url": url.format(scheme.pk) for name, url in urls.items()},
+                **options.heading(str(scheme.pk)),
+            }
+        )
+    return found
 
 
-def _counts(cells: Collection[Cell]) -> dict[str, int]:
+def _status(cells: Collection[Cell], *, is_graded: bool) -> dict[str, Any]:
+    unreleased = len([cell for cell in cells if not cell.is_published])
+    outdated = len([cell for cell in cells if cell.is_outdated])
+    counts = {"not released": unreleased, "changed since the release": outdated}
+    status = ", ".join(f"{count} {label}" for label, count in counts.items() if count)
     return {
-        "grades": len(cells),
-        "unpublished": sum(not cell.is_published for cell in cells),
-        "outdated": sum(cell.is_outdated for cell in cells),
+        "has_grades": bool(cells),
+        "needs_release": bool(status),
+        "status": status or ("Released" if cells else "No grades yet"),
+        "is_waiting": bool(cells) and not is_graded,
     }
 
 
-def rows(book: Gradebook, found: Sequence[Row]) -> list[dict[str, Any]]:
-    """Return the table's rows with their cells as HTML, because a template would be too slow."""
-    url = _url_pattern("grades:override", arguments=2)
-    return [
-        {
-            "name": str(row.person),
-            "team": row.team,
-            "cells": SafeString(
-                _total_cell(row)
-                + "".join(
-                    _cell(book, one, row.cells.get(one.pk), url.format(one.pk, row.person.pk))
-                    for one in book.schemes
-                )
-            ),
-        }
-        for row in found
-    ]
+def rows(book: Gradebook, found: Sequence[Row]) -> SafeString:
+    versions = override_services.versions_of(book.schemes, [row.person.pk for row in found])
+    return SafeString("\n".join(map(RowWriter(book, versions).row, found)))
+
+
+def edited_cell(scheme_id: int, person: Enrolment) -> dict[str, str]:
+    """Return the HTML of a cell and of its row's total, for the page's script."""
+    book, row = row_of(person)
+    writer = RowWriter(book, override_services.versions_of(book.schemes, [person.pk]))
+    return {"cell": writer.cell(row, scheme_id), "total": writer.total(row)}
+
+
+def student_grades(person: Enrolment) -> dict[str, Any]:
+    """Return the context of `grades/_student_grades.html`."""
+    book, row = row_of(person)
+    url, lines = url_pattern("grades:override", arguments=2), []
+    for scheme in book.schemes:
+        cell = row.cells.get(scheme.pk)
+        status = "Missing" if scheme.pk in book.graded else "Not graded yet"
+        lines.append(
+            {
+                "name": scheme.name,
+                "url": url.format(scheme.pk, person.pk),
+                "grade": text_of(cell) if cell else "",
+                "status": _cell_status(cell) if cell else status,
+                "is_released": cell and cell.is_published and not cell.is_outdated,
+            }
+        )
+    return {"student_grades": {"lines": lines, "total": row.total}}
+
+
+def _cell_status(cell: Cell) -> str:
+    status = "Released" if cell.is_published else "Not released"
+    if cell.is_outdated:
+        status = f"Next release: {text_of(cell.upcoming).lower()}"
+    notes = {"overridden": cell.is_overridden, "kept above the recalculated grade": cell.is_kept}
+    return ", ".join([status, *(note for note, applies in notes.items() if applies)])
 
 
 def chart(summary: Summary, options: Options, people: Sequence[int]) -> dict[str, Any] | None:
@@ -171,32 +186,3 @@ def chart(summary: Summary, options: Options, people: Sequence[int]) -> dict[str
         "bars": bars,
         "without": len(people) - len(values),
     }
-
-
-def _url_pattern(name: str, arguments: int = 1) -> str:
-    """Return a URL with `{}` in place of each ID, which is much faster to fill than `reverse`."""
-    return reverse(name, args=[_ID_PLACEHOLDER] * arguments).replace(str(_ID_PLACEHOLDER), "{}")
-
-
-# The two functions below do not escape their output, so it must not include text from users.
-
-
-def _cell(book: Gradebook, scheme: Grading, cell: Cell | None, url: str) -> str:
-    if cell is None and scheme.pk in book.graded:
-        return f'<td><a href="{url}" class="tone-warn">missing</a></td>'
-    if cell is None:
-        return f'<td><a href="{url}" aria-label="not graded yet" class="soft">\N{EN DASH}</a></td>'
-    marks = "".join(_MARKS[label] for label in cell.labels)
-    other_maximum = "" if cell.most == scheme.most else f" of {format_number(cell.most)}"
-    return f'<td><a href="{url}">{marks}{cell.value:.2f}{other_maximum}</a></td>'
-
-
-def _total_cell(row: Row) -> str:
-    if row.total is None:
-        return ""
-    if row.total.missing:
-        return '<td class="total"><span class="tone-warn">incomplete</span></td>'
-    cells = [row.cells[part.scheme.pk] for part in row.total.parts]
-    marks = "" if all(cell.is_published for cell in cells) else _MARKS[UNPUBLISHED]
-    marks += _MARKS[OUTDATED] if any(cell.is_outdated for cell in cells) else ""
-    return f'<td class="total">{marks}{row.total.value:.2f}</td>'

@@ -6,11 +6,13 @@ from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing, weights
-from tournament.classroom.grades.gradebook.table import Columns, load_rows
+from tournament.classroom.grades.gradebook.cells import Columns
+from tournament.classroom.grades.gradebook.table import load_rows
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
@@ -26,6 +28,31 @@ CELLS_PER_PAGE = 250  # limits the size of the page in a course with many column
 @require_safe
 @requires(Resource.STAFF)
 def index(request: HttpRequest) -> HttpResponse:
+    return _gradebook(request)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit_weights(request: SignedInRequest) -> HttpResponse:
+    url = reverse("grades:gradebook")
+    if request.method != "POST":  # after a refusal, the page's own links lead here
+        return redirect(f"{url}?{request.GET.urlencode()}" if request.GET else f"{url}#columns")
+    course, seen = course_of(request), request.POST.get("seen", "")
+    form = WeightsForm(request.POST, list(course.gradings.all()))
+    if not form.is_valid():  # keep the old digest, because `save` has not checked it yet
+        return _gradebook(request, form, seen)
+    try:
+        weights.save(course=course, weights=form.weights(), seen=seen, actor=request.user)
+    except Refusal as refusal:
+        form.add_error(None, str(refusal))
+        return _gradebook(request, form)
+    messages.success(request, "Weights saved.")
+    return redirect(url)
+
+
+def _gradebook(
+    request: HttpRequest, refused: WeightsForm | None = None, seen: str | None = None
+) -> HttpResponse:
     course = course_of(request)
     columns = Columns.of(course)
     if not (schemes := columns.schemes):
@@ -47,40 +74,24 @@ def index(request: HttpRequest) -> HttpResponse:
     per_page = max(MIN_ROWS, min(MAX_ROWS, CELLS_PER_PAGE // len(schemes)))
     page = Paginator(people, per_page).get_page(request.GET.get("page"))
     missing = listing.with_missing_grades(everyone, book)
+    headings = display.columns(summary, options, calculated.pending_schemes(course.pk))
+    for column in headings if refused else ():
+        column["field"] = refused and refused[f"weight_{column['key']}"]
+    rows = load_rows(columns, book, list(page), has_left=has_left)
     context = {
         "book": book,
         "options": options,
         "filters": options.filters(everyone=len(everyone), missing=len(missing)),
         "name_heading": options.heading(listing.NAME),
         "total_heading": options.heading(listing.TOTAL),
-        "columns": display.columns(summary, options, calculated.pending_schemes(course.pk)),
-        "rows": display.rows(book, load_rows(columns, book, list(page), has_left=has_left)),
+        "columns": headings,
+        "needs_release": any(column["needs_release"] for column in headings),
+        "rows": rows,
+        "rows_html": display.rows(book, rows),
+        "refused": refused,
+        "seen": weights.digest(schemes) if seen is None else seen,
         "page": page,
         "query": options.query(),
         "chart": display.chart(summary, options, everyone),
     }
-    return render(request, "grades/gradebook.html", context)
-
-
-@require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
-def edit_weights(request: SignedInRequest) -> HttpResponse:
-    course, seen, problem = course_of(request), request.POST.get("seen", ""), ""
-    schemes = list(course.gradings.all())
-    form = WeightsForm(request.POST or None, schemes)
-    if form.is_valid():
-        try:
-            weights.save(course=course, weights=form.weights(), seen=seen, actor=request.user)
-        except Refusal as refusal:
-            problem = str(refusal)
-        else:
-            messages.success(request, "Weights saved.")
-            return redirect("grades:gradebook")
-    # Keep the old digest while a field is invalid, because `save` has not checked it yet.
-    context = {
-        "form": form,
-        "problem": problem,
-        "seen": seen if form.errors else weights.digest(schemes),
-    }
-    status = 422 if problem or form.errors else 200
-    return render(request, "grades/weights.html", context, status=status)
+    return render(request, "grades/gradebook.html", context, status=422 if refused else 200)

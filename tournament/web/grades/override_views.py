@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from django.contrib import messages
-from django.http import HttpResponse
+from django.http import HttpResponse, JsonResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.grades import override_services, selectors
-from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.override_services import Target
 from tournament.classroom.grades.overrides import describe
 from tournament.core.errors import EditConflict, Refusal
@@ -18,7 +18,10 @@ from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import SignedInRequest, requires
 
+from .gradebook_display import edited_cell
 from .override_forms import OverrideForm
+
+_NEXT_STEP = "Students see the change when you release it."
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -26,7 +29,10 @@ from .override_forms import OverrideForm
 def student(request: SignedInRequest, pk: int, person: int) -> HttpResponse:
     grading = get_object_or_404(Grading, pk=pk)
     enrolled = Enrolment.objects.filter(course=grading.course_id).select_related("user")
-    return _grade_page(request, grading, get_object_or_404(enrolled, pk=person))
+    target = get_object_or_404(enrolled, pk=person)
+    if "cell" in request.POST:
+        return _edit_in_place(request, grading, target)
+    return _grade_page(request, grading, target)
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -35,6 +41,24 @@ def team(request: SignedInRequest, pk: int, team: int) -> HttpResponse:
     grading = get_object_or_404(Grading, pk=pk)
     teams = Team.objects.filter(course=grading.course_id, is_baseline=False)
     return _grade_page(request, grading, get_object_or_404(teams, pk=team))
+
+
+def _edit_in_place(request: SignedInRequest, grading: Grading, person: Enrolment) -> HttpResponse:
+    """Save the text of a gradebook cell. Even a refusal returns the cell as it is now."""
+    require(request.user, Resource.OVERRIDES, grading.course)
+    text, seen, error, status = request.POST["cell"], request.POST.get("seen", ""), "", 200
+    try:
+        override_services.enter(
+            grading=grading, person=person, text=text, seen=seen, actor=request.user
+        )
+    except EditConflict as conflict:
+        error, status = f"{conflict} To replace that, enter yours again.", 409
+    except Refusal as refusal:
+        error, status = str(refusal), 422
+    exists = Grading.objects.filter(pk=grading.pk).exists()
+    return JsonResponse(
+        {"error": error, **(edited_cell(grading.pk, person) if exists else {})}, status=status
+    )
 
 
 def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> HttpResponse:
@@ -69,7 +93,6 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
         "team": its_team,
         "rows": rows,
         "can_have_override": _can_have_override(target),
-        "is_published": any(row.old for row in rows),
         "differs": any(row.differs for row in rows),
         "obstacle": selectors.publication_blocker(grading),
         "issues": issues,
@@ -78,6 +101,7 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
         "preview": preview,
         "override": override,
         "summary": override and describe(override, grading.most),
+        "removal": f"Remove {_noun(grading, override)}" if override else "",
         "version": version,
         "conflict": conflict,
         "form": OverrideForm(data, grading=grading, override=override, is_team=is_team),
@@ -91,16 +115,24 @@ def _submit(request: SignedInRequest, grading: Grading, target: Target) -> bool:
     if "remove" in request.POST:
         seen = request.POST["remove"]
         override_services.remove(grading=grading, target=target, seen=seen, actor=request.user)
-        messages.success(request, "Override removed. Students see changes once they are published.")
+        messages.success(request, f"Removed. {_NEXT_STEP}")
         return True
     if not _can_have_override(target):
         raise Refusal("Only students can be given a grade.")
-    form = OverrideForm(request.POST, grading=grading, override=None, is_team=False)
+    form = OverrideForm(
+        request.POST, grading=grading, override=None, is_team=isinstance(target, Team)
+    )
     if not form.is_valid():
         return False
     override_services.save(grading=grading, target=target, actor=request.user, **form.cleaned_data)
-    messages.success(request, "Override saved. Students see changes once they are published.")
+    messages.success(request, f"Saved. {_NEXT_STEP}")
     return True
+
+
+def _noun(grading: Grading, override: Override) -> str:
+    if override.kind == Override.Kind.EXCUSE:
+        return "excuse"
+    return "grade" if grading.is_manual else "override"
 
 
 def _can_have_override(target: Target) -> bool:

@@ -2,12 +2,22 @@ from django.urls import path
 
 from tournament.web.release import views as release
 
-from . import export_views, gradebook_views, override_views, scheme_views, student_views, views
+from . import (
+    column_views,
+    export_views,
+    gradebook_views,
+    override_views,
+    scheme_views,
+    student_views,
+    views,
+)
 
 app_name = "grades"
 urlpatterns = [
     path("instructor/gradebook/", gradebook_views.index, name="gradebook"),
     path("instructor/gradebook/weights/", gradebook_views.edit_weights, name="weights"),
+    path("instructor/gradebook/columns/new/", column_views.add, name="add_column"),
+    path("gradings/<int:pk>/column/", column_views.edit, name="column"),
     path("instructor/gradebook/fill/", export_views.fill_total, name="fill_total"),
     *(
         path(
@@ -21,6 +31,7 @@ urlpatterns = [
     path("instructor/grades/", gradebook_views.index, name="list"),
     path("instructor/grades/new/", scheme_views.new, name="new"),
     path("tournaments/<slug:slug>/grades/", scheme_views.create, name="create"),
+    path("series/<int:pk>/grades/", scheme_views.create_for_series, name="create_for_series"),
     path("gradings/<int:pk>/", views.detail, name="detail"),
     path("gradings/<int:pk>/edit/", scheme_views.edit, name="edit"),
     path("gradings/<int:pk>/publish/", release.of_scheme, name="publish"),

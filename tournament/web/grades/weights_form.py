@@ -1,4 +1,4 @@
-"""Form for the weights of all of a course's grading schemes."""
+"""Form for the weights of all of a course's columns."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from django.http import QueryDict
 
 from tournament.classroom.grades.gradebook.weights import MAX_WEIGHT
 from tournament.classroom.grades.models import Grading
-from tournament.core.number_parsing import format_number, parse_number
 from tournament.web.common.number_fields import DecimalField
 
 
@@ -20,25 +19,17 @@ class _PercentField(DecimalField):
 
 
 class WeightsForm(forms.Form):
-    def __init__(self, data: QueryDict | None, schemes: Sequence[Grading]) -> None:
+    def __init__(self, data: QueryDict, schemes: Sequence[Grading]) -> None:
         super().__init__(data)
         self.schemes = {f"weight_{scheme.pk}": scheme for scheme in schemes}
         for name, scheme in self.schemes.items():
             self.fields[name] = _PercentField(
                 label=scheme.name,
-                initial=scheme.weight,
                 min_value=0,
                 max_value=MAX_WEIGHT,
                 decimal_places=2,
                 required=False,
             )
-
-    def rows(self) -> list[tuple[Grading, forms.BoundField]]:
-        return [(scheme, self[name]) for name, scheme in self.schemes.items()]
-
-    def total(self) -> str:
-        values = (parse_number(str(field.value()).rstrip("% ")) for field in self)
-        return format_number(sum(filter(None, values), Decimal()))
 
     def weights(self) -> dict[int, Decimal | None]:
         return {scheme.pk: self.cleaned_data[name] for name, scheme in self.schemes.items()}

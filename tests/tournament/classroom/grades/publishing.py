@@ -1,6 +1,6 @@
 """Helpers that override and publish grades through the site's pages."""
 
-from tournament.classroom.grades import calculated
+from tournament.classroom.grades import calculated, selectors, services
 from tournament.domain.agents.models import Team
 
 
@@ -24,7 +24,7 @@ def remove_override(client, grading, target):
 
 def preview(client, grading):
     calculated.refresh(grading)
-    return client.get(grading.get_absolute_url()).context["preview"]
+    return client.get(f"/gradings/{grading.pk}/publish/").context["preview"]
 
 
 def publish(client, grading, **fields):
@@ -32,3 +32,11 @@ def publish(client, grading, **fields):
     seen = preview(client, grading).digest
     client.post(f"/gradings/{grading.pk}/publish/", {"seen": seen} | fields)
     return {str(one.person): float(one.value) for one in grading.grades.all()}
+
+
+def release(grading, actor):
+    """Publish the grades through the service, which is much faster than the pages."""
+    grading.refresh_from_db()
+    seen = selectors.preview_of(grading, calculated.refresh(grading)).digest
+    services.publish(grading=grading, seen=seen, actor=actor)
+    grading.refresh_from_db()

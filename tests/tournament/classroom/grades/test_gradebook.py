@@ -15,8 +15,8 @@ from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
+from tournament.classroom.grades.gradebook.cells import KEPT, Columns, load_cells
 from tournament.classroom.grades.gradebook.histogram import histogram_of
-from tournament.classroom.grades.gradebook.table import KEPT, Columns, load_cells
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.selectors import preview_of
 from tournament.domain.courses.enrolment import lock
@@ -61,7 +61,7 @@ def make_scheme(name, **fields):
 
 
 def publish(staff, scheme):
-    seen = staff.get(scheme.get_absolute_url()).context["preview"].digest
+    seen = staff.get(f"/gradings/{scheme.pk}/publish/").context["preview"].digest
     staff.post(f"/gradings/{scheme.pk}/publish/", {"seen": seen})
     assert scheme.grades.exists()
 
@@ -80,7 +80,7 @@ def cell(scheme, user):
 
 
 def names(staff, **query):
-    return [row["name"] for row in staff.get(BOOK, query).context["rows"]]
+    return [str(row.person) for row in staff.get(BOOK, query).context["rows"]]
 
 
 def table(staff):
@@ -100,7 +100,7 @@ def sorting_totals(staff):
 
 def save_weights(client, weights, seen=None):
     data = {f"weight_{scheme.pk}": value for scheme, value in weights.items()}
-    return client.post(WEIGHTS, data | {"seen": seen or client.get(WEIGHTS).context["seen"]})
+    return client.post(WEIGHTS, data | {"seen": seen or client.get(BOOK).context["seen"]})
 
 
 def saved_weights():
@@ -265,6 +265,14 @@ def test_invalid_weights_save_nothing(staff, rank, entry, weights):
     assert (response.status_code, saved_weights()) == (422, [60, 40])
 
 
+def test_three_equal_weights_give_three_equal_parts(staff, rank, entry, cup):
+    third = make_scheme("Third", tournament=cup, for_playing=7)
+    save_weights(staff, {rank: 1, entry: 1, third: 1})
+    assert totals(staff) == {"bob": "100.0", "eve": "66.67", "vic": ""}
+    assert sorting_totals(staff) == [66.67, 100]
+    assert [one["share"] for one in staff.get(BOOK).context["columns"]] == ["33.33"] * 3
+
+
 def test_weights_are_saved_logged_and_removed(staff, rank, entry):
     save_weights(staff, {rank: "87,5", entry: "12.5 %"})
     assert totals(staff)["eve"] == "12.5"
@@ -275,7 +283,7 @@ def test_weights_are_saved_logged_and_removed(staff, rank, entry):
 
 @pytest.mark.database
 def test_weights_that_someone_else_changed_are_not_overwritten_unseen(staff, rank, entry):
-    seen = staff.get(WEIGHTS).context["seen"]
+    seen = staff.get(BOOK).context["seen"]
     save_weights(staff, {rank: 50, entry: 50})
     seen = save_weights(staff, {rank: "typo", entry: 90}, seen).context["seen"]
     refused = save_weights(staff, {rank: 10, entry: 90}, seen)
@@ -285,7 +293,7 @@ def test_weights_that_someone_else_changed_are_not_overwritten_unseen(staff, ran
 
 
 def test_an_archived_course_keeps_its_weights(staff, rank, entry):
-    seen = staff.get(WEIGHTS).context["seen"]
+    seen = staff.get(BOOK).context["seen"]
     Course.objects.update(archived_at=timezone.now())
     save_weights(staff, {rank: 50, entry: 50}, seen)
     assert saved_weights() == [60, 40]
@@ -317,7 +325,7 @@ def test_downloads_keep_names_as_text_and_schemes_of_one_name_apart(staff, cup, 
         io.BytesIO(staff.get("/instructor/gradebook.xlsx").getvalue())
     )
     assert ["=1+1", 5, 5] in [[row[0], *row[5:7]] for row in book.get_sheet_by_index(0).to_python()]
-    assert "<b>Cup" not in staff.get(BOOK).text + staff.get(WEIGHTS).text
+    assert "<b>Cup" not in staff.get(BOOK).text
 
 
 def test_a_student_sees_a_total_of_published_grades_only(staff, rank, entry, cup, bob, client_of):
@@ -342,7 +350,7 @@ def test_a_student_sees_a_shown_scheme_that_has_no_tournament(bob, client_of):
 
 def test_a_course_without_schemes_has_an_empty_gradebook(staff):
     for url in (BOOK, "/instructor/grades/", WEIGHTS):
-        assert "/instructor/grades/new/" in staff.get(url).text
+        assert f"{BOOK}columns/new/" in staff.get(url, follow=True).text
 
 
 def test_a_histogram_puts_edges_in_the_upper_bin_and_the_maximum_in_the_last():

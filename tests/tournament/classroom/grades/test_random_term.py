@@ -27,7 +27,7 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_quickly, play_to_completion, utc
 from tournament.classroom.grades import calculated, override_services, selectors, services
 from tournament.classroom.grades.calculation import calculate_grades
-from tournament.classroom.grades.gradebook.table import Columns, load_cells
+from tournament.classroom.grades.gradebook.cells import Columns, load_cells
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.people import merge_plan, merging
 from tournament.classroom.series import removals

@@ -25,6 +25,7 @@ pytestmark = pytest.mark.django_db
 UNKNOWN_GIF_HASH = "0" * 64
 
 TOURNAMENT = "/tournaments/{slug}/"
+SERIES = "/series/{series}/"
 GRADING = "/gradings/{grading}/"
 PUBLIC_PAGES = (
     *(
@@ -68,9 +69,17 @@ WALK = [
         Endpoint(f"{TOURNAMENT}{act}/", allow(I), "post")
         for act in ("results", "extensions/1/withdraw")
     ),
-    *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}", "{series}/edit")),
+    *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}/edit")),
+    *(Endpoint(SERIES + page, allow(T, I)) for page in ("", "results/")),
+    Endpoint(f"{SERIES}settings/", allow(I)),
+    *(
+        Endpoint(f"{source}{page}/", allow(I), method)
+        for source in (TOURNAMENT, SERIES)
+        for page in ("teams", "release")
+        for method in ("get", "post")
+    ),
     *(Endpoint(f"{TOURNAMENT}delete/", allow(I), method) for method in ("get", "post")),
-    Endpoint("/instructor/extensions/", allow(I)),
+    *(Endpoint("/instructor/extensions/", allow(I), method) for method in ("get", "post")),
     *(
         Endpoint(f"/instructor/extensions/{act}/", allow(I), "post")
         for act in ("1/revoke", "1/penalty", "planned/1/revoke", "accommodations/1/revoke")
@@ -89,11 +98,20 @@ WALK = [
     Endpoint("/matches/{match}/ruling/", allow(I), "post"),
     Endpoint("/instructor/grades/", allow(T, I)),
     Endpoint("/instructor/grades/new/", allow(I)),
+    *(Endpoint("/series/{series}/grades/", allow(I), method) for method in ("get", "post")),
     *(
         Endpoint(f"/instructor/gradebook{page}", allow(T, I))
         for page in ("/", "/fill/", ".csv", ".xlsx")
     ),
-    Endpoint("/instructor/gradebook/weights/", allow(I)),
+    *(
+        Endpoint(path, allow(I), method)
+        for path in (
+            "/instructor/gradebook/weights/",
+            "/instructor/gradebook/columns/new/",
+            GRADING + "column/",
+        )
+        for method in ("get", "post")
+    ),
     *(Endpoint(GRADING + page, allow(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
     *(Endpoint(GRADING + act, allow(I), "post") for act in ("edit/", "publish/", "remove/")),
     Endpoint(GRADING + "publish/", allow(I)),

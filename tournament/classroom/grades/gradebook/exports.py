@@ -7,13 +7,15 @@ from typing import Any
 
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.overrides import EXCUSED
 from tournament.classroom.grades.platform_export.export import Source
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed
 from tournament.domain.courses.models import Course
 
-from .table import Columns, Gradebook, Row, rows_of, students
+from .cells import Cell, Columns
+from .table import Gradebook, Row, rows_of, students
 from .totals import share_of
 
 TOTAL_TITLE = "Term grade"  # Canvas and Moodle treat some titles with "total" as calculated columns
@@ -23,20 +25,17 @@ _NAMES_LISTED = 10
 def table_rows(course: Course) -> Iterator[dict[str, Any]]:
     """Yield a row for each student, including those who left the course with a grade.
 
-    A missing grade is an empty cell, and so is an incomplete total. `notes` explains both.
-    Writes nothing, because downloads are built from a read-only snapshot.
+    A missing grade is an empty cell, and so is an incomplete total. `notes` explains both. An
+    excuse is `EX`. Writes nothing, because downloads are built from a read-only snapshot.
     """
     book, rows = _load(course)
     headings, stale = _headings(book.schemes), _stale_schemes(book, rows)
     for row in rows:
         person, total = row.person, row.total
-        grades = {
-            heading: float(row.cells[pk].value) if pk in row.cells else None
-            for pk, heading in headings.items()
-        }
+        grades = {heading: _exported(row.cells.get(pk)) for pk, heading in headings.items()}
         totals: dict[str, float | None] = {}
         if total is not None:
-            totals["total"] = None if total.missing else float(total.value)
+            totals["total"] = float(total.value) if total.is_complete else None
             totals["total_out_of"] = float(total.most)
         yield {
             "full_name": str(person),
@@ -67,7 +66,7 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
         raise Refusal(
             f"The grades of {_names(stale)} are being recalculated. Try again in a moment."
         )
-    totals = [(row, row.total) for row in rows if row.total]
+    totals = [(row, row.total) for row in rows if row.total and row.total.parts]
     incomplete = [row for row, total in totals if total.missing]
     exported = [(row, total) for row, total in totals if missing_as_zero or not total.missing]
     grades = [
@@ -87,8 +86,14 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
         most=book.counted_share,
         grades=grades,
         warnings=warnings,
-        no_grade_note="This person has no total, or a weighted grade is missing.",
+        no_grade_note="This person has no total. A weighted grade is missing, or all are excused.",
     )
+
+
+def _exported(cell: Cell | None) -> float | str | None:
+    if cell is None:
+        return None
+    return EXCUSED if cell.is_excused else float(cell.value)
 
 
 def _load(course: Course) -> tuple[Gradebook, list[Row]]:
@@ -104,7 +109,7 @@ def _stale_schemes(book: Gradebook, rows: list[Row]) -> list[Grading]:
     for scheme in book.schemes:
         cells = [row.cells[scheme.pk] for row in rows if scheme.pk in row.cells]
         is_published = cells and all(cell.is_published for cell in cells)
-        if not (is_published or calculated.is_current(scheme)):
+        if not (is_published or scheme.is_manual or calculated.is_current(scheme)):
             stale.append(scheme)
     return stale
 
@@ -140,10 +145,16 @@ def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
             notes = ["no grade" if scheme.pk in book.graded else "not graded yet"]
         if notes:
             yield f"{scheme}: {', '.join(notes)}."
+    yield from _total_notes(book, row)
+
+
+def _total_notes(book: Gradebook, row: Row) -> Iterator[str]:
     if row.total is None:
         yield book.total_obstacle
     elif row.total.missing:
         yield "No total, because a weighted grade is missing."
+    elif not row.total.parts:
+        yield "No total, because the student is excused from everything that has been graded."
 
 
 def _total_warnings(book: Gradebook, rows: list[Row]) -> Iterator[str]:
@@ -163,11 +174,11 @@ def _total_warnings(book: Gradebook, rows: list[Row]) -> Iterator[str]:
     ]
     if unpublished := [scheme for scheme, cell in cells if not cell.is_published]:
         yield (
-            f"The totals include grades that are not published: {_names(unpublished)}. The file"
+            f"The totals include grades that are not released: {_names(unpublished)}. The file"
             " reveals them to students, even if the results are hidden."
         )
     if outdated := [scheme for scheme, cell in cells if cell.is_outdated]:
-        yield f"The totals use published grades that are out of date: {_names(outdated)}."
+        yield f"The totals use released grades that are out of date: {_names(outdated)}."
     if kept := [scheme for scheme, cell in cells if cell.is_kept]:
         yield f"The totals use grades that are kept above the recalculated ones: {_names(kept)}."
 

@@ -11,7 +11,8 @@ from tournament.core.database import folding
 from tournament.domain.agents.enrolled_people import SEARCH_FIELDS
 from tournament.domain.courses.models import Course
 
-from .table import Cell, Columns, Gradebook, students
+from .cells import Cell, Columns
+from .table import Gradebook, students
 from .totals import fraction
 
 NAME, TOTAL = "name", "total"
@@ -38,12 +39,23 @@ class Summary:
         return {
             person: float(cell.value if cell.most == most else fraction(cell) * most)
             for person, cell in self.cells(scheme).items()
+            if not cell.is_excused
         }
 
     @cached_property
     def _complete_totals(self) -> dict[int, float]:
-        totals = {person: self.book.total(own) for person, own in self.book.cells.items()}
-        return {pk: float(one.value) for pk, one in totals.items() if one and not one.missing}
+        book, found = self.book, {}
+        if book.total_obstacle:
+            return {}
+        weighting = book.weighting
+        for person, own in book.cells.items():
+            if any(cell.is_excused for cell in own.values()):
+                # The student has other shares, so the total so far may have another maximum.
+                if (total := book.total(own)) and total.is_complete:
+                    found[person] = float(fraction(total) * weighting.most)
+            elif own.keys() >= weighting.weights.keys():
+                found[person] = float(weighting.value(own))
+        return found
 
 
 def summary_of(columns: Columns, enrolled: Sequence[int]) -> Summary:

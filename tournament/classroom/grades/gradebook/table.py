@@ -1,62 +1,21 @@
-"""The gradebook's cells and rows, read from published grades, calculated grades and overrides."""
+"""The gradebook's rows, and which of its columns count towards the total."""
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
-from typing import NamedTuple
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
+from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from tournament.classroom.grades import overrides
-from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
-from tournament.classroom.grades.overrides import Mark, SchemeOverrides
-from tournament.classroom.grades.preview import kept_mark
+from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading, Override
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
+from .cells import Cell, Cells, Columns, load_cells
 from .totals import Total, Weighting, total_of, weight_sum
-
-UNPUBLISHED, OVERRIDDEN, OUTDATED = "not published", "overridden", "out of date"
-KEPT = "kept above the recalculated grade"
-
-
-class Cell(NamedTuple):
-    """A student's published grade, or else their calculated grade after overrides."""
-
-    value: Decimal
-    most: Decimal
-    is_published: bool
-    is_overridden: bool
-    is_outdated: bool = False
-    is_kept: bool = False
-    is_excused: bool = False
-
-    @property
-    def labels(self) -> list[str]:
-        states = (not self.is_published, self.is_overridden, self.is_outdated, self.is_kept)
-        labels = (UNPUBLISHED, OVERRIDDEN, OUTDATED, KEPT)
-        return [label for label, applies in zip(labels, states, strict=True) if applies]
-
-
-Cells = Mapping[int, Mapping[int, Cell]]
-"""Cells by enrolment ID, and then by scheme ID."""
-
-
-@dataclass(frozen=True)
-class Columns:
-    """A course's grading schemes with their overrides."""
-
-    course: Course
-    schemes: list[Grading]
-    overrides: Mapping[int, SchemeOverrides]
-
-    @classmethod
-    def of(cls, course: Course) -> Columns:
-        return cls(course, list(course.gradings.all()), overrides.of_course(course.pk))
 
 
 @dataclass(frozen=True)
@@ -81,6 +40,17 @@ class Gradebook:
                 with_grade = sum(one.pk in cells.get(person, {}) for person in enrolled)
                 if 2 * with_grade > len(enrolled):
                     graded.add(one.pk)
+        return cls(columns.schemes, cells, frozenset(one.pk for one in columns.schemes) & graded)
+
+    @classmethod
+    def of_student(cls, person: Enrolment) -> Gradebook:
+        """Load one student's grades. Of the other students, it reads only who has a grade."""
+        columns = Columns.of(person.course, person.pk)
+        graded = _schemes_with_results(columns.course)
+        graded |= _filled_by_hand(
+            columns, [one.pk for one in columns.schemes if one.pk not in graded]
+        )
+        cells = {person.pk: load_cells(columns).get(person.pk, {})}
         return cls(columns.schemes, cells, frozenset(one.pk for one in columns.schemes) & graded)
 
     @cached_property
@@ -132,46 +102,6 @@ def students(course: Course, *, has_left: bool = False) -> QuerySet[Enrolment]:
     return found.select_related(None).select_related("user")
 
 
-def load_cells(columns: Columns) -> Cells:
-    maxima = {one.pk: one.most for one in columns.schemes}
-    bases = _calculated_marks(columns.schemes)
-    current = {
-        pk: _with_overrides(marks, columns.overrides.get(pk), maxima[pk])
-        for pk, marks in bases.items()
-    }
-    cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
-    for pk, marks in current.items():
-        for person, mark in marks.items():
-            cells[person][pk] = Cell(mark.value, maxima[pk], False, mark.is_overridden)
-    # Without calculated grades, nothing is known about whether the published ones are current.
-    is_calculated = {one.pk: bool(one.calculated_from) for one in columns.schemes}
-    published = Grade.objects.filter(grading__in=maxima)
-    differing = []
-    for key, pk, person, value, most, old_base in published.values_list(
-        "pk", "grading", "person", "value", "most", "base_value"
-    ):
-        base, now = bases[pk].get(person), cells[person].get(pk)
-        cells[person][pk] = Cell(value, most, True, now is not None and now.is_overridden)
-        # An override can hide a changed result, so the values before overrides are compared too.
-        before = (value if old_base is None else old_base, value, most)
-        if is_calculated[pk] and not (base and now and (base.value, now.value, now.most) == before):
-            differing.append(key)
-    recalculated = CalculatedGrade.objects.filter(
-        grading=OuterRef("grading"), person=OuterRef("person")
-    )
-    changed = Grade.objects.filter(pk__in=differing).select_related("entry")
-    for grade in changed.annotate(sanctions_now=Subquery(recalculated.values("sanctions"))):
-        pk, person = grade.grading_id, grade.person_id
-        own, latest = columns.overrides.get(pk) or SchemeOverrides(), current[pk].get(person)
-        base = bases[pk].get(person)
-        best = kept_mark(grade, base, latest, grade.sanctions_now, own, maxima[pk]) or latest
-        is_kept = best is not None and (latest is None or best.value != latest.value)
-        is_outdated = best is None or (best.value, maxima[pk]) != (grade.value, grade.most)
-        is_overridden = best is not None and best.is_overridden
-        cells[person][pk] = Cell(grade.value, grade.most, True, is_overridden, is_outdated, is_kept)
-    return dict(cells)
-
-
 def rows_of(book: Gradebook, enrolments: Iterable[Enrolment]) -> list[Row]:
     """Return the rows of people who were loaded with `students`."""
     rows = []
@@ -179,6 +109,13 @@ def rows_of(book: Gradebook, enrolments: Iterable[Enrolment]) -> list[Row]:
         own = book.cells.get(person.pk, {})
         rows.append(Row(person, vars(person)["team_name"] or "", own, book.total(own)))
     return rows
+
+
+def row_of(person: Enrolment) -> tuple[Gradebook, Row]:
+    """Return one student's row without its team, and a gradebook that has no other row."""
+    book = Gradebook.of_student(person)
+    own = book.cells[person.pk]
+    return book, Row(person, "", own, book.total(own))
 
 
 def load_rows(
@@ -199,23 +136,18 @@ def _schemes_with_results(course: Course) -> set[int]:
     return set(found.values_list("pk", flat=True))
 
 
-def _calculated_marks(schemes: Sequence[Grading]) -> dict[int, dict[int, Mark]]:
-    """Return the calculated grades before overrides, by scheme ID and then by enrolment ID."""
-    calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in schemes}
-    rows = CalculatedGrade.objects.filter(grading__in=calculated)
-    for pk, person, value, team in rows.values_list("grading", "person", "value", "entry__team"):
-        calculated[pk][person] = Mark(value, team)
-    return calculated
-
-
-def _with_overrides(
-    marks: dict[int, Mark], own: SchemeOverrides | None, maximum: Decimal
-) -> dict[int, Mark]:
-    if not own:
-        return marks
-    affected = {
-        person: mark
-        for person, mark in marks.items()
-        if person in own.people or person in own.members or mark.team in own.teams
-    }
-    return marks | overrides.apply(own, affected, maximum)
+def _filled_by_hand(columns: Columns, schemes: list[int]) -> set[int]:
+    """Return those of the `schemes` in which more than half of the students have a grade."""
+    if not schemes:
+        return set()
+    enrolled = columns.course.enrolments.filter(role=CourseRole.STUDENT, has_left=False)
+    theirs = Q(grading__in=schemes, person__in=enrolled)
+    grades, changes = (
+        rows.filter(theirs).values_list("grading", "person")
+        for rows in (Grade.objects, Override.objects)
+    )
+    pairs = set(grades.union(changes))
+    for pk in columns.overrides.keys() & set(schemes):
+        pairs.update((pk, person) for person in columns.overrides[pk].members)
+    students = enrolled.count()
+    return {pk for pk, count in Counter(pk for pk, _ in pairs).items() if 2 * count > students}

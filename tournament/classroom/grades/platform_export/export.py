@@ -17,7 +17,7 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.team_marks import format_score, rounded
 from tournament.classroom.rosters.import_questions import examples
 from tournament.core.number_parsing import format_number
-from tournament.core.plurals import counted
+from tournament.core.plurals import counted, listed
 from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.courses.models import Enrolment
 
@@ -153,7 +153,7 @@ class Export:
         others = (at for at in range(len(sheet.header)) if at not in sheet.copied_columns)
         if not (same := [at for at in others if has_title(sheet, at, self.title)]):
             return
-        advice = "To avoid this, choose the existing column or rename the grading scheme."
+        advice = "To avoid this, choose the existing column or rename the column on this site."
         if not set(same) & set(sheet.items):
             advice = sheet.unusable_item_advice or advice
         yield (
@@ -220,12 +220,18 @@ class Export:
 def scheme_source(grading: Grading) -> Source:
     grades, warning = selectors.grades_to_export(grading), selectors.export_warning(grading)
     most = grades[0].most if grades else grading.most
+    warnings = [warning] if warning else []
+    if excused := [str(one.person) for one in grades if one.is_excused]:
+        warnings.append(
+            f"The file leaves out excused students: {listed(excused)}. Excuse them in your learning"
+            " platform too."
+        )
     return Source(
         grading.course_id,
         grading.name,
         most,
         grades,
-        [warning] if warning else [],
+        warnings,
         memberless=lambda: memberless_grades(grading),
     )
 
@@ -256,7 +262,7 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
     for row in rows if feedback is Feedback.REPLACE else ():
         if comment := row.existing.comment:
             row.note += f" Replaces the comment “{Truncator(comment).chars(80)}”."
-    listed = {row.person for row in rows}
+    in_file = {row.person for row in rows}
     return Export(
         sheet=sheet,
         column=column,
@@ -267,7 +273,7 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
         feedback=feedback,
         feedback_obstacle=obstacle,
         rows=rows,
-        missing=[one.person for one in grades if sheet.identifying and one.person not in listed],
+        missing=[one.person for one in grades if sheet.identifying and one.person not in in_file],
     )
 
 

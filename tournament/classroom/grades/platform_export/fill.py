@@ -25,7 +25,8 @@ from .participants import ParticipantIndex, graded_team
 from .sheet import NEW, Sheet
 
 PERCENT = Decimal(100)
-NO_GRADE_NOTE = "This person has no grade under this grading scheme."
+NO_GRADE_NOTE = "This person has no grade in this column."
+EXCUSED_NOTE = "This student is excused. Excuse the student in your learning platform too."
 _SCIENTIFIC_NOTATION = re.compile(r"\d([.,]\d+)?E\+\d+", re.IGNORECASE)
 
 
@@ -109,6 +110,9 @@ def _is_personal(grade: Grade) -> bool:
 def _assign_grade(
     row: Row, grade: Grade, maximum: Decimal, limit: Decimal | None, checks: _RowChecks
 ) -> None:
+    if grade.is_excused:
+        row.note = EXCUSED_NOTE
+        return
     value, sheet = rounded(grade.value * maximum / grade.most), checks.sheet
     if limit is not None and value > limit:
         above = f"{value} is above the column's maximum of {format_number(limit)}."

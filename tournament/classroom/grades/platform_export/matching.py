@@ -18,6 +18,8 @@ from tournament.domain.courses.models import Enrolment
 
 from .sheet import Sheet
 
+NOBODY = "Nobody in this course has this email address, login or student number."
+
 
 def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
     """Return the person that a gradebook row identifies (or None), and a note for the preview.
@@ -41,7 +43,7 @@ def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolmen
     accounts = people_of(hit for text in texts.values() for hit in _accounts(index, text))
     found = listed or [*reformatted] or accounts
     if not found:
-        return None, "Nobody in this course has this email address, login or student number."
+        return None, NOBODY
     if len(found) > 1:
         names = " or ".join(sorted(map(str, found)))
         return None, f"This row matches more than one person. It could be {names}."

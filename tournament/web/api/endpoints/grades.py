@@ -10,8 +10,9 @@ from ninja import Field, Query, Router, Schema
 
 from tournament.classroom.grades import calculated, models, overrides, selectors
 from tournament.classroom.grades.gradebook import listing, totals
+from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.student import Item, report_for
-from tournament.classroom.grades.gradebook.table import Columns, Row, load_rows
+from tournament.classroom.grades.gradebook.table import Row, load_rows
 from tournament.classroom.grades.preview import Change
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource

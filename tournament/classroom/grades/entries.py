@@ -1,0 +1,60 @@
+"""Reading what staff type or import into one cell of the gradebook."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from typing import NamedTuple
+
+from django.utils.text import Truncator
+
+from tournament.core.errors import Refusal
+from tournament.core.number_parsing import as_thousands, format_number, parse_number
+
+from .models import Override
+from .overrides import EXCUSED, ZERO
+from .team_marks import rounded
+
+MAX_MARKS = 9999
+_EXCUSES = (EXCUSED.lower(), "excused")
+
+
+class Entry(NamedTuple):
+    kind: str
+    value: Decimal
+
+    def __str__(self) -> str:
+        return "Excused" if self.kind == Override.Kind.EXCUSE else format_number(self.value)
+
+
+EXCUSE = Entry(Override.Kind.EXCUSE, ZERO)
+
+
+def is_entry(text: str) -> bool:
+    return text.lower() in _EXCUSES or parse_number(text) is not None
+
+
+def parse_entry(
+    text: str, maximum: Decimal, *, is_extra_credit: bool = False, rounds: bool = False
+) -> Entry | None:
+    """Return the marks or the excuse in a cell, or None if it is empty. Raises Refusal.
+
+    `rounds` accepts more than two decimal places, which a spreadsheet's formulas produce.
+    """
+    if not (text := text.strip()):
+        return None
+    if text.lower() in _EXCUSES:
+        return EXCUSE
+    value, most = parse_number(text), format_number(maximum)
+    if value is None:
+        shown = Truncator(text).chars(30)
+        raise Refusal(
+            f"“{shown}” is not a grade. Enter a number from 0 to {most}, or {EXCUSED} to excuse"
+            " the student."
+        )
+    if (large := as_thousands(text)) and large <= maximum:
+        raise Refusal(f"{text} is ambiguous. Enter {format_number(rounded(value))} or {large}.")
+    if value > MAX_MARKS or (rounded(value) > maximum and not is_extra_credit):
+        raise Refusal(f"{text} is above the maximum of {most}.")
+    if value != rounded(value) and not rounds:
+        raise Refusal(f"{text} has more than two decimal places.")
+    return Entry(Override.Kind.SET, rounded(value))

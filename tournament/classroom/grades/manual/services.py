@@ -1,0 +1,139 @@
+"""Creating and changing manual columns, and importing their grades.
+
+Every function raises Refusal if the course is archived.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from decimal import Decimal
+
+from django.db import transaction
+
+from tournament.classroom.grades import calculated, override_services
+from tournament.classroom.grades.entries import MAX_MARKS
+from tournament.classroom.grades.gradebook.weights import default_weight
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.services import lock_scheme
+from tournament.classroom.grades.team_marks import rounded
+from tournament.core.errors import EditConflict, Refusal
+from tournament.core.number_parsing import format_number
+from tournament.core.plurals import counted, listed
+from tournament.domain.accounts.models import User
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Course
+
+from .import_plan import Plan, plan_import
+from .sheet import Sheet
+
+MAX_NAME = 60
+
+
+class Unresolved(Refusal):
+    """Raised when an import needs a correction, a choice or a confirmation. `plan` says which."""
+
+    def __init__(self, message: str, plan: Plan) -> None:
+        super().__init__(message)
+        self.plan = plan
+
+
+def version_of(column: Grading) -> str:
+    """Return a value that a form sends back to show which name and maximum its user saw."""
+    return hashlib.sha256(repr((column.name, format_number(column.most))).encode()).hexdigest()
+
+
+@transaction.atomic
+def create(*, course: Course, name: str, maximum: Decimal, actor: User) -> Grading:
+    lock(course)
+    _check(Grading(course=course), name, maximum)
+    weight = default_weight(course)
+    column = course.gradings.create(name=name, manual_maximum=maximum, weight=weight)
+    calculated.refresh(column)  # otherwise it would wait for a calculation that it does not need
+    sentence = f"Added the column “{column}”, with a maximum of {format_number(maximum)}."
+    course.events.create(actor=actor, sentence=sentence)
+    return column
+
+
+@transaction.atomic
+def update(*, column: Grading, name: str, maximum: Decimal, actor: User, seen: str = "") -> Grading:
+    """Change a column's name and maximum, and return it. The marks stay as they were entered.
+
+    Raises EditConflict if `seen` is given and is not the `version_of` the stored column.
+    """
+    column = _lock(column)
+    old_name, old_maximum = column.name, column.most
+    if seen and seen != version_of(column):
+        raise EditConflict(
+            f"Someone else changed this column to “{column}”, with a maximum of"
+            f" {format_number(old_maximum)}. To replace their change, save again."
+        )
+    if (name, maximum) == (old_name, old_maximum):
+        return column
+    _check(column, name, maximum)
+    if maximum != old_maximum:
+        above = column.overrides.filter(value__gt=maximum, is_extra_credit=False)
+        if names := [str(one.person or one.team) for one in above.select_related("person__user")]:
+            raise Refusal(
+                f"The new maximum is below the marks of {listed(names, 5)}. Lower those first."
+            )
+        column.overrides.update(maximum=maximum)
+        override_services.mark_as_changed(column)
+    column.name, column.manual_maximum = name, maximum
+    column.save(update_fields=["name", "manual_maximum"])
+    sentence = (
+        f"Changed the column “{old_name}” (maximum {format_number(old_maximum)}) to “{name}”"
+        f" (maximum {format_number(maximum)})."
+    )
+    column.course.events.create(actor=actor, sentence=sentence)
+    return column
+
+
+@transaction.atomic
+def import_grades(
+    *,
+    column: Grading,
+    sheet: Sheet,
+    actor: User,
+    marks_column: int | None = None,
+    skips_unknown: bool = False,
+    confirmed: str = "",
+) -> Plan:
+    """Save all of a sheet's grades, or raise Unresolved and save none.
+
+    Replacing existing grades needs `confirmed`, the `digest` of the plan that showed them.
+    """
+    column = _lock(column)
+    plan = plan_import(column, sheet, marks_column)
+    if plan.problems:
+        raise Unresolved(" ".join(plan.problems[:10]), plan)
+    if plan.unknown and not skips_unknown:
+        raise Unresolved(f"These rows match no student: {listed(plan.unknown)}.", plan)
+    if plan.replacements and confirmed != plan.digest:
+        replaced = counted(len(plan.replacements), "existing grade")
+        raise Unresolved(f"The import would replace {replaced}.", plan)
+    override_services.replace_many(column, plan.entries, actor)
+    if plan.entries:
+        sentence = f"Imported {counted(len(plan.entries), 'grade')} into “{column}”."
+        column.course.events.create(actor=actor, sentence=sentence)
+    return plan
+
+
+def _lock(column: Grading) -> Grading:
+    stored = lock_scheme(column)
+    if not stored.is_manual:
+        raise Refusal(f"The grades of “{stored}” are calculated from results.")
+    return stored
+
+
+def _check(column: Grading, name: str, maximum: Decimal) -> None:
+    if not name.strip() or len(name) > MAX_NAME:
+        raise Refusal(f"Enter a name of at most {MAX_NAME} characters.")
+    if not (0 < maximum <= MAX_MARKS and maximum == rounded(maximum)):
+        raise Refusal(f"The maximum must be from 0.01 to {MAX_MARKS}, with at most two decimals.")
+    others = Grading.objects.filter(course=column.course_id).exclude(pk=column.pk)
+    taken = {one.casefold() for one in others.values_list("name", flat=True)}
+    if name != column.name and name.casefold() in taken:
+        raise Refusal(
+            f"The gradebook already has a column “{name}”. Choose another name, or open that column"
+            " to import grades into it."
+        )

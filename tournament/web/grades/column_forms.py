@@ -1,0 +1,81 @@
+"""The form for a manual column: its name, its maximum, and grades to import."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.core.files.uploadedfile import UploadedFile
+from django.http import QueryDict
+from django.utils.datastructures import MultiValueDict
+
+from tournament.classroom.grades.entries import MAX_MARKS
+from tournament.classroom.grades.manual import services, sheet
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.rosters.table_reader import MAX_BYTES
+from tournament.core.errors import Refusal
+from tournament.web.common.number_fields import DecimalField
+
+_EXAMPLE = "ada@uni.example   17.5\nbob@uni.example   EX"
+
+
+class ColumnForm(forms.Form):
+    seen = forms.CharField(widget=forms.HiddenInput, required=False)
+    name = forms.CharField(label="Name", max_length=services.MAX_NAME)
+    maximum = DecimalField(
+        label="Maximum marks", min_value=0, max_value=MAX_MARKS, decimal_places=2
+    )
+    file = forms.FileField(
+        label="Grades from a file",
+        required=False,
+        help_text="CSV or Excel, with each student's email address, login or student number.",
+        widget=forms.FileInput(attrs={"accept": ".csv,.tsv,.txt,.xlsx,.xls,.ods"}),
+    )
+    cells = forms.CharField(
+        label="Or paste cells",
+        required=False,
+        strip=False,
+        help_text="Used if you choose no file. EX excuses a student. Empty cells are skipped.",
+        widget=forms.Textarea(attrs={"rows": 5, "placeholder": _EXAMPLE, "spellcheck": "false"}),
+    )
+    # Answers to the questions that an import can raise.
+    marks_column = forms.IntegerField(required=False)
+    skips_unknown = forms.BooleanField(required=False)
+    confirmed = forms.CharField(required=False)
+
+    def __init__(
+        self,
+        data: QueryDict | None,
+        files: MultiValueDict[str, UploadedFile[Any]] | None,
+        column: Grading | None,
+    ) -> None:
+        initial: dict[str, Any] = {"maximum": 100}
+        if column:
+            initial = {"name": column.name, "maximum": column.most}
+            initial["seen"] = services.version_of(column)
+        super().__init__(data, files, initial=initial)
+        self.sheet: sheet.Sheet | None = None
+        if column:
+            self.fields["maximum"].help_text = "Changing it does not scale the marks already given."
+
+    def clean(self) -> None:
+        file, text = self.cleaned_data.get("file"), self.cleaned_data.get("cells", "")
+        try:
+            if file:
+                # The answers were about the previous table.
+                self.cleaned_data |= {"marks_column": None, "skips_unknown": False, "confirmed": ""}
+                self.sheet = sheet.read_file(file.read(MAX_BYTES + 1))
+                # A browser forgets the file if the form comes back, so its cells take its place.
+                self.replace("cells", self.sheet.as_text())
+            elif text.strip():
+                self.sheet = sheet.read_text(text)
+        except Refusal as refusal:
+            self.add_error("file" if file else "cells", str(refusal))
+
+    def replace(self, name: str, value: str) -> None:
+        """Show `value` in a field instead of what was submitted."""
+        self.data = {**{key: self.data[key] for key in self.data}, name: value}
+
+    def answers(self) -> dict[str, Any]:
+        names = ("marks_column", "skips_unknown", "confirmed")
+        return {name: self.cleaned_data[name] for name in names}

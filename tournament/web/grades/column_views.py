@@ -1,0 +1,84 @@
+"""Views that add and edit a manual column of the gradebook."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_http_methods
+
+from tournament.classroom.grades.manual import services
+from tournament.classroom.grades.manual.import_plan import Plan
+from tournament.classroom.grades.models import Grading
+from tournament.core.database.transactions import atomically
+from tournament.core.errors import EditConflict, Refusal
+from tournament.core.plurals import counted
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+
+from .column_forms import ColumnForm
+
+
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def add(request: SignedInRequest) -> HttpResponse:
+    return _column_page(request, None)
+
+
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit(request: SignedInRequest, pk: int) -> HttpResponse:
+    column = get_object_or_404(Grading, pk=pk)
+    return _column_page(request, column) if column.is_manual else redirect("grades:edit", pk)
+
+
+def _column_page(request: SignedInRequest, column: Grading | None) -> HttpResponse:
+    form = ColumnForm(request.POST or None, request.FILES or None, column)
+    context: dict[str, Any] = {"form": form, "column": column}
+    if form.is_valid():
+        try:
+            saved, plan = atomically(lambda: _save(request, form, column))
+        except services.Unresolved as unresolved:
+            context["plan"] = unresolved.plan
+        except Refusal as refusal:
+            context["problem"] = str(refusal)
+            if column and isinstance(refusal, EditConflict):
+                form.replace("seen", services.version_of(column))
+        else:
+            messages.success(request, _outcome(saved, plan, is_new=column is None))
+            return redirect("grades:gradebook")
+    return render(request, "grades/column.html", context, status=422 if form.is_bound else 200)
+
+
+def _save(
+    request: SignedInRequest, form: ColumnForm, column: Grading | None
+) -> tuple[Grading, Plan | None]:
+    data = form.cleaned_data
+    fields = {"name": data["name"], "maximum": data["maximum"], "actor": request.user}
+    if column:
+        column = services.update(column=column, seen=data["seen"], **fields)
+    else:
+        column = services.create(course=course_of(request), **fields)
+    if form.sheet is None:
+        return column, None
+    answers = form.answers()
+    return column, services.import_grades(
+        column=column, sheet=form.sheet, actor=request.user, **answers
+    )
+
+
+def _outcome(column: Grading, plan: Plan | None, *, is_new: bool) -> str:
+    sentences = [f"{'Added' if is_new else 'Saved'} “{column}”."]
+    if plan:
+        sentences += [f"Imported {counted(len(plan.entries), 'grade')}.", *plan.notes]
+        if plan.unknown:
+            sentences.append(f"Skipped {counted(len(plan.unknown), 'row')} without a student.")
+    if is_new and not column.weight:
+        sentences.append("It is not in the total until you give it a weight.")
+    return " ".join(sentences)
