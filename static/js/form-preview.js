@@ -1,11 +1,11 @@
-// Updates a form's preview while the user types. The element with `data-previews="ID"` contains the
-// fields to watch. The form is posted as its "preview" button would post it, and the element with
-// that ID is refilled from the response.
+// Updates a form's preview while the user types. The element with `data-previews="ID …"` contains the
+// fields to watch. The form is posted as its "preview" button would post it, and the elements with
+// those IDs are refilled from the response.
 const DELAY_MS = 500;
 
 for (const fields of document.querySelectorAll("[data-previews]")) {
   const form = fields.closest("form");
-  const id = fields.dataset.previews;
+  const ids = fields.dataset.previews.split(" ");
   let timer;
   let latest = 0;
 
@@ -16,8 +16,10 @@ for (const fields of document.querySelectorAll("[data-previews]")) {
     try {
       const response = await fetch(form.action, { method: "POST", body });
       const page = new DOMParser().parseFromString(await response.text(), "text/html");
-      const fresh = page.getElementById(id);
-      if (fresh && request === latest) document.getElementById(id).replaceChildren(...fresh.childNodes);
+      for (const id of request === latest ? ids : []) {
+        const fresh = page.getElementById(id);
+        if (fresh) document.getElementById(id).replaceChildren(...fresh.childNodes);
+      }
     } catch {
       // The preview stays as it is, and the button still works.
     }

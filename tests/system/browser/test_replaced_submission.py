@@ -81,10 +81,11 @@ def test_each_match_is_verified_with_the_submission_that_played_it(
     page: Page, own_site: Site, tmp_path: Path
 ):
     before = export(page, "matches")["matches"]
-    page.goto("/tournaments/cup/extensions/")
-    page.locator("select[name=team]").select_option(label="Owls")
-    page.get_by_label("Reason").fill("Ill")
-    page.get_by_role("button", name="Grant extension").click()
+    page.goto("/tournaments/cup/teams/")
+    page.locator("#add summary").click()
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_label("Team", exact=True).select_option(label="Owls (replaces its submission)")
+    dialog.get_by_role("button", name="Add team").click()
     wait_for_pairings(own_site, 2)
 
     document, matches = export(page, "jobs"), export(page, "matches")["matches"]

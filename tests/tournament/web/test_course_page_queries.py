@@ -58,9 +58,10 @@ def add_rows(course, series, ada, make_team, make_user):
     "page",
     [
         "/instructor/course/",
-        "/series/new/",
+        "/tournaments/",
+        "/tournaments/new/?preset=graded-league",
         "/series/{series}/",
-        "/series/{series}/edit/",
+        *(f"/series/{{series}}/{tab}/" for tab in ("teams", "results", "settings", "release")),
         "/announcements/",
         "/announcements/{announcement}/",
     ],

@@ -5,7 +5,7 @@ from __future__ import annotations
 from calendar import Calendar
 from copy import copy
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 
 from django.utils import timezone
 
@@ -30,11 +30,14 @@ class MonthGrid:
     marks: set[str]
 
 
-def month_grid(series: Series) -> MonthGrid:
-    """Return the months that contain a scheduled or skipped date. `series` need not be saved."""
+def month_grid(series: Series, since: datetime | None = None) -> MonthGrid:
+    """Return the months that contain a scheduled or skipped date. `series` need not be saved.
+
+    Runs are upcoming from `since` on, which defaults to now.
+    """
     unskipped = copy(series)
     unskipped.without = []
-    upcoming = series.days_from(timezone.now())
+    upcoming = series.days_from(since or timezone.now())
     marks = (
         dict.fromkeys(unskipped.days, "skipped")
         | dict.fromkeys(series.days, "past")

@@ -14,7 +14,7 @@ from .date_parser import parse_ranges
 from .models import Series
 
 MAX_DAYS = 366
-TOO_LONG = f"A series can span at most {MAX_DAYS} days."
+TOO_LONG = f"A repeating tournament can span at most {MAX_DAYS} days."
 TOO_MANY = f"Enter at most {MAX_DAYS} days in total."
 
 

@@ -132,8 +132,8 @@ _TABLE = (
         flag=Flag("name", "title of the report"),
     ),
     Setting(
-        "submissions_close_at", Kind.DEADLINE, Section.SCHEDULE, "Submission deadline",
-        "Leave blank to accept submissions until you start the tournament.",
+        "submissions_close_at", Kind.DEADLINE, Section.SCHEDULE, "Deadline",
+        "Leave blank to start the tournament yourself.",
         api=ApiKey(
             "deadline",
             "The submission deadline, which includes its whole minute. A time without an offset is"
@@ -284,13 +284,10 @@ _TABLE = (
     Setting(
         "frozen_at", Kind.TIME, Section.VISIBILITY, "Freeze at",
         "Leave blank to freeze the results now.",
-        css_class="if-frozen",
         api=ApiKey("frozen_at", "When frozen results stop being updated. The default is now."),
     ),
     Setting(
-        "public_at", Kind.TIME, Section.VISIBILITY, "Publish at",
-        "Leave blank to publish the results manually.",
-        css_class="if-withheld",
+        "public_at", Kind.TIME, Section.VISIBILITY, "Release at",
         api=ApiKey("public_at", "When hidden or frozen results become public automatically."),
     ),
     Setting(

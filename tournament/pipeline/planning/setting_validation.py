@@ -130,8 +130,8 @@ class _Proposal:
             if names := ", ".join(left_out.values_list("team__name", flat=True)):
                 yield (
                     "teams",
-                    f"A team with an extension plays even if it is not selected. Select {names},"
-                    " or first revoke the extension on the Extensions tab.",
+                    f"A team with extra time plays even if it is not selected. Select {names},"
+                    " or first revoke the extra time.",
                 )
 
     def check_layouts(self) -> Errors:

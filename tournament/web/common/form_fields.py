@@ -7,6 +7,7 @@ from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
+from django.forms.utils import flatatt
 from django.utils import timezone
 from django.utils.functional import lazy
 from django.utils.safestring import SafeString, mark_safe
@@ -35,6 +36,26 @@ class FastCheckboxSelect(forms.CheckboxSelectMultiple):
             for index, (key, label) in enumerate(self.choices)
         )
         return mark_safe(f'<div id="{group}">{"".join(boxes)}</div>')  # noqa: S308 - escaped above
+
+
+class FastSelect(forms.Select):
+    """A drop-down list that builds its HTML directly, for the same reason."""
+
+    def render(
+        self, name: str, value: Any, attrs: dict[str, Any] | None = None, renderer: Any = None
+    ) -> SafeString:
+        chosen = self.format_value(value)
+
+        def option(key: Any, label: Any) -> str:
+            if isinstance(label, list | tuple):
+                options = "".join(option(*one) for one in label)
+                return f'<optgroup label="{escape(str(key))}">{options}</optgroup>'
+            selected = " selected" if str(key) in chosen else ""
+            return f'<option value="{escape(str(key))}"{selected}>{escape(str(label))}</option>'
+
+        options = "".join(option(*one) for one in self.choices)
+        attributes = flatatt(self.build_attrs(self.attrs, attrs) | {"name": name})
+        return mark_safe(f"<select{attributes}>{options}</select>")  # noqa: S308 - escaped above
 
 
 class CourseDateTimeField(forms.DateTimeField):

@@ -24,8 +24,9 @@ class RulingForm(forms.Form):
     reason = ReasonField(help_text="The reason is sent to both teams and shown with the match.")
 
     def __init__(self, data: Any = None, *, match: Match) -> None:
-        super().__init__(data, auto_id="ruling-%s")
+        super().__init__(data, auto_id=f"ruling-{match.number}-%s")
         self.fields["ruling"] = forms.ChoiceField(
+            label="Result",
             choices=[(one, match.ruling_words(one)) for one in Ruling.values],
             initial=match.ruling,
             required=False,

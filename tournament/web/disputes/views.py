@@ -13,7 +13,7 @@ from tournament.classroom.disputes.selectors import disputes_of
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource, allowed, require
 from tournament.domain.tournaments.models import Match
-from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.common.tournament_lookups import get_match
@@ -36,9 +36,8 @@ def dispute_context(request: HttpRequest, match: Match) -> dict[str, Any]:
         "contests": disputes,
         "is_played_again": not all(one.is_over for one in disputes),
         "own_team": team,
-        "may_contest": not already_disputed and bool(team or may(request, Resource.MANAGE)),
+        "may_contest": not already_disputed and team is not None,
         "contest_form": DisputeForm(),
-        "ruling_form": RulingForm(match=match),
     }
 
 
@@ -75,7 +74,7 @@ def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
     match = get_match(request, pk)
     publishes = "publish" in request.POST
     with flash_result(
-        request, "Ruling published. Both teams will be notified." if publishes else ""
+        request, "Result corrected. Both teams will be notified." if publishes else ""
     ):
         data = validated_data(RulingForm(request.POST, match=match))
         if not publishes:

@@ -1,126 +1,170 @@
-"""Forms for granting an extension and adding an accommodation."""
+"""The form that gives a team or a student extra time."""
 
 from __future__ import annotations
 
+from datetime import datetime, timedelta
 from typing import Any
 
 from django import forms
 from django.http import QueryDict
 
+from tournament.classroom.series.models import Series
 from tournament.classroom.series.run_extensions import FutureRun, future_runs
-from tournament.core.database.folding import Folded, fold
+from tournament.core.database.folding import Folded
+from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.tournaments.deadlines import common_deadline
 from tournament.domain.tournaments.models import MAX_EXTRA_HOURS, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, UPCOMING_STATES
-from tournament.web.common.form_fields import CourseDateTimeField, ReasonField
+from tournament.web.common.form_fields import CourseDateTimeField, FastSelect, ReasonField
+from tournament.web.common.number_fields import IntegerField
+
+EVERY_DEADLINE = "all"
+DEFAULT_HOURS = 24
+
+Target = Tournament | FutureRun
 
 
 class ExtensionForm(forms.Form):
-    """An extension for a tournament that the page has already identified."""
+    """Extra time until an exact time, in a tournament that the caller has identified.
 
-    until = CourseDateTimeField(
-        "New deadline",
-        "Leave blank to add the team to a started tournament now, with its active submission.",
+    Without `until`, the team enters a started tournament now.
+    """
+
+    until = CourseDateTimeField("Or an exact deadline", "Replaces the extra hours.")
+    reason = ReasonField(
+        help_text="The team sees the reason, unless the extra time is for every deadline."
     )
-    reason = ReasonField(help_text="Visible to the team and the staff.")
     is_penalised = forms.BooleanField(
-        label="Late penalty applies",
-        required=False,
-        help_text="The grading scheme sets the penalty per day.",
+        label="Late penalty applies", required=False, help_text="Set the rate on the Grades tab."
     )
     counts_for_all = forms.BooleanField(
         label="Count the new results for all teams",
         required=False,
-        help_text="If you tick this, you see a preview first. Otherwise, the other teams keep"
-        " their points, but their ranks and ratings can still change.",
+        help_text="Otherwise the other teams keep their points. You see a preview first.",
     )
 
     def __init__(self, *args: Any, course: Course, **options: Any) -> None:
         super().__init__(*args, **options)
+        teams = course.teams.only("name", "course", "is_baseline").order_by(Folded("name"))
         self.fields["team"] = forms.ModelChoiceField(
-            course.teams.only("name", "course", "is_baseline").order_by(Folded("name")),
-            empty_label="Select a team",
-            help_text="A new extension replaces the team's current one.",
+            teams, empty_label="Select a team", widget=FastSelect
         )
         self.order_fields(["team"])
 
 
-class CourseExtensionForm(ExtensionForm):
-    """An extension for any of the course's tournaments and future runs."""
+class ExtraTimeForm(ExtensionForm):
+    """Extra time: for whom, for what and for how long.
 
-    def __init__(self, *args: Any, course: Course, **options: Any) -> None:
-        super().__init__(*args, course=course, **options)
-        tournaments = course.tournaments.filter(incremental=False)
-        upcoming = tournaments.filter(state__in=UPCOMING_STATES).order_by("submissions_close_at")
-        groups: dict[str, list[Tournament] | list[FutureRun]] = {
-            "Upcoming": list(upcoming),
-            "Started": list(tournaments.filter(state__in=STARTED_STATES).order_by("-started_at")),
-            "Later runs": future_runs(course),
-        }
-        self._targets: dict[str, Tournament | FutureRun] = {}
-        choices: list[tuple[str, Any]] = [("", "Select a tournament")]
-        for label, targets in groups.items():
-            by_key = {_target_key(one): one for one in targets}
-            self._targets.update(by_key)
-            if by_key:
-                choices.append((label, [(key, str(one)) for key, one in by_key.items()]))
+    `source` limits the choice of tournaments. With `student`, the form has no `team` field: extra
+    time for every deadline is then the student's own, and any other is that of their team.
+    """
+
+    use_required_attribute = False  # a reason is optional for every deadline
+
+    hours = IntegerField(
+        label="Extra hours",
+        help_text="Counted from the tournament's deadline.",
+        initial=DEFAULT_HOURS,
+        min_value=1,
+        max_value=MAX_EXTRA_HOURS,
+        required=False,
+    )
+
+    def __init__(
+        self,
+        data: QueryDict | None,
+        *,
+        course: Course,
+        source: Tournament | Series | None = None,
+        student: Enrolment | None = None,
+    ) -> None:
+        if data is not None and isinstance(source, Tournament) and "tournament" not in data:
+            data = data.copy()
+            data["tournament"] = _target_key(source)
+        super().__init__(data, course=course, auto_id="extra-%s")
+        self.student = student
+        if student:
+            del self.fields["team"]
+        self._targets: dict[str, Target] = {}
+        choices: list[tuple[str, Any]] = []
+        for label, targets in _targets(course, source).items():
+            self._targets |= (by_key := {_target_key(one): one for one in targets})
+            options = [(key, str(one)) for key, one in by_key.items()]
+            choices += [(label, options)] if label and options else options
+        every = (EVERY_DEADLINE, "Every deadline from now on")
         self.fields["tournament"] = forms.ChoiceField(
-            choices=choices,
+            label="For",
+            choices=[every, *choices] if student else [*choices, every],
+            widget=FastSelect,
             error_messages={"invalid_choice": "This tournament is no longer scheduled."},
         )
-        self.order_fields(["team", "tournament"])
+        if data is not None and data.get("tournament") == EVERY_DEADLINE:
+            self.fields["reason"].required = False
 
-    def clean_tournament(self) -> Tournament | FutureRun:
-        return self._targets[self.cleaned_data["tournament"]]
+    @property
+    def has_advanced_values(self) -> bool:
+        return any(self[name].value() for name in ("until", "is_penalised", "counts_for_all"))
+
+    def clean_tournament(self) -> Target | None:
+        return self._targets.get(self.cleaned_data["tournament"])
+
+    def clean(self) -> None:
+        if self.errors:
+            return
+        data = self.cleaned_data
+        if data["tournament"] is None:
+            self._clean_every_deadline(data)
+            return
+        if self.student:
+            data["team"] = team_of(self.student)
+            if data["team"] is None:
+                self.add_error("tournament", "This student has no team yet. Choose every deadline.")
+                return
+        hours, deadline = data.pop("hours"), _deadline(data["tournament"])
+        if data["until"] is None and hours and deadline:
+            data["until"] = deadline + timedelta(hours=hours)
+        elif data["until"] is None and not hours and "hours" in self.data:
+            self.add_error("hours", "Enter the extra hours.")
+
+    def _clean_every_deadline(self, data: dict[str, Any]) -> None:
+        holder = data["holder"] = self.student or data["team"]
+        if isinstance(holder, Team):
+            is_allowed = not holder.is_baseline
+        else:
+            is_allowed = holder.role == CourseRole.STUDENT and not holder.has_left
+        if not is_allowed:
+            self.add_error("tournament", "Only students and their teams can have this extra time.")
+        elif self.has_advanced_values:
+            self.add_error(
+                "tournament",
+                "Extra time for every deadline has only a number of hours. Choose a tournament, or"
+                " clear the advanced options.",
+            )
+        elif not data["hours"]:
+            self.add_error("hours", "Enter the extra hours.")
 
 
-def _target_key(target: Tournament | FutureRun) -> str:
+def _targets(course: Course, source: Tournament | Series | None) -> dict[str, list[Target]]:
+    """Return the tournaments on offer by group, the one with the next deadline first."""
+    if isinstance(source, Tournament):
+        return {"": [source]}
+    tournaments = (source.nights if source else course.tournaments).filter(incremental=False)
+    upcoming = tournaments.filter(state__in=UPCOMING_STATES).order_by("submissions_close_at")
+    later = [run for run in future_runs(course) if source in (None, run.series)]
+    return {
+        "Upcoming": [*upcoming, *later],
+        "Started": list(tournaments.filter(state__in=STARTED_STATES).order_by("-started_at")),
+    }
+
+
+def _deadline(target: Target) -> datetime | None:
+    return target.deadline if isinstance(target, FutureRun) else common_deadline(target)
+
+
+def _target_key(target: Target) -> str:
     """Return the value of an option. A run keeps its value when its tournament is created."""
     if isinstance(target, FutureRun):
         return f"{target.series.pk}/{target.day}"
     return f"{target.series_id}/{target.night}" if target.night else str(target.pk)
-
-
-class AccommodationForm(forms.Form):
-    hours = forms.IntegerField(
-        label="Extra hours",
-        min_value=1,
-        max_value=MAX_EXTRA_HOURS,
-        help_text="Added to every later deadline, without a penalty.",
-    )
-    reason = ReasonField(required=False, help_text="Visible only to instructors.")
-
-    def __init__(self, data: QueryDict | None, *, course: Course) -> None:
-        super().__init__(data, prefix="accommodation")
-        students = course.enrolments.filter(role=CourseRole.STUDENT, has_left=False)
-        people = {f"p{one.pk}": one for one in students.select_related("user")}
-        teams = {
-            f"t{one.pk}": one
-            for one in course.teams.filter(is_baseline=False).order_by(Folded("name"))
-        }
-        self._holders: dict[str, Enrolment | Team] = {**people, **teams}
-        names = sorted(
-            ((key, _student_label(one)) for key, one in people.items()),
-            key=lambda choice: fold(choice[1]),
-        )
-        self.fields["holder"] = forms.ChoiceField(
-            label="Student or team",
-            help_text="A student's accommodation applies to their whole team. Teammates are not"
-            " told whose it is.",
-            choices=[
-                ("", "Select a student or a team"),
-                ("Students", names),
-                ("Teams", [(key, one.name) for key, one in teams.items()]),
-            ],
-        )
-        self.order_fields(["holder"])
-
-    def clean_holder(self) -> Enrolment | Team:
-        return self._holders[self.cleaned_data["holder"]]
-
-
-def _student_label(person: Enrolment) -> str:
-    """Return the student's name, with an identifier that tells namesakes apart."""
-    known_by = person.login or person.number or person.address
-    return f"{person} ({known_by})" if person.full_name and known_by else str(person)

@@ -1,4 +1,4 @@
-"""Handling of a submitted extension form, for the course's page and for a tournament's tab."""
+"""Handling of the submitted form for extra time."""
 
 from __future__ import annotations
 
@@ -13,28 +13,32 @@ from django.shortcuts import redirect, render
 from tournament.classroom.series import run_extensions
 from tournament.classroom.series.run_extensions import FutureRun
 from tournament.core.errors import Refusal
+from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Tournament
-from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning import accommodations, extensions
 from tournament.pipeline.planning.extension_preview import possible_changes
 from tournament.web.common.access import SignedInRequest
-from tournament.web.extensions.forms import ExtensionForm
+from tournament.web.extensions.forms import ExtraTimeForm
 
 
-def grant(
-    request: SignedInRequest, form: ExtensionForm, tournament: Tournament | None = None
-) -> HttpResponse | None:
-    """Grant the extension, or show its preview if it can change other teams' results.
+def grant(request: SignedInRequest, form: ExtraTimeForm, back: str) -> HttpResponse | None:
+    """Give the extra time and go `back`, or show a preview if other teams' results can change.
 
     Return None if the form must be shown again.
     """
     if not form.is_valid():
         return None
     given = dict(form.cleaned_data)
-    target = tournament or given.pop("tournament")
-    if needs_preview(given) and "confirm" not in request.POST:
-        return _preview(request, form, target)
+    target = given.pop("tournament")
+    if target and needs_preview(given) and "confirm" not in request.POST:
+        return _preview(request, form, back)
     try:
-        if isinstance(target, FutureRun):
+        if target is None:
+            standing = {name: given[name] for name in ("holder", "hours", "reason")}
+            accommodations.grant(actor=request.user, **standing)
+            more = counted(given["hours"], "extra hour")
+            outcome = extensions.Outcome(f"{given['holder']} has {more} for every deadline.")
+        elif isinstance(target, FutureRun):
             outcome = run_extensions.extend(run=target, actor=request.user, **given)
         else:
             outcome = extensions.extend(tournament=target, actor=request.user, **given)
@@ -42,14 +46,9 @@ def grant(
         form.add_error(None, str(refusal))
         return None
     (messages.error if outcome.is_refused else messages.success)(request, outcome.message)
-    is_course_page = tournament is None
-    if (
-        is_course_page
-        and isinstance(target, Tournament)
-        and (text := published_code_warning(target))
-    ):
+    if isinstance(target, Tournament) and (text := published_code_warning(target)):
         messages.warning(request, text)
-    return redirect(request.path)
+    return redirect(back)
 
 
 def needs_preview(given: Mapping[str, Any]) -> bool:
@@ -68,10 +67,14 @@ def has_published_code(tournament: Tournament) -> bool:
     return tournament.entries.filter(is_published, team__is_baseline=False).exists()
 
 
-def _preview(
-    request: SignedInRequest, form: ExtensionForm, target: Tournament | FutureRun
-) -> HttpResponse:
-    context = {"form": form, "given": form.cleaned_data, "target": str(target)}
+def _preview(request: SignedInRequest, form: ExtraTimeForm, back: str) -> HttpResponse:
+    target = form.cleaned_data["tournament"]
+    context = {
+        "posted": [pair for pair in form.data.items() if pair[0] != "csrfmiddlewaretoken"],
+        "given": form.cleaned_data,
+        "target": str(target),
+        "back": back,
+    }
     if isinstance(target, Tournament) and target.started_at:
         context["started"] = target
         context["changes"] = possible_changes(target, form.cleaned_data["team"])

@@ -1,67 +1,98 @@
-"""Display data for lists of extensions."""
+"""Display data for lists of extra time."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import datetime
+from typing import cast
 
+from django.db.models import Q
 from django.urls import reverse
 
+from tournament.classroom.series.models import Series
 from tournament.classroom.series.run_extensions import FutureRun, future_runs
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.models import GRANTED, Extension, PlannedExtension
+from tournament.domain.tournaments.models import (
+    GRANTED,
+    HIDDEN,
+    Accommodation,
+    Extension,
+    PlannedExtension,
+    Tournament,
+)
 from tournament.domain.tournaments.states import TournamentState
 
 NO_EFFECT = "No effect: the tournament's deadline is later."
 
 
 @dataclass(frozen=True)
-class ExtensionRow:
-    """An extension or a planned extension. `revoke_url` is empty once it has been processed."""
+class ExtraTimeRow:
+    """Extra time of any kind. `until` is None if it applies to every deadline."""
 
-    source: Extension | PlannedExtension
+    holder: Team | Enrolment
     name: str
     url: str
-    status: str
-    revoke_url: str
+    source: Extension | PlannedExtension | Accommodation
+    until: datetime | None
+    status: str = ""
+    revoke_url: str = ""
     penalty_url: str = ""
-    accommodated_until: datetime | None = None
-    can_revoke: bool = True
+    is_open: bool = True
 
 
-def course_rows(course: Course, team: Team | None) -> list[ExtensionRow]:
-    """Return the open extensions, earliest first, and then the ended ones, latest first.
+def rows_of_source(source: Tournament | Series) -> list[ExtraTimeRow]:
+    """Return the extra time in a tournament or in its runs, and that for every deadline."""
+    if isinstance(source, Tournament):
+        return _rows(source.course, Q(tournament=source), Q(pk=None), Q())
+    return _rows(source.course, Q(tournament__series=source), Q(series=source), Q())
 
-    Ended extensions that came from an accommodation alone are left out.
+
+def rows_of_student(person: Enrolment, team: Team | None) -> list[ExtraTimeRow]:
+    of_team = Q(team=team.pk if team else 0)
+    return _rows(person.course, of_team, of_team, of_team | Q(person=person))
+
+
+def _rows(course: Course, one_off: Q, planned: Q, standing: Q) -> list[ExtraTimeRow]:
+    """Open extra time comes first, earliest first. Ended extra time follows, latest first.
+
+    An ended extension that came from an accommodation alone is left out.
     """
-    extensions = Extension.objects.filter(tournament__course=course)
-    planned = PlannedExtension.objects.filter(series__course=course)
-    if team:
-        extensions, planned = extensions.filter(team=team), planned.filter(team=team)
-    extensions = extensions.filter(GRANTED) | extensions.filter(outcome="")
-    scheduled = set(future_runs(course))
+    extensions = Extension.objects.filter(one_off, GRANTED | Q(outcome=""))
     rows = [row_of(one) for one in extensions.select_related("team", "tournament")]
-    rows += [
-        _planned_row(one, scheduled) for one in planned.select_related("team", "series__course")
+    future = PlannedExtension.objects.filter(planned).select_related("team", "series__course")
+    scheduled = set(future_runs(course)) if future else set()
+    rows += [_planned_row(one, scheduled) for one in future]
+    rows.sort(key=lambda row: row.until or HIDDEN)
+    held = course.accommodations.filter(standing).select_related("person__user", "team")
+    return [
+        *(row for row in rows if row.is_open),
+        *map(_standing_row, held),
+        *(row for row in rows[::-1] if not row.is_open),
     ]
-    rows.sort(key=lambda row: row.source.until)
-    return [row for row in rows if row.revoke_url] + [r for r in rows[::-1] if not r.revoke_url]
 
 
-def row_of(extension: Extension) -> ExtensionRow:
+def row_of(extension: Extension) -> ExtraTimeRow:
     tournament, key = extension.tournament, [extension.pk]
-    return ExtensionRow(
-        extension,
+    can_revoke = not extension.outcome and (extension.one_off_until or tournament.started_at)
+    return ExtraTimeRow(
+        extension.team,
         tournament.name,
         tournament.get_absolute_url(),
+        extension,
+        extension.until,
         _status(extension),
-        "" if extension.outcome else reverse("extensions:revoke", args=key),
+        reverse("extensions:revoke", args=key) if can_revoke else "",
         reverse("extensions:penalty", args=key) if extension.one_off_until else "",
-        extension.accommodated_until,
-        can_revoke=not extension.outcome and bool(extension.one_off_until or tournament.started_at),
+        is_open=not extension.outcome,
     )
+
+
+def _standing_row(one: Accommodation) -> ExtraTimeRow:
+    holder = cast("Team | Enrolment", one.person or one.team)
+    revoke_url = reverse("extensions:revoke_accommodation", args=[one.pk])
+    return ExtraTimeRow(holder, "Every deadline", "", one, None, revoke_url=revoke_url)
 
 
 def _status(extension: Extension) -> str:
@@ -75,7 +106,7 @@ def _status(extension: Extension) -> str:
     return "" if deadlines.is_open(extension.until) else "Waiting to enter the tournament."
 
 
-def _planned_row(planned: PlannedExtension, scheduled: set[FutureRun]) -> ExtensionRow:
+def _planned_row(planned: PlannedExtension, scheduled: set[FutureRun]) -> ExtraTimeRow:
     series, status = planned.series, ""
     run = FutureRun(series, planned.day)
     if run not in scheduled:
@@ -85,4 +116,5 @@ def _planned_row(planned: PlannedExtension, scheduled: set[FutureRun]) -> Extens
     elif planned.until <= run.deadline:
         status = NO_EFFECT
     revoke_url = reverse("extensions:revoke_planned", args=[planned.pk])
-    return ExtensionRow(planned, str(run), series.get_absolute_url(), status, revoke_url)
+    url = series.get_absolute_url()
+    return ExtraTimeRow(planned.team, str(run), url, planned, planned.until, status, revoke_url)

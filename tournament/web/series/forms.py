@@ -1,14 +1,14 @@
-"""The form for creating and editing a series of scheduled tournaments."""
+"""The form for the settings and the schedule of a repeating tournament."""
 
 from __future__ import annotations
 
-from calendar import day_name
+from calendar import day_abbr, day_name
 from datetime import date, time
 from typing import Any
 
 from django import forms
 from django.utils import timezone
-from django.utils.functional import cached_property
+from django.utils.functional import cached_property, lazy
 
 from tournament.classroom.series.models import MAX_NAME, Series
 from tournament.classroom.series.month_grid import MonthGrid, month_grid
@@ -17,17 +17,12 @@ from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import SETTINGS, Section
 from tournament.pipeline.planning.setting_choices import stored_settings
 from tournament.web.common.form_fields import FastCheckboxSelect
 from tournament.web.tournaments.forms import TournamentForm
 
 SCHEDULE_FIELDS = ("at", "first_day", "last_day", "weekdays", "also", "without")
 RULE_FIELDS = ("publish_weekday", "publish_time")
-_FOLDED_SECTIONS = {"exceptions": ["without", "also"]} | {
-    section: [name for name, one in SETTINGS.items() if one.section == section]
-    for section in (Section.FORMAT, Section.COMPUTING, Section.LIMITS)
-}
 
 
 def _time_input() -> forms.TimeInput:
@@ -47,20 +42,20 @@ class SeriesForm(TournamentForm):
     """The tournament form, with a schedule of dates instead of a single deadline."""
 
     own_settings = {"name": None, "submissions_close_at": None, "starts_itself": True}
-    name = forms.CharField(
-        max_length=MAX_NAME,
-        help_text="Each scheduled tournament gets this name, followed by its date.",
-    )
+    has_weekly_release = True
+
+    name = forms.CharField(max_length=MAX_NAME)
     at = forms.TimeField(
-        label="Time",
+        label="Deadline",
+        help_text=lazy(lambda: f"Time zone: {timezone.get_current_timezone_name()}.", str)(),
         initial=time(2),
         widget=_time_input(),
     )
     first_day = _date_field("First day", "Leave blank to start today.")
-    last_day = _date_field("Last day", "Leave blank to run only on the extra dates.")
+    last_day = _date_field("Last day", "")
     weekdays = forms.TypedMultipleChoiceField(
-        label="Days of the week",
-        choices=list(enumerate(day_name)),
+        label="Every",
+        choices=list(enumerate(day_abbr)),
         coerce=int,
         initial=list(range(len(day_name))),
         required=False,
@@ -79,15 +74,15 @@ class SeriesForm(TournamentForm):
         max_length=5000,
     )
     publish_weekday = forms.TypedChoiceField(
-        label="Publish every week on",
-        help_text="Publishes the runs that have finished by then.",
-        choices=[("", "No weekly publication"), *enumerate(day_name)],
+        label="Day of the release",
+        help_text="Releases the results of the runs that have finished by then.",
+        choices=list(enumerate(day_name)),
         coerce=int,
         empty_value=None,
         required=False,
     )
     publish_time = forms.TimeField(
-        label="Time of publication", initial=time(9), required=False, widget=_time_input()
+        label="Time of the weekly release", initial=time(9), required=False, widget=_time_input()
     )
 
     def __init__(
@@ -97,49 +92,31 @@ class SeriesForm(TournamentForm):
         if series is not None:
             kwargs["initial"] = _initial(series)
         super().__init__(*args, course=course, **kwargs)
-        self.fields["at"].help_text = f"The deadline for each tournament. Time zone: {course.zone}."
-        self.fields["publish_time"].help_text = f"Time zone: {course.zone}."
-        public_at = self.fields["public_at"]
-        public_at.label = "Publish everything at"
-        public_at.help_text = (
-            f"All runs are public from then on, including later ones. Time zone: {course.zone}."
-        )
 
-    def keep_only_schedule_errors(self) -> None:
-        """Prepare the form for a preview of its dates, for which the other fields may be empty."""
+    def drop_errors_for_preview(self) -> None:
         for name in self.errors.keys() - SCHEDULE_FIELDS:
             del self.errors[name]
 
     @cached_property
-    def calendar(self) -> MonthGrid | None:
-        """The entered or stored dates, or None if there are no valid dates."""
-        if not self.is_bound:
-            return month_grid(self.series) if self.series else None
-        if self.errors.keys() & SCHEDULE_FIELDS:
-            return None
-        return month_grid(Series(course=self.of_course, **self._date_values()))
+    def dates(self) -> Series | None:
+        """A series with the entered, stored or suggested dates, or None if they are invalid."""
+        if self.is_bound:
+            is_valid = not self.errors.keys() & SCHEDULE_FIELDS
+            return Series(course=self.of_course, **self._date_values()) if is_valid else None
+        suggested = {name: self[name].initial for name in ("at", "last_day", "weekdays")}
+        return self.series or Series(
+            course=self.of_course, first_day=timezone.localdate(), **suggested
+        )
 
     @cached_property
-    def folded(self) -> dict[str, bool]:
-        """For each section of rarely used options, True if it has only defaults and no errors."""
-        return {
-            section: all(self._has_default(name) for name in names if name in self.fields)
-            for section, names in _FOLDED_SECTIONS.items()
-        }
-
-    def _has_default(self, name: str) -> bool:
-        field, value = self.fields[name], self[name].value()
-        if self[name].errors:
-            return False
-        if name != "layouts" and value in field.empty_values:
-            return True
-        return not field.has_changed(field.to_python(field.prepare_value(field.initial)), value)
+    def calendar(self) -> MonthGrid | None:
+        return month_grid(self.dates) if self.dates else None
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
         others = (one for one in self.of_course.series.all() if one != self.series)
         if same_name_key(name) in {same_name_key(one.name) for one in others}:
-            raise forms.ValidationError("A series with this name already exists.")
+            raise forms.ValidationError("A repeating tournament with this name already exists.")
         return name
 
     def clean_also(self) -> list[str]:
@@ -172,7 +149,7 @@ class SeriesForm(TournamentForm):
         ]
         found = {
             "These dates have passed and will not be played": past,
-            "These skip dates are outside the series and have no effect": outside,
+            "These skip dates are outside the schedule and have no effect": outside,
         }
         return [f"{text}: {write_dates(days)}." for text, days in found.items() if days]
 
@@ -184,7 +161,7 @@ class SeriesForm(TournamentForm):
             if problem := self._dates_error(Series(course=self.of_course, **self._date_values())):
                 self.add_error("last_day", problem)
         if self._has_weekly_rule() and data.get("publish_time", True) is None:
-            self.add_error("publish_time", "Enter the time of the weekly publication.")
+            self.add_error("publish_time", "Enter the time of the weekly release.")
         return data
 
     def _dates_error(self, series: Series) -> str:
@@ -199,7 +176,7 @@ class SeriesForm(TournamentForm):
         if days and (days[-1] - days[0]).days >= MAX_DAYS:
             return TOO_LONG
         if self.series is None and not series.days_from(timezone.now()):
-            return "This series has no future dates. Enter a last day or some extra dates."
+            return "There are no future dates. Tick a day of the week, and enter a later last day."
         return ""
 
     def _has_weekly_rule(self) -> bool:

@@ -1,14 +1,18 @@
 from django.urls import path
 
 from tournament.web.release import views as release
+from tournament.web.tournaments.views import teams
 
 from . import views
 
 app_name = "series"
 urlpatterns = [
-    path("series/new/", views.edit, name="create"),
+    path("series/new/", views.create, name="create"),
     path("series/<int:pk>/", views.detail, name="detail"),
+    path("series/<int:pk>/results/", views.results, name="results"),
+    path("series/<int:pk>/settings/", views.settings, name="settings"),
     path("series/<int:pk>/edit/", views.edit, name="edit"),
+    path("series/<int:pk>/teams/", teams.of_series, name="teams"),
     path("series/<int:pk>/release/", release.of_series, name="release"),
     path("series/<int:pk>/end/", views.end, name="end"),
     path("calendar.ics", views.calendar, name="calendar"),

@@ -1,63 +1,85 @@
-"""Views for managing a series of scheduled tournaments, and the course's calendar feed."""
+"""The tabs of a repeating tournament, and the course's calendar feed."""
 
 from __future__ import annotations
+
+from urllib.parse import urlencode
 
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect, render
+from django.http.response import HttpResponseBase
+from django.shortcuts import get_object_or_404, redirect
+from django.urls import reverse
 from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
+from tournament.classroom.release import hidden_runs
 from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
-from tournament.classroom.series.schedule_text import describe_schedule
+from tournament.classroom.series.month_grid import month_grid
 from tournament.domain.permissions import Resource, course_access
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.selectors import visible_tournaments
-from tournament.web.common.access import SignedInRequest, requires
+from tournament.domain.tournaments.states import UPCOMING_STATES
+from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.private_courses import private_course_page
-from tournament.web.tournaments.views.manage import copied_settings
+from tournament.web.tournaments.form_summary import form_summary
+from tournament.web.tournaments.frame import render_tab
+from tournament.web.tournaments.views import settings as settings_views
 
 from .forms import SeriesForm
 
-PER_PAGE = 10
+PER_PAGE = 25
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
-    series = None if pk is None else get_object_or_404(Series, pk=pk)
-    course = course_of(request)
-    form = SeriesForm(
-        request.POST or None, course=course, series=series, initial=copied_settings(request)
-    )
-    is_preview = "preview" in request.POST
-    if is_preview:
-        form.keep_only_schedule_errors()
-    if is_preview or not form.is_valid():
-        context = {
-            "form": form,
-            "series": series,
-            "is_preview": is_preview,
-            "kept": _removed_dates_warning(series) if series else "",
-        }
-        status = 400 if form.errors and not is_preview else 200
-        return render(request, "series/form.html", context, status=status)
+def create(request: SignedInRequest) -> HttpResponseBase:
+    if request.method == "POST":
+        return settings_views.create(request, repeats=True)
+    query = urlencode({**request.GET.dict(), "preset": "league"})
+    return redirect(f"{reverse('tournaments:create')}?{query}")
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def settings(request: SignedInRequest, pk: int) -> HttpResponse:
+    series = _series(pk)
+    return _settings_tab(request, series, SeriesForm(course=series.course, series=series))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit(request: SignedInRequest, pk: int) -> HttpResponse:
+    series = _series(pk)
+    if request.method != "POST":
+        return redirect("series:settings", pk)
+    form = SeriesForm(request.POST, course=series.course, series=series)
+    if not form.is_valid() or "preview" in request.POST:
+        return _settings_tab(request, series, form)
     about_dates = form.warnings_about_dates()
-    with flash_result(request, "Series saved. Its tournaments will start automatically."):
-        if series is None:
-            series = services.create_series(course=course, **form.values())
-        else:
-            services.change(series=series, actor=request.user, **form.values())
-            series.refresh_from_db()
+    with flash_result(request, "Settings saved."):
+        services.change(series=series, actor=request.user, **form.values())
+        series.refresh_from_db()
         for warning in filter(
             None, [*about_dates, _kept_runs_warning(series), _overrides_warning(series)]
         ):
             messages.warning(request, warning)
-    return redirect(series or "tournaments:list")
+    return redirect(series)
+
+
+def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> HttpResponse:
+    context = settings_views.form_context(request, form, form_summary(form))
+    context["kept"] = _removed_dates_warning(series)
+    response = render_tab(request, series, "settings", "series/settings.html", **context)
+    response.status_code = 400 if form.errors and not context["is_preview"] else 200
+    return response
+
+
+def _series(pk: int) -> Series:
+    return get_object_or_404(Series.objects.select_related("course"), pk=pk)
 
 
 def _kept_runs_warning(series: Series) -> str:
@@ -71,8 +93,8 @@ def _kept_runs_warning(series: Series) -> str:
     if not runs:
         return ""
     return (
-        f"These runs are kept even if you end the series or skip their dates: {'; '.join(runs)}."
-        " Each has its own deadline, an extension or a grading scheme. To cancel one of them,"
+        f"These runs are kept even if you end the schedule or skip their dates: {'; '.join(runs)}."
+        " Each has its own deadline, extra time or grades. To cancel one of them,"
         " open its page."
     )
 
@@ -92,7 +114,7 @@ def _removed_dates_warning(series: Series) -> str:
         return _kept_runs_warning(series)
     return (
         f"The settings of {get_text_list(names, 'and')} were changed individually. If you end the"
-        " series or skip the date of such a run, the run is deleted along with its settings."
+        " schedule or skip the date of such a run, the run is deleted along with its settings."
         f" {_kept_runs_warning(series)}"
     )
 
@@ -103,27 +125,37 @@ def _overrides_warning(series: Series) -> str:
 
 
 @require_safe
-@requires(Resource.MANAGE)
+@requires(Resource.STAFF)
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
-    series = get_object_or_404(Series.objects.select_related("course"), pk=pk)
-    nights = visible_tournaments(drafts=True, course=series.course).filter(series=series)
+    """Show the next run, the latest one and the calendar."""
+    series = _series(pk)
     days = series.days_from(series.next_at)
+    runs = series.nights.order_by("night")
     context = {
-        "series": series,
-        "rule": describe_schedule(series),
-        "page": Paginator(nights.order_by("-night"), PER_PAGE).get_page(request.GET.get("page")),
-        "moments": [series.moment(day) for day in days[:PER_PAGE]],
-        "left": len(days),
-        "kept": _removed_dates_warning(series),
+        "next_deadline": series.moment(days[0]) if days else None,
+        "draft": runs.filter(state__in=UPCOMING_STATES).first(),
+        "latest": runs.exclude(started_at=None).last(),
+        "hidden": hidden_runs(series).count(),
+        "grid": month_grid(series, series.next_at) if series.next_at else None,
     }
-    return render(request, "series/detail.html", context)
+    return render_tab(request, series, "overview", "series/detail.html", **context)
+
+
+@require_safe
+@requires(Resource.STAFF)
+def results(request: HttpRequest, pk: int) -> HttpResponse:
+    series = _series(pk)
+    runs = visible_tournaments(drafts=may(request, Resource.MANAGE), course=series.course)
+    pages = Paginator(runs.filter(series=series).order_by("-night"), PER_PAGE)
+    page = pages.get_page(request.GET.get("page"))
+    return render_tab(request, series, "results", "series/results.html", page=page)
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def end(request: HttpRequest, pk: int) -> HttpResponse:
     series = get_object_or_404(Series, pk=pk)
-    with flash_result(request, "Series ended. No more tournaments will be scheduled."):
+    with flash_result(request, "Schedule ended. No more runs will be played."):
         services.end(series=series)
         messages.warning(request, _kept_runs_warning(series))
     return redirect(series)

@@ -15,21 +15,31 @@ from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS, Backend, Kind, Section
+from tournament.domain.tournaments.visibility_settings import VISIBILITY
 from tournament.pipeline.errors import backend_unavailable_message
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
 from tournament.pipeline.planning.setting_validation import SCHEDULE, validate
 from tournament.pipeline.planning.worst_case import WorstCase
+from tournament.web.tournaments.release_fields import ReleaseFields
 from tournament.web.tournaments.setting_fields import form_field
 
 ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
 _NUMBERS = (Kind.INTEGER, Kind.SECONDS)
+_PLACED_BY_THE_PAGE = ("name", "submissions_close_at", *VISIBILITY)
+_OTHER_ADVANCED_FIELDS = {
+    Section.TEAMS: ("field",),
+    Section.SCHEDULE: ("first_day", "without", "also"),
+    Section.VISIBILITY: ("frozen_at", "publish_time", "release_all_at"),
+}
 
 
-class TournamentForm(forms.Form):
+class TournamentForm(ReleaseFields):
     """The settings that an instructor chooses before the start.
 
     `initial` has settings as `stored_settings` returns them.
     """
+
+    use_required_attribute = False  # a browser cannot point to an empty field that is folded away
 
     field = forms.ChoiceField(
         label="Participants",
@@ -52,7 +62,10 @@ class TournamentForm(forms.Form):
         initial: Mapping[str, Any] | None = None,
     ) -> None:
         earlier = stored_settings(tournament) if tournament else dict(initial or {})
-        super().__init__(data, initial=earlier | {"field": _participants(earlier)})
+        shown = {"field": _participants(earlier)}
+        if not earlier.get("submissions_close_at"):  # the box matters once a deadline is entered
+            shown["starts_itself"] = True
+        super().__init__(data, initial=earlier | shown)
         self.tournament = tournament
         self.choices = SettingChoices(course, earlier)
         for name, default in self.choices.defaults.items():
@@ -70,10 +83,10 @@ class TournamentForm(forms.Form):
 
     @cached_property
     def sections(self) -> dict[str, list[dict[str, Any]]]:
-        """The fields of each section, in the order of the table of settings."""
+        """The advanced fields of each section, in the order of the table of settings."""
         sections: dict[str, list[dict[str, Any]]] = {section: [] for section in Section}
         for name, one in SETTINGS.items():
-            if name in self.fields:
+            if name in self.fields and name not in _PLACED_BY_THE_PAGE:
                 row = {"field": self[name], "setting": one, "is_number": one.kind in _NUMBERS}
                 sections[one.section].append(row)
         return sections
@@ -87,17 +100,23 @@ class TournamentForm(forms.Form):
     def offers_native(self) -> bool:
         return Backend.NATIVE in self.choices.offered["backend"]
 
-    @property
-    def has_limit_errors(self) -> bool:
-        return any(self[name].errors for name in LIMITS)
+    @cached_property
+    def sections_with_errors(self) -> set[str]:
+        """The advanced sections that the page must unfold."""
+        return {
+            section
+            for section, rows in self.sections.items()
+            if any(row["field"].errors for row in rows)
+            or self.errors.keys() & set(_OTHER_ADVANCED_FIELDS.get(Section(section), ()))
+        }
 
     @property
     def worst_case(self) -> WorstCase:
         """The worst-case running time. An invalid field counts with its initial value."""
-        limits = {name: float(self._value(name)) for name in LIMITS}
-        teams = self.choices.count_teams(**self._selected(self._value))
-        jobs = Schedule(*map(self._value, SCHEDULE)).jobs(*teams)
-        return WorstCase.of(jobs=jobs, length=int(self._value("length")), limits=limits)
+        limits = {name: float(self.value(name)) for name in LIMITS}
+        teams = self.choices.count_teams(**self._selected(self.value))
+        jobs = Schedule(*map(self.value, SCHEDULE)).jobs(*teams)
+        return WorstCase.of(jobs=jobs, length=int(self.value("length")), limits=limits)
 
     @cached_property
     def native_teams(self) -> int:
@@ -106,9 +125,20 @@ class TournamentForm(forms.Form):
             return 0
         return ready_agents(self.choices.course).filter(native_only=True).count()
 
-    def _value(self, name: str) -> Any:
-        given = self.cleaned_data.get(name) if self.is_bound else None
-        return self[name].initial if given in (None, "") else given
+    def value(self, name: str) -> Any:
+        """Return a field's valid value, or else its initial one if it cannot be empty."""
+        if not self.is_bound:
+            return self[name].initial
+        self.errors  # noqa: B018 - validates, unless validation is under way
+        given, setting = self.cleaned_data.get(name), SETTINGS.get(name)
+        may_be_empty = setting.default is None if setting else name == "publish_weekday"
+        return self[name].initial if given in (None, "") and not may_be_empty else given
+
+    def drop_errors_for_preview(self) -> None:
+        self.errors.clear()
+
+    def warnings_about_dates(self) -> list[str]:
+        return []
 
     def _selected(self, value_of: Any) -> dict[str, list[int] | None]:
         """Return the settings `teams` and `baselines`. A list that the page hides is ignored."""
@@ -120,13 +150,18 @@ class TournamentForm(forms.Form):
     def clean(self) -> dict[str, Any]:
         data = self.cleaned_data
         given = {**data, **self._selected(data.get), **self.own_settings}
-        given |= {name: self._value(name) for name in SCHEDULE}
+        given |= {name: self.value(name) for name in SCHEDULE}
         given["results"] = data.get("results") or None
+        if self.has_choice and "starts_itself" not in self.own_settings:
+            given["starts_itself"] = bool(
+                data.get("submissions_close_at") and data["starts_itself"]
+            )
         skip = {*self.errors, *(name for name, one in self.own_settings.items() if one is None)}
         try:
             self._values = validate(given, self.choices, draft=self.tournament, skip=skip)
         except ValidationError as error:
             self.add_error(None, error)
+        self.check_release()
         return self.cleaned_data
 
     def values(self) -> dict[str, Any]:

@@ -26,7 +26,7 @@ from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common.access import may
 from tournament.web.stalls import report
-from tournament.web.tournaments.summary import series_summary, share_text, summary
+from tournament.web.tournaments.summary import release_text, series_summary, share_text, summary
 
 Source = release.Source
 Links = list[dict[str, Any]]
@@ -75,9 +75,9 @@ def header_context(
     if may(request, Resource.STAFF):
         if schemes is None:
             schemes = list(Grading.objects.filter(course=tournament.course_id))
-        context["lead"] = " · ".join(
-            filter(None, (context["lead"], share_text(tournament, schemes)))
-        )
+        results = "" if tournament.started_at else f"results {release_text(tournament)}"
+        parts = (context["lead"], share_text(tournament, schemes), results)
+        context["lead"] = " · ".join(filter(None, parts))
     if context["may_manage"]:
         context["needs"] = [
             *report.tournament_stalls(tournament),

@@ -7,10 +7,12 @@ from collections import Counter
 
 from django.utils import timezone
 
+from tournament.classroom.grades.gradebook.totals import percent_of, weight_sum
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.release import Source, schemes_of
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.schedule_text import describe_schedule
+from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.formats import System
@@ -45,9 +47,9 @@ def share_text(source: Source, schemes: list[Grading]) -> str:
     """Return a phrase such as "30% of the grade", or "" if the source is not graded."""
     if not (own := schemes_of(source, schemes)):
         return ""
-    if not (weight := sum(one.weight or 0 for one in own)):
+    if not (weight := weight_sum(own)):
         return "graded"
-    return f"{100 * weight / sum(one.weight or 0 for one in schemes):.0f}% of the grade"
+    return f"{format_number(percent_of(weight, weight_sum(schemes)))}% of the grade"
 
 
 def release_text(source: Source) -> str:

@@ -5,10 +5,10 @@ from django.urls import path, re_path
 from tournament.web.deletion.views import delete_tournament
 from tournament.web.live import views as live
 from tournament.web.release import views as release
-from tournament.web.tournaments.views import extensions, participants
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
 from tournament.web.tournaments.views import pages as views
+from tournament.web.tournaments.views import participants, settings, teams
 from tournament.web.tournaments.views import report as report_views
 
 app_name = "tournaments"
@@ -18,7 +18,7 @@ _JOB = "tournaments/_job.html"  # the live-updating part of the job page
 
 urlpatterns = [
     path("tournaments/", views.index, name="list"),
-    path("tournaments/new/", manage_views.create, name="create"),
+    path("tournaments/new/", settings.create, name="create"),
     path(_SLUG, views.detail, name="detail"),
     path(f"{_SLUG}live/", live.header, name="live"),
     path(f"{_SLUG}live/feed/", live.feed, name="feed"),
@@ -31,13 +31,13 @@ urlpatterns = [
     path(f"{_SLUG}statistics/", views.statistics_tab, name="numbers"),
     path(f"{_SLUG}report.zip", report_views.report, name="report"),
     path(f"{_SLUG}audit/", views.audit, name="audit"),
-    path(f"{_SLUG}settings/", manage_views.settings, name="settings"),
-    path(f"{_SLUG}results/", manage_views.set_visibility, name="results"),
+    path(f"{_SLUG}settings/", settings.settings, name="settings"),
+    path(f"{_SLUG}results/", settings.set_visibility, name="results"),
     path(f"{_SLUG}release/", release.of_tournament, name="release"),
-    path(f"{_SLUG}teams/", extensions.index, name="teams"),
-    path(f"{_SLUG}extensions/", extensions.index, name="extensions"),
-    path(f"{_SLUG}extensions/<int:number>/withdraw/", extensions.revoke, name="withdraw"),
-    path(f"{_SLUG}edit/", manage_views.edit, name="edit"),
+    path(f"{_SLUG}teams/", teams.of_tournament, name="teams"),
+    path(f"{_SLUG}extensions/", teams.of_tournament, name="extensions"),
+    path(f"{_SLUG}extensions/<int:number>/withdraw/", teams.revoke, name="withdraw"),
+    path(f"{_SLUG}edit/", settings.edit, name="edit"),
     path(f"{_SLUG}delete/", delete_tournament, name="delete"),
     re_path(
         r"^tournaments/(?P<slug>[-\w]+)/(?P<action>start|start-now|recall|pause|resume|cancel|publish|unpublish"

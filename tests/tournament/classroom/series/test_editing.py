@@ -63,7 +63,7 @@ def test_a_postponed_run_keeps_its_deadline_and_extension(staff, run, rivals, cl
 
 def test_a_run_with_an_extension_survives_skipping_and_ending_the_series(staff, run, rivals):
     extend(staff, run, rivals[0])
-    assert run.name in staff.get(f"/series/{run.series_id}/edit/").text
+    assert run.name in staff.get(f"/series/{run.series_id}/settings/").text
     assert run.name in edit_series(staff, run, without="24 Oct")
     staff.post(f"/series/{run.series_id}/end/")
     assert (Tournament.objects.get(), Extension.objects.count()) == (run, 1)
@@ -129,9 +129,9 @@ def test_an_archived_course_has_no_deadlines_and_its_calendar_is_valid(staff, ru
 
 def test_the_form_warns_about_a_run_whose_own_settings_could_be_lost(staff, run):
     url = f"/series/{run.series_id}/edit/"
-    assert run.name not in staff.get(url).text
+    assert run.name not in staff.get(url, follow=True).text
     edit_run(staff, run, length=500)
-    assert run.name in staff.get(url).text
+    assert run.name in staff.get(url, follow=True).text
 
 
 def test_a_team_with_an_extension_cannot_be_deselected_unnoticed(staff, run, rivals):

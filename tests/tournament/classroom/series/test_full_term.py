@@ -88,8 +88,9 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
     )
 
     rule = {"name": "Midterm", "for_place": 0, "for_points": 60, "for_playing": 40}
-    page = staff.post(f"{runs[29].get_absolute_url()}grades/", rule, follow=True)
-    grading = page.context["grading"]
+    staff.post(f"{runs[29].get_absolute_url()}grades/", rule)
+    grading = runs[29].gradings.get()
+    page = staff.get(f"/gradings/{grading.pk}/publish/")
     staff.post(f"/gradings/{grading.pk}/publish/", {"seen": page.context["preview"].digest})
     assert grading.grades.count() == 120
     assert "Matches played by T01" in client_of(eve).get("/my-team/grades/").text

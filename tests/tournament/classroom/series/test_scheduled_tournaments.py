@@ -109,9 +109,10 @@ def test_a_cancelled_run_is_not_recreated(series, staff):
 def test_a_change_applies_only_to_upcoming_runs(series, staff, clock):
     clock.shift(DAY)
     changed = WEEK | {"at": "23:00", "length": 40, "without": "2026-10-25"}
-    assert "3 upcoming runs" in staff.post(f"/series/{series.pk}/edit/", changed, follow=True).text
+    page = staff.post(f"/series/{series.pk}/edit/", changed, follow=True)
+    assert "3 upcoming runs" in page.text
     assert {one.night.day: one.length for one in series.nights.all()} == {24: 24, 26: 40}
-    assert 'value="2026-10-25"' in staff.get(f"/series/{series.pk}/edit/").text
+    assert 'value="2026-10-25"' in staff.get(f"/series/{series.pk}/settings/").text
 
 
 def test_a_series_can_freeze_results_from_a_date_and_publish_them_together(series, staff, clock):
@@ -184,9 +185,9 @@ def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, riva
 def test_a_series_or_a_tournament_is_copied_from_any_tournament(staff, rivals):
     started_tournament(rivals, length=44, system="swiss")
     for page in ("series", "tournaments"):
-        form = staff.get(f"/{page}/new/?like=tiny-cup").context["form"]
+        form = staff.get(f"/{page}/new/?like=tiny-cup", follow=True).context["form"]
         values = [form[name].value() for name in ("name", "length", "system", "field")]
-        assert values == [None, 44, "swiss", "chosen"]
+        assert values == ["Copy of Tiny cup", 44, "swiss", "chosen"]
 
 
 def test_calendar_events_use_utc_and_keep_their_uid(series, staff, clock):

@@ -172,7 +172,7 @@ def test_started_days_after_the_accommodated_deadline_are_late(
 
 def test_only_staff_see_the_reason(cup, rivals, staff, bob, client_of):
     accommodate(staff, bob)
-    assert REASON in staff.get(PAGE).text
+    assert REASON in staff.get(f"{cup.get_absolute_url()}teams/").text
     assert REASON not in client_of(bob).get("/my-team/").text + str(notifications_of(bob))
     assert REASON not in str([*cup.events.values(), *cup.course.events.values()])
 
@@ -211,7 +211,7 @@ def test_an_extension_for_a_later_run_survives_skipping_and_reaches_its_draft(
     assert calendar_has(rivals[0], until)
     series_services.change(series=series, actor=None, without=[str(last)])
     assert not calendar_has(rivals[0], until)
-    assert staff.get(PAGE).context["page"][0].status
+    assert staff.get(f"{series.get_absolute_url()}teams/").context["extra_time"][0].status
     assert plan(staff, series, rivals[1])[0].status_code == 422
     series_services.change(series=series, actor=None, without=[])
     clock.shift(12 * DAY)
@@ -232,17 +232,12 @@ def test_a_planned_extension_needs_a_later_deadline_and_can_be_revoked(series, r
     assert not PlannedExtension.objects.exists()
 
 
-def test_the_page_preselects_a_team_and_its_queries_do_not_grow(
-    cup, series, rivals, staff, bob, eve
-):
+def test_the_queries_of_the_list_do_not_grow(cup, series, rivals, staff, bob, eve):
     def queries(team, user):
         accommodate(staff, user)
         plan(staff, series, team)
         with CaptureQueriesContext(connection) as captured:
-            staff.get(PAGE)
+            assert staff.get(f"{series.get_absolute_url()}teams/").status_code == 200
         return len(captured)
 
     assert queries(rivals[0], bob) == queries(rivals[1], eve)
-    page = staff.get(PAGE, {"team": rivals[1].pk})
-    assert page.context["form"]["team"].value() == rivals[1].pk
-    assert staff.get(PAGE, {"team": "x"}).status_code == 200

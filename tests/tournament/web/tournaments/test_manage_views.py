@@ -83,7 +83,7 @@ def test_a_draft_can_be_edited_and_a_started_tournament_cannot(
     browser.post(reverse("tournaments:create"), form_data())
     tournament = Tournament.objects.get()
     url = page_of(tournament, "edit")
-    assert 'value="40"' in browser.get(url).content.decode()
+    assert 'value="40"' in browser.get(url, follow=True).content.decode()
     browser.post(url, form_data(length=80, mazes="7"))
     tournament.refresh_from_db()
     assert tournament.length == 80
@@ -162,13 +162,13 @@ def test_starting_without_two_ready_agents_shows_an_error(client_of, ada):
     assert not Job.objects.exists()
 
 
-def test_a_draft_with_a_missing_layout_links_to_the_edit_page(client_of, ada):
+def test_a_draft_with_a_missing_layout_links_to_its_settings(client_of, ada):
     tournament = make_tournament(layouts=["meadow", "gone"], all_ready=False)
     tournament.teams.set(make_teams(2))
     url = reverse("tournaments:control", args=[tournament.slug, "start"])
     html = client_of(ada).post(url, follow=True).content.decode()
     assert "A layout could not be loaded" in html
-    assert page_of(tournament, "edit") in html
+    assert page_of(tournament, "settings") in html
 
 
 def test_actions_on_a_cancelled_tournament_show_an_error(tournament, client_of, ada):
@@ -222,13 +222,13 @@ def test_the_paused_badge_shows_no_time(anonymous):
     assert "<time" not in pill
 
 
-def test_the_settings_show_fifty_teams_on_a_page(client_of, ada):
-    enter_teams(make_tournament(state=TournamentState.RUNNING), make_teams(51))
+def test_the_teams_are_paginated(client_of, ada):
+    enter_teams(make_tournament(state=TournamentState.RUNNING), make_teams(21))
     counts = [
-        client_of(ada).get("/tournaments/spring-cup/settings/", {"page": n}).content.count(b"/out/")
+        client_of(ada).get("/tournaments/spring-cup/teams/", {"page": n}).content.count(b"/out/")
         for n in (1, 2)
     ]
-    assert counts == [50, 1]
+    assert counts == [20, 1]
 
 
 def test_a_deadline_is_entered_and_shown_with_its_time_zone(client_of, ada, settings):

@@ -43,7 +43,7 @@ def test_audit_and_settings_are_for_instructors(name, tournament, anonymous, cli
 
 
 @pytest.mark.parametrize(
-    "name", [*PAGES, *INSTRUCTOR_PAGES, "edit", "live", "live_standings", "live_waits"]
+    "name", [*PAGES, *INSTRUCTOR_PAGES, "teams", "release", "live", "live_standings", "live_waits"]
 )
 def test_a_draft_exists_for_instructors_only(name, anonymous, client_of, bob, ada):
     url = page_of(make_tournament(), name)

@@ -59,7 +59,8 @@ def test_a_number_is_accepted_exactly_within_its_range(course, read):
 def test_the_page_shows_every_setting(settings, rivals, client_of, ada):
     settings.PYMW_INTERFACE = "boinc"
     page = client_of(ada).get("/tournaments/new/").text
-    assert [name for name in SETTINGS if f'id="id_{name}"' not in page] == []
+    names = ["release" if name == "results" else name for name in SETTINGS]
+    assert [name for name in names if f'id="id_{name}"' not in page] == []
 
 
 def test_a_draft_gives_back_every_setting(settings, rivals):

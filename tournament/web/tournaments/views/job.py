@@ -27,6 +27,7 @@ from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import current_access
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
 from tournament.web.common.tournament_lookups import get_job
+from tournament.web.disputes.forms import RulingForm
 from tournament.web.tournaments.scoring_notes import private_reasons, scoring_note
 from tournament.web.volunteers.queries.job_hosts import (
     HostDescription,
@@ -121,9 +122,7 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "film": _gif_context(job, gif) if gif is not None and store.has(gif.sha256) else None,
         "filmed": filmed,
         "replay_is_here": filmed is not None and store.has(filmed.replay_sha256),
-        "requeue_url": reverse("tournaments:requeue", args=[job.pk]),
-        "drop_url": reverse("tournaments:drop", args=[job.pk]),
-        "count_url": reverse("tournaments:count_again", args=[job.pk]),
+        "rulings": [(one, RulingForm(match=one)) for one in job.matches.all() if may_manage],
         "is_live": not job.is_final or (gif is not None and not gif.is_over),
         "logs": logs,
         "where": job_attempts(job, visitor),

@@ -1,4 +1,4 @@
-"""Instructors' views for creating, editing and controlling a tournament.
+"""Instructors' views for controlling a tournament and correcting its results.
 
 Every action is a POST request that ends with a flash message and a redirect.
 """
@@ -10,11 +10,9 @@ from functools import partial
 from typing import Any
 
 from django.contrib import messages
-from django.core.paginator import Paginator
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import redirect, render
-from django.urls import reverse
-from django.views.decorators.http import require_http_methods, require_POST, require_safe
+from django.shortcuts import redirect
+from django.views.decorators.http import require_POST
 
 from tournament.classroom.series import removals
 from tournament.domain.permissions import Resource
@@ -22,92 +20,16 @@ from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournam
 from tournament.domain.tournaments.selectors import entry_of
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.domain.tournaments.visibility_settings import visibility_settings
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart, NotADraft
-from tournament.pipeline.planning.drafts import create_tournament, update_draft
-from tournament.pipeline.planning.setting_choices import stored_settings
 from tournament.pipeline.planning.start import revert_to_draft, start_tournament
 from tournament.pipeline.reassignment import CannotReassign, reassign
-from tournament.results.exports.people import enrolled, participants
 from tournament.web.common.access import requires
-from tournament.web.common.current_course import course_of
-from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.common.tournament_lookups import get_tournament
-from tournament.web.tournaments.forms import RemoveEntryForm, TournamentForm
-from tournament.web.tournaments.frame import render_tab
-from tournament.web.tournaments.views.pages import PER_PAGE
-from tournament.web.tournaments.visibility_form import VisibilityForm
+from tournament.web.tournaments.forms import RemoveEntryForm
+from tournament.web.tournaments.frame import tab_url
 
 ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
-
-
-@require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
-def create(request: HttpRequest) -> HttpResponse:
-    form = TournamentForm(
-        request.POST or None, course=course_of(request), initial=copied_settings(request)
-    )
-    if request.method == "POST" and form.is_valid():
-        tournament = create_tournament(
-            course=course_of(request), actor=_actor(request), **form.values()
-        )
-        messages.success(request, "Draft saved. Review it below before the tournament starts.")
-        return redirect(tournament)
-    status = 400 if form.errors else 200
-    return render(request, "tournaments/form.html", {"form": form}, status=status)
-
-
-@require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
-def edit(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament(request, slug)
-    if tournament.state == TournamentState.STARTING:
-        messages.error(
-            request, "This tournament is waiting to start. Revert it to a draft before editing."
-        )
-        return redirect(tournament)
-    if tournament.state != TournamentState.DRAFT:
-        messages.error(request, "This tournament is no longer a draft, so it cannot be edited.")
-        return redirect(tournament)
-    form = TournamentForm(request.POST or None, course=tournament.course_id, tournament=tournament)
-    if request.method == "POST" and form.is_valid():
-        values = form.values()
-        return _run_action(
-            request,
-            tournament,
-            lambda: update_draft(tournament=tournament, actor=_actor(request), **values),
-            "Draft saved.",
-        )
-    context = {"form": form, "tournament": tournament}
-    return render(request, "tournaments/form.html", context, status=400 if form.errors else 200)
-
-
-@require_safe
-@requires(Resource.MANAGE)
-def settings(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament(request, slug)
-    entries = tournament.entries.select_related("team", "agent").order_by("number")
-    shown = Paginator(entries, PER_PAGE).get_page(request.GET.get("page"))
-    people = participants(tournament)
-    known = {user: one for user, one in enrolled(tournament).items() if one.on_roster}
-    published = list(
-        entries.filter(team__is_baseline=False).values_list("agent__published", flat=True)
-    )
-    context = {
-        "form": VisibilityForm(initial=visibility_settings(tournament)),
-        "page": shown,
-        "lines": [
-            (entry, [known.get(one.user_id, one.user) for one in people.get(entry.pk, [])])
-            for entry in shown
-        ],
-        "published": sum(published),
-        "all_published": all(published),
-        "pause_url": reverse("tournaments:control", args=[slug, "pause"]),
-        "resume_url": reverse("tournaments:control", args=[slug, "resume"]),
-        "cancel_url": reverse("tournaments:control", args=[slug, "cancel"]),
-    }
-    return render_tab(request, tournament, "settings", "tournaments/settings.html", **context)
 
 
 @require_POST
@@ -119,30 +41,6 @@ def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
     return _run_action(
         request, tournament, lambda: act(tournament=tournament, actor=_actor(request)), done
     )
-
-
-@require_POST
-@requires(Resource.MANAGE)
-def set_visibility(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament(request, slug)
-    form = VisibilityForm(request.POST, initial=visibility_settings(tournament))
-    form.fields["results"].required = True
-    with flash_result(
-        request, "Visibility saved. The setting applies wherever this tournament's results appear."
-    ):
-        controls.set_visibility(
-            tournament=tournament, actor=_actor(request), **validated_data(form)
-        )
-    return redirect(tournament)
-
-
-def copied_settings(request: HttpRequest) -> dict[str, Any]:
-    """Return the settings that a new tournament copies from the one named by `?like=SLUG`."""
-    slug = request.GET.get("like")
-    like = course_of(request).tournaments.filter(slug=slug).first() if slug else None
-    not_copied = ("name", "submissions_close_at", "starts_itself", "frozen_at", "public_at")
-    copied = stored_settings(like) if like else {}
-    return {name: value for name, value in copied.items() if name not in not_copied}
 
 
 def _start_message(tournament: Tournament) -> str:
@@ -184,14 +82,14 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     form = RemoveEntryForm(request.POST)
     if not form.is_valid():
         messages.error(request, "Choose whether to withdraw or disqualify the team.")
-        return redirect("tournaments:settings", slug)
+        return redirect("tournaments:teams", slug)
     state = EntryState(form.cleaned_data["state"])
     in_all_runs = tournament.series_id and form.cleaned_data["runs"] == "all"
     remove = removals.remove if in_all_runs else controls.remove_entry
-    where = "all runs of the series" if in_all_runs else "the tournament"
+    where = "all runs" if in_all_runs else "the tournament"
     return _run_action(
         request,
-        tournament,
+        _teams_tab(request, tournament),
         lambda: remove(
             entry=entry, state=state, reason=form.cleaned_data["reason"], actor=_actor(request)
         ),
@@ -207,7 +105,7 @@ def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
     return _run_action(
         request,
-        tournament,
+        _teams_tab(request, tournament),
         lambda: undo(entry=entry, actor=_actor(request)),
         f"{entry.team.name} was reinstated.",
     )
@@ -255,7 +153,10 @@ def restore_job(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def _run_action(
-    request: HttpRequest, target: Tournament | Job, act: Callable[[], object], done: SuccessMessage
+    request: HttpRequest,
+    target: Tournament | Job | str,
+    act: Callable[[], object],
+    done: SuccessMessage,
 ) -> HttpResponse:
     """Run `act`, flash a success or error message, and redirect to the target's page."""
     try:
@@ -265,6 +166,11 @@ def _run_action(
     else:
         messages.success(request, done(result) if callable(done) else done)
     return redirect(target)
+
+
+def _teams_tab(request: HttpRequest, tournament: Tournament) -> str:
+    series = tournament.series if "from_series" in request.POST else None
+    return tab_url(series or tournament, "teams")
 
 
 def _actor(request: HttpRequest) -> controls.Actor:

@@ -12,7 +12,9 @@ from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
+from tournament.classroom.release import Source
 from tournament.classroom.series import calendar_feed
+from tournament.classroom.series.models import Series
 from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.files.downloads import download
 from tournament.core.plurals import counted
@@ -35,6 +37,7 @@ from tournament.web.common.tournament_lookups import get_tournament, get_tournam
 from tournament.web.stalls import host_shortage
 from tournament.web.standings.statistics_text import statistics_context
 from tournament.web.tournaments.frame import feed_url, render_tab
+from tournament.web.tournaments.summary import release_text, share_text
 from tournament.web.tournaments.views.cached_tables import (
     blocks_of,
     crosstable,
@@ -54,15 +57,29 @@ _STANDINGS_ASSETS = assets_without(
 @require_safe
 @requires(Resource.STANDINGS)
 def index(request: HttpRequest) -> HttpResponse:
-    course, drafts = course_of(request), may(request, Resource.MANAGE)
-    pages = Paginator(selectors.visible_tournaments(drafts=drafts, course=course), PER_PAGE)
-    page = pages.get_page(request.GET.get("page"))
-    team = current_access(request).team
-    context = {"page": page, "may_manage": drafts, "coming": open_deadlines(course, team)}
-    context["series"] = (
-        [(one, describe_schedule(one)) for one in course.series.all()] if drafts else []
-    )
-    context["calendar"] = calendar_feed.feed_url(course, request.user.pk)
+    """List the tournaments. For staff, a repeating tournament is one row instead of its runs."""
+    course, manages = course_of(request), may(request, Resource.MANAGE)
+    found = selectors.visible_tournaments(drafts=manages, course=course)
+    context: dict[str, Any] = {
+        "may_manage": manages,
+        "coming": open_deadlines(course, current_access(request).team),
+        "calendar": calendar_feed.feed_url(course, request.user.pk),
+    }
+    if is_staff := may(request, Resource.STAFF):
+        found = found.filter(series=None).select_related("course")
+    page = context["page"] = Paginator(found, PER_PAGE).get_page(request.GET.get("page"))
+    if is_staff:
+        sources: list[Source] = [*(() if page.has_previous() else course.series.all()), *page]
+        schemes = list(course.gradings.all())
+        context["rows"] = [
+            {
+                "source": one,
+                "schedule": describe_schedule(one) if isinstance(one, Series) else "",
+                "share": share_text(one, schemes),
+                "release": release_text(one),
+            }
+            for one in sources
+        ]
     return render(request, "tournaments/list.html", context)
 
 

@@ -1,0 +1,69 @@
+"""The two sentences with which the tournament form says what will happen, and when."""
+
+from __future__ import annotations
+
+from calendar import day_name
+
+from django.utils import timezone
+
+from tournament.classroom.series.schedule_text import describe_schedule
+from tournament.core.plurals import counted
+from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.formats import System
+from tournament.web.grades.marks_form import MarksForm
+from tournament.web.series.forms import SeriesForm
+from tournament.web.tournaments.forms import CHOSEN, TournamentForm
+from tournament.web.tournaments.release_fields import AT_A_TIME, AT_ONCE, WEEKLY
+
+_PLAYS = {
+    System.ROUND_ROBIN: "a round robin",
+    System.SWISS: "a Swiss tournament",
+    System.GROUPS: "in groups and a final",
+    System.BASELINES: "against the baselines",
+}
+
+
+def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
+    """Describe the entered values. `marks` is None if the form grades nothing."""
+    teams = "The selected teams" if form.value("field") == CHOSEN else "All teams"
+    grade = f", and {_grade(form, marks)}" if marks else ""
+    return f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}. {_release(form)}{grade}."
+
+
+def _when(form: TournamentForm) -> str:
+    if isinstance(form, SeriesForm):
+        if not (form.dates and form.calendar and form.calendar.upcoming):
+            return ", but no future date is chosen"
+        schedule, runs = describe_schedule(form.dates), len(form.calendar.upcoming)
+        return f" {schedule[0].lower()}{schedule[1:]} ({counted(runs, 'run')})"
+    deadline = _moment(form, "submissions_close_at")
+    if deadline and form.value("starts_itself"):
+        return f" right after the deadline on {deadline}"
+    return " when you start it" + (f", with the code they have by {deadline}" if deadline else "")
+
+
+def _release(form: TournamentForm) -> str:
+    choice, results = form.value("release"), "Results"
+    if choice == AT_ONCE:
+        return "Results are shown as they come in"
+    if form.value("freeze"):
+        results = f"Results after {_moment(form, 'frozen_at') or 'now'}"
+    if choice == WEEKLY and (day := form.value("publish_weekday")) is not None:
+        at = form.value("publish_time")
+        return f"{results} are released on {day_name[day]}s at {at:%H:%M}"
+    if choice == AT_A_TIME and (moment := _moment(form, "public_at")):
+        return f"{results} are released on {moment}"
+    return f"{results} stay hidden until you release them"
+
+
+def _grade(form: TournamentForm, marks: MarksForm) -> str:
+    grade = f"each student gets up to {marks.total()} marks"
+    if not isinstance(form, SeriesForm):
+        return grade
+    runs = str(marks["best_runs"].value() or "1").strip()
+    return f"{grade} from their best {'run' if runs == '1' else f'{runs} runs'}"
+
+
+def _moment(form: TournamentForm, name: str) -> str:
+    moment = form.value(name)
+    return format_moment(moment, timezone.get_current_timezone()) if moment else ""

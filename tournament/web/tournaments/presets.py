@@ -1,0 +1,70 @@
+"""The presets with which the form for a new tournament starts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import time, timedelta
+from itertools import count
+from typing import Any
+
+from django.utils import timezone
+
+from tournament.classroom.grades.models import Grading
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.courses.models import Course
+from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.settings_table import MAX_ROUNDS
+
+WEEKS, THURSDAY = 12, 3
+_BY_RESULTS = {"for_place": 20, "for_points": 60, "for_playing": 20}
+
+
+@dataclass(frozen=True)
+class Preset:
+    """`marks` are fields of a `Grading`. Without any, the marks are for beating the baselines."""
+
+    label: str
+    repeats: bool = False
+    is_graded: bool = False
+    system: str = System.ROUND_ROBIN
+    marks: Mapping[str, Any] = field(default_factory=dict)
+
+    def initial(self, course: Course) -> dict[str, Any]:
+        """Return the form's first values, which can be saved as they are.
+
+        A preset that runs once has dates too, for the user who then lets it repeat.
+        """
+        values = {
+            "name": _unused_name(course, self.label),
+            "system": self.system,
+            "results": "hidden" if self.is_graded else "public",
+            "weekdays": [THURSDAY],
+            "at": time(23, 59),
+            "last_day": timezone.localdate() + timedelta(weeks=WEEKS),
+        }
+        if self.system == System.BASELINES:  # enough rounds to play every layout
+            values["rounds"] = min(MAX_ROUNDS, -(-len(offered_layouts(course=course)) // 2))
+        return values
+
+    def grading(self, course: Course) -> Grading:
+        return Grading(course=course, confidence=None, **self.marks)
+
+
+PRESETS = {
+    "practice": Preset("Practice tournament"),
+    "league": Preset("Practice league", repeats=True),
+    "baselines": Preset("Graded against baselines", is_graded=True, system=System.BASELINES),
+    "round-robin": Preset("Graded round robin", is_graded=True, marks=_BY_RESULTS),
+    "graded-league": Preset(
+        "Graded league", repeats=True, is_graded=True, marks=_BY_RESULTS | {"best_runs": 3}
+    ),
+}
+
+
+def _unused_name(course: Course, name: str) -> str:
+    taken = {*course.tournaments.values_list("name_key", flat=True)}
+    taken.update(map(same_name_key, course.series.values_list("name", flat=True)))
+    names = (f"{name} {number}" if number > 1 else name for number in count(1))
+    return next(one for one in names if same_name_key(one) not in taken)

@@ -1,0 +1,96 @@
+"""The one choice of when results are released, for every form that has it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from django import forms
+
+from tournament.domain.tournaments.settings_table import SETTINGS
+from tournament.domain.tournaments.visibility_settings import visibility_fields
+from tournament.web.common.form_fields import CourseDateTimeField
+from tournament.web.tournaments.setting_fields import form_field
+
+AT_ONCE, MANUALLY, AT_A_TIME, WEEKLY = "now", "manual", "time", "weekly"
+_LABELS = {
+    AT_ONCE: "At once, as they come in",
+    MANUALLY: "Manually, with the Release button",
+    AT_A_TIME: "At a set time",
+    WEEKLY: "Every week",
+}
+
+
+class ReleaseFields(forms.Form):
+    """A form in which `release` and `freeze` stand for `results` and the times that go with it.
+
+    The stored settings and the forms of earlier releases have only the latter, so a post is
+    translated to those, and is validated as before.
+    """
+
+    release = forms.ChoiceField(label="Release results", choices=_LABELS, required=False)
+    freeze = forms.BooleanField(
+        label="Freeze: show early results, and hold back only the later ones", required=False
+    )
+    release_all_at = CourseDateTimeField(
+        "Also release everything at", "From then on, all runs are public."
+    )
+
+    has_weekly_release = False
+
+    def __init__(self, data: Any = None, *, initial: Mapping[str, Any]) -> None:
+        self.has_choice = data is not None and "release" in data
+        if data is not None:
+            data = data.copy()
+            for name, value in (_settings(data) if self.has_choice else _choice(data)).items():
+                data[name] = value
+        super().__init__(data, initial={**_choice(initial), **initial})
+        self.offer_weekly_release(self.has_weekly_release)
+
+    def offer_weekly_release(self, is_offered: bool) -> None:
+        choices = {key: label for key, label in _LABELS.items() if is_offered or key != WEEKLY}
+        field = self.fields["release"]
+        field.choices = choices  # type: ignore[attr-defined]
+        field.error_messages["invalid_choice"] = "Only a repeating tournament has a weekly release."
+
+    def check_release(self) -> None:
+        """Call this last in `clean`, when the errors of `public_at` are known."""
+        choice = self.cleaned_data.get("release")
+        if choice == WEEKLY and self.has_choice and "public_at" in self.errors:
+            self.errors["release_all_at"] = self.errors.pop("public_at")
+        if choice == AT_A_TIME and not self.data.get("public_at"):
+            self.add_error("public_at", "Enter the time of the release.")
+
+
+class VisibilityForm(ReleaseFields):
+    """The release of a tournament that has started."""
+
+    results = form_field(SETTINGS["results"])
+    frozen_at = form_field(SETTINGS["frozen_at"])
+    public_at = form_field(SETTINGS["public_at"])
+
+    def clean(self) -> dict[str, Any]:
+        self.check_release()
+        return visibility_fields(self.cleaned_data, self.initial)
+
+
+def _choice(settings: Mapping[str, Any]) -> dict[str, Any]:
+    results, public_at = settings.get("results") or "public", settings.get("public_at")
+    if results == "public":
+        return {"release": AT_ONCE}
+    freeze = {"freeze": True} if results == "frozen" else {}
+    if settings.get("publish_weekday") not in (None, ""):
+        return {"release": WEEKLY, "release_all_at": public_at or "", **freeze}
+    return {"release": AT_A_TIME if public_at else MANUALLY, **freeze}
+
+
+def _settings(posted: Mapping[str, Any]) -> dict[str, Any]:
+    """Fields that the page hides for this choice are dropped, so that they have no effect."""
+    choice = posted["release"]
+    withheld = "frozen" if posted.get("freeze") else "hidden"
+    times = {AT_A_TIME: "public_at", WEEKLY: "release_all_at"}
+    return {
+        "results": "public" if choice == AT_ONCE else withheld,
+        "public_at": posted.get(times.get(choice, ""), ""),
+        "publish_weekday": posted.get("publish_weekday", "") if choice == WEEKLY else "",
+    }

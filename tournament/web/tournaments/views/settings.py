@@ -1,0 +1,150 @@
+"""The form for a new tournament, and the *Settings* tab that edits it later."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse, QueryDict
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.core.errors import Refusal
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.visibility_settings import visibility_settings
+from tournament.pipeline import controls
+from tournament.pipeline.errors import NotADraft
+from tournament.pipeline.planning.drafts import update_draft
+from tournament.pipeline.planning.setting_choices import stored_settings
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.flash_messages import flash_result, validated_data
+from tournament.web.common.tournament_lookups import get_tournament
+from tournament.web.series.forms import SeriesForm
+from tournament.web.tournaments.form_summary import form_summary
+from tournament.web.tournaments.forms import TournamentForm
+from tournament.web.tournaments.frame import render_tab
+from tournament.web.tournaments.new_tournament import REPEATS, NewTournament
+from tournament.web.tournaments.presets import PRESETS
+from tournament.web.tournaments.release_fields import VisibilityForm
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
+    """Create a tournament, starting from `?preset=KEY` or from the settings of `?like=SLUG`.
+
+    `repeats` is true for the URL at which earlier releases created a series.
+    """
+    data: QueryDict | None = request.POST.copy() if request.method == "POST" else None
+    if data is not None and repeats:
+        data.setdefault("repeat", REPEATS)
+    key = request.GET.get("preset", "")
+    key = key if key in PRESETS else next(iter(PRESETS))
+    preset, copied = PRESETS[key], _copied_settings(request)
+    if copied:
+        preset = replace(preset, label=f"Copy of {copied.pop('name')}"[:38])
+    new = NewTournament(data, course=course_of(request), preset=preset, copied=copied)
+    if data is not None and "preview" not in data and new.is_valid():
+        with flash_result(request, "Tournament created."):
+            source = new.save(request.user)
+            for warning in new.form.warnings_about_dates():
+                messages.warning(request, warning)
+            return redirect(source)
+    summary = form_summary(new.form, new.marks if new.is_graded else None)
+    context = form_context(request, new.form, summary)
+    if context["is_preview"]:
+        new.marks.errors.clear()
+    context |= {
+        "new": new,
+        "marks": new.marks,
+        "presets": [
+            {"url": f"?preset={name}", "word": one.label, "current": name == key and not copied}
+            for name, one in PRESETS.items()
+        ],
+    }
+    is_refused = data is not None and not context["is_preview"]
+    return render(request, "tournaments/new.html", context, status=400 if is_refused else 200)
+
+
+def form_context(request: HttpRequest, form: TournamentForm, summary: str) -> dict[str, Any]:
+    """Return the context of `tournaments/_form.html`. A preview shows only errors in the dates."""
+    is_preview = "preview" in request.POST
+    if is_preview:
+        form.drop_errors_for_preview()
+    repeats = isinstance(form, SeriesForm)
+    return {"form": form, "summary": summary, "is_preview": is_preview, "repeats": repeats}
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def settings(request: SignedInRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    if tournament.state != TournamentState.DRAFT:
+        return _settings_tab(request, tournament, None)
+    form = TournamentForm(course=tournament.course_id, tournament=tournament)
+    return _settings_tab(request, tournament, form)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit(request: SignedInRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    if request.method != "POST":
+        return redirect("tournaments:settings", slug)
+    form = TournamentForm(request.POST, course=tournament.course_id, tournament=tournament)
+    is_draft = tournament.state == TournamentState.DRAFT
+    if is_draft and (not form.is_valid() or "preview" in request.POST):
+        return _settings_tab(request, tournament, form)
+    with flash_result(request, "Settings saved."):
+        if tournament.state == TournamentState.STARTING:
+            raise Refusal(
+                "This tournament is waiting to start. Revert it to a draft before editing."
+            )
+        try:
+            if not is_draft:
+                raise NotADraft
+            update_draft(tournament=tournament, actor=request.user, **form.values())
+        except NotADraft as error:
+            raise Refusal(
+                "Nothing was saved. This tournament is no longer a draft, so its format and rules"
+                " cannot be edited. To play with other settings, copy it on the Settings tab."
+            ) from error
+    return redirect(tournament)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def set_visibility(request: SignedInRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    form = VisibilityForm(request.POST, initial=visibility_settings(tournament))
+    form.fields["results"].required = True
+    with flash_result(request, "Release saved. It applies wherever these results appear."):
+        controls.set_visibility(tournament=tournament, actor=request.user, **validated_data(form))
+    return redirect(tournament)
+
+
+def _settings_tab(
+    request: HttpRequest, tournament: Tournament, form: TournamentForm | None
+) -> HttpResponse:
+    entries = tournament.entries.filter(team__is_baseline=False)
+    published = list(entries.values_list("agent__published", flat=True))
+    context: dict[str, Any] = {"published": sum(published), "all_published": all(published)}
+    if form:
+        context |= form_context(request, form, form_summary(form))
+    else:
+        context["visibility"] = VisibilityForm(initial=visibility_settings(tournament))
+    response = render_tab(request, tournament, "settings", "tournaments/settings.html", **context)
+    response.status_code = 400 if form and form.errors else 200
+    return response
+
+
+def _copied_settings(request: HttpRequest) -> dict[str, Any]:
+    slug = request.GET.get("like")
+    like = course_of(request).tournaments.filter(slug=slug).first() if slug else None
+    not_copied = ("submissions_close_at", "starts_itself", "frozen_at", "public_at")
+    copied = stored_settings(like) if like else {}
+    return {name: value for name, value in copied.items() if name not in not_copied}

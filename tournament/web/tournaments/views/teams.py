@@ -1,0 +1,128 @@
+"""The *Teams and extra time* tab of a tournament or a repeating tournament."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from django.core.paginator import Paginator
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.http import HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.views.decorators.http import require_http_methods, require_POST
+
+from tournament.classroom.release import Source
+from tournament.classroom.series.models import Series
+from tournament.core.database.folding import Folded
+from tournament.domain.agents.models import Team
+from tournament.domain.agents.selectors import teams_matching
+from tournament.domain.courses.models import Enrolment
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.models import Entry, Participant, Tournament
+from tournament.domain.tournaments.states import STARTED_STATES
+from tournament.pipeline.planning import extensions
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.tournament_lookups import get_tournament
+from tournament.web.dashboard.rows import members_of
+from tournament.web.extensions.forms import ExtraTimeForm
+from tournament.web.extensions.granting import grant, has_published_code
+from tournament.web.extensions.rows import rows_of_source
+from tournament.web.tournaments.frame import render_tab, tab_url
+
+PER_PAGE = 20
+
+
+@dataclass(frozen=True)
+class TeamRow:
+    """`entry` is None if the team has not played. `people` took part, or else are its members."""
+
+    team: Team
+    entry: Entry | None
+    people: list[Enrolment]
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def of_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    if request.method != "POST" and request.path.endswith("/extensions/"):
+        return redirect("tournaments:teams", slug)
+    return _tab(request, tournament)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def of_series(request: SignedInRequest, pk: int) -> HttpResponse:
+    return _tab(request, get_object_or_404(Series.objects.select_related("course"), pk=pk))
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def revoke(request: SignedInRequest, slug: str, number: int) -> HttpResponse:
+    extension = get_object_or_404(get_tournament(request, slug).extensions, pk=number)
+    with flash_result(request, "Extra time revoked."):
+        extensions.revoke(extension=extension, actor=request.user)
+    return redirect("tournaments:teams", slug)
+
+
+def _tab(request: SignedInRequest, source: Source) -> HttpResponse:
+    form = ExtraTimeForm(request.POST or None, course=source.course, source=source)
+    if granted := grant(request, form, tab_url(source, "teams")):
+        return granted
+    search = request.GET.get("q", "").strip()[:100]
+    page = Paginator(_teams(source, search), PER_PAGE).get_page(request.GET.get("page"))
+    extra_time = Paginator(rows_of_source(source), PER_PAGE)
+    context = {
+        "form": form,
+        "words": search,
+        "page": page,
+        "lines": _rows(source, list(page)),
+        "extra_time": extra_time.get_page(request.GET.get("extra")),
+    }
+    if isinstance(source, Tournament) and source.state in STARTED_STATES:
+        plays = Exists(source.entries.filter(team=OuterRef("pk")))
+        teams = source.course.teams.annotate(plays=plays).order_by("plays", Folded("name"))
+        context["addable"] = teams.values_list("pk", "name", "plays")
+        context["sources_published"] = has_published_code(source)
+    response = render_tab(request, source, "teams", "tournaments/teams.html", **context)
+    response.status_code = 422 if form.errors else 200
+    return response
+
+
+def _teams(source: Source, search: str) -> QuerySet[Team]:
+    teams = source.course.teams.order_by("is_baseline", Folded("name"), "pk")
+    if search:
+        teams = teams.filter(pk__in=[one.pk for one in teams_matching(search, source.course)])
+    if isinstance(source, Series):
+        played = Q(pk__in=Entry.objects.filter(tournament__series=source).values("team"))
+        return teams.filter(played | (Q(pk__in=source.teams) if source.teams else Q(retired=False)))
+    if source.started_at:
+        return teams.filter(pk__in=source.entries.values("team"))
+    return teams.filter(Q(retired=False) if source.all_ready else Q(pk__in=source.teams.all()))
+
+
+def _rows(source: Source, teams: list[Team]) -> list[TeamRow]:
+    """In a repeating tournament, a team has the entry of the latest run that it played."""
+    found = Entry.objects.filter(team__in=teams)
+    if isinstance(source, Series):
+        found = found.filter(tournament__series=source, tournament__state__in=STARTED_STATES)
+    else:
+        found = found.filter(tournament=source)
+    latest = dict(found.order_by("tournament__night").values_list("team", "pk"))
+    shown = Entry.objects.filter(pk__in=latest.values()).select_related("agent", "tournament")
+    entries = {one.team_id: one for one in shown}
+    if isinstance(source, Series) or not source.started_at:
+        people = members_of(source.course, [team.pk for team in teams])
+        return [TeamRow(team, entries.get(team.pk), people[team.pk]) for team in teams]
+    took_part = dict(
+        Participant.objects.filter(entry__in=latest.values()).values_list("user", "entry")
+    )
+    enrolled = source.course.enrolments.filter(user__in=took_part).select_related("user")
+    return [
+        TeamRow(
+            team,
+            entries[team.pk],
+            [one for one in enrolled if took_part[one.user_id] == latest[team.pk]],
+        )
+        for team in teams
+    ]
