@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from django.core.management import CommandError, call_command
 
+from tests.tournament.factories import make_tournament
 from tournament.domain.accounts.models import User
 
 pytestmark = pytest.mark.django_db
@@ -51,7 +52,7 @@ def test_instructors_are_warned_when_agents_are_only_lightly_isolated(
 ) -> None:
     settings.SANDBOX = sandbox
     warning = "Agents are only lightly isolated."
-    for path in ("/instructor/", "/instructor/teams/", "/tournaments/", "/"):
+    for path in ("/instructor/", "/instructor/people/", "/tournaments/"):
         assert (warning in client_of(ada).get(path).content.decode()) is (sandbox == "process")
     assert warning not in client_of(bob).get("/").content.decode()
 
@@ -60,7 +61,7 @@ def test_people_and_teams_can_be_searched(
     client_of: Any, ada: User, bobs_team: Any, eves_team: Any
 ) -> None:
     client = client_of(ada)
-    teams = client.get("/instructor/teams/?q=bob").content.decode()
+    teams = client.get("/instructor/?q=bob").content.decode()
     assert "Night Owls" in teams
     assert "Early Birds" not in teams
     people = client.get("/instructor/people/?q=EVE@").content.decode()
@@ -68,7 +69,7 @@ def test_people_and_teams_can_be_searched(
     assert "bob@uni.example" not in people
 
 
-@pytest.mark.parametrize("path", ["/instructor/", "/instructor/teams/", "/instructor/people/"])
+@pytest.mark.parametrize("path", ["/instructor/", "/instructor/people/"])
 def test_instructor_pages_use_a_bounded_number_of_queries(
     client_of: Any,
     ada: User,
@@ -77,10 +78,11 @@ def test_instructor_pages_use_a_bounded_number_of_queries(
     django_assert_max_num_queries: Any,
     path: str,
 ) -> None:
+    make_tournament()  # ends the checklist
     for number in range(12):
         make_team(f"Team {number}", make_user(f"student{number}"), make_user(f"friend{number}"))
     client = client_of(ada)
-    with django_assert_max_num_queries(22 if path == "/instructor/" else 14):
+    with django_assert_max_num_queries(23 if path == "/instructor/" else 14):
         assert client.get(path).status_code == 200
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from tournament.classroom.courses.access import Access
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.models import Course
@@ -12,8 +13,7 @@ from tournament.domain.tournaments.deadlines import format_moment
 _LABELS = {
     "name": "Name",
     "zone": "Time zone",
-    "anyone_joins": "Anyone with an account can join",
-    "is_private": "Private course",
+    "access": "Access",
     "hides_names": "Hide members' names from other teams",
     "students_choose_teams": "Students can create, join and leave teams",
     "max_team_size": "Maximum team size",
@@ -29,7 +29,7 @@ def log_changes(*, before: Course, after: Course, by: User) -> None:
     sentences = [
         f"Changed “{label}” from {_text(before, name)} to {_text(after, name)}."
         for name, label in _LABELS.items()
-        if getattr(before, name) != getattr(after, name)
+        if _value(before, name) != _value(after, name)
     ]
     if before.rules != after.rules:
         sentences.append(f"{'Edited' if after.rules else 'Removed'} the course rules.")
@@ -37,8 +37,12 @@ def log_changes(*, before: Course, after: Course, by: User) -> None:
         CourseEvent.objects.create(course=after, actor=by, sentence=sentence)
 
 
+def _value(course: Course, name: str) -> object:
+    return f"“{Access.of(course).short_label}”" if name == "access" else getattr(course, name)
+
+
 def _text(course: Course, name: str) -> str:
-    value = getattr(course, name)
+    value = _value(course, name)
     if isinstance(value, bool):
         return "on" if value else "off"
     if isinstance(value, datetime):

@@ -18,6 +18,7 @@ from tournament.core.sentences import (
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import people
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.tournaments import audit
@@ -97,6 +98,31 @@ def correct(
         return outcome
 
     return atomically(change)
+
+
+def assign(
+    *,
+    person: Enrolment,
+    tournament: Tournament,
+    team: Team | None,
+    in_later_runs: bool,
+    actor: User,
+) -> Outcome:
+    """Make the person count for `team` in the tournament, or for no team if `team` is None."""
+    entries = tournament.entries.select_related("team")
+    if team is None:
+        entry = entries.filter(participants__user=person.user_id).first()
+        if entry is None:
+            raise Refusal(
+                f"Nothing was changed, because {person} did not take part in {tournament}."
+            )
+        return correct(
+            entry=entry, remove=[person.user_id], in_later_runs=in_later_runs, actor=actor
+        )
+    entry = entries.filter(team=team).first()
+    if entry is None:
+        raise Refusal(f"Nothing was changed, because {team} did not play in {tournament}.")
+    return correct(entry=entry, add=person, in_later_runs=in_later_runs, actor=actor)
 
 
 def update_grades(

@@ -7,7 +7,8 @@ from itertools import count
 from django.db import transaction
 from django.db.models import Exists, OuterRef
 
-from pacman_engine.teams.upload.archive import TeamArchive, read_archive
+from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, read_archive
+from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents import publishing
@@ -22,6 +23,9 @@ from tournament.results.ratings.leaderboard import leaderboard
 
 from . import membership
 
+LADDER = ("wanderer", "baseline", "tactician")
+"""The sample teams with which a course starts, weakest first."""
+
 
 @transaction.atomic
 def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Agent:
@@ -32,6 +36,32 @@ def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Ag
     known = lock(course).teams.filter(is_baseline=True, name_key=same_name_key(name)).first()
     team = known or membership.create_empty_teams(course, [name], is_baseline=True)[0]
     return uploads.add_version(team=team, user=None, filename=filename, archive=archive)
+
+
+def sample_name(sample: str) -> str:
+    return sample.replace("_", " ").capitalize()
+
+
+@transaction.atomic
+def add_ladder(*, course: Course) -> list[str]:
+    """Add the teams of `LADDER` that the course lacks, reinstate retired ones, and name them all.
+
+    Raises Refusal if the course is archived or a student team has one of the names.
+    """
+    teams = lock(course).teams
+    for sample in LADDER:
+        name = sample_name(sample)
+        team = teams.filter(name_key=same_name_key(name)).first()
+        if team is None:
+            add(course=course, name=name, archive=builtin_team(sample), filename=sample)
+        elif team.is_baseline:
+            retire(team=team, retired=False)
+        else:
+            raise Refusal(
+                f"Nothing was added, because a student team is called {team}. Rename that team, or"
+                " add baselines with other names under Settings."
+            )
+    return [sample_name(sample) for sample in LADDER]
 
 
 def retire(*, team: Team, retired: bool = True) -> None:

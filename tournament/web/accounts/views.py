@@ -6,7 +6,6 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
-from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth import login, update_session_auth_hash
 from django.contrib.auth import views as auth
@@ -14,7 +13,7 @@ from django.contrib.auth.forms import PasswordChangeForm
 from django.db import transaction
 from django.forms import Form
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect, render, resolve_url
+from django.shortcuts import redirect, render
 from django.urls import reverse_lazy
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods, require_safe
@@ -26,6 +25,7 @@ from tournament.domain.accounts.tokens import revoke_all_tokens, unexpired_token
 from tournament.domain.permissions import Resource
 from tournament.web.agents.offers import Offer, offer_at, welcome
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason_for
+from tournament.web.common.landing import landing_url
 
 from .forms import EmailForm, NameForm, SignInForm, SignUpForm, ThrottledPasswordResetForm
 
@@ -39,14 +39,12 @@ TOKENS_KEPT = (
 
 
 def _next_url(request: HttpRequest) -> str:
-    """Return the request's `next` URL if it is on this site, otherwise the default sign-in
-    redirect.
-    """
+    """Return the request's `next` URL if it is on this site, or else an empty string."""
     target = request.POST.get("next") or request.GET.get("next", "")
     is_safe = url_has_allowed_host_and_scheme(
         target, allowed_hosts={request.get_host()}, require_https=request.is_secure()
     )
-    return target if is_safe else resolve_url(settings.LOGIN_REDIRECT_URL)
+    return target if is_safe else ""
 
 
 def _next_page_context(target: str, offer: Offer | None) -> dict[str, Any]:
@@ -62,14 +60,14 @@ def _continue(request: HttpRequest, target: str, offer: Offer | None) -> HttpRes
     if offer and "join" in request.POST:
         with suppress(Refusal):
             return welcome(request, offer.join(user=request.user))
-    return redirect(target)
+    return redirect(target or landing_url(request))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def sign_up(request: HttpRequest) -> HttpResponse:
     target = _next_url(request)
     if request.user.is_authenticated:
-        return redirect(target)
+        return redirect(target or landing_url(request))
     offer = offer_at(target)
     form = SignUpForm(request.POST or None, initial={"email": offer.email} if offer else {})
     throttle_key = (throttle.SIGN_UP_PER_IP, throttle.client_address(request))
@@ -145,6 +143,9 @@ class SignIn(auth.LoginView):
     @cached_property
     def offer(self) -> Offer | None:
         return offer_at(self.get_redirect_url())
+
+    def get_default_redirect_url(self) -> str:
+        return landing_url(self.request)
 
     def get_initial(self) -> dict[str, Any]:
         return {"username": self.offer.sign_in_name} if self.offer else {}

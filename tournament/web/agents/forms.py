@@ -16,6 +16,7 @@ from pacman_engine.agents import good_team_names
 from pacman_engine.teams.upload.archive import ArchiveError, Limits, builtin_team, read_upload
 from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.upload.unzip import megabytes
+from tournament.classroom.teams.baselines import sample_name
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
@@ -78,16 +79,29 @@ class BaselineForm(TeamForm):
     The cleaned data has the keys `name`, `archive` and `filename`.
     """
 
+    field_order = ["shipped", "file", "name"]
+
     name = forms.CharField(
         max_length=200,
-        help_text="To update an existing baseline, enter its name.",
+        required=False,
+        help_text="Needed for a file. To update an existing baseline, enter its name.",
     )
     shipped = forms.ChoiceField(
         label="Sample team",
         required=False,
-        choices=lambda: [("", "None"), *((name, name) for name in good_team_names())],
+        choices=lambda: [("", "None"), *((name, sample_name(name)) for name in good_team_names())],
     )
     file = forms.FileField(label="Or upload a .py or .zip file", required=False, max_length=1000)
+
+    def __init__(self, *args: Any) -> None:
+        super().__init__(*args, auto_id="baseline_%s")  # the page has another field called `name`
+
+    def clean_name(self) -> str:
+        if self.cleaned_data["name"]:
+            return super().clean_name()
+        if self.cleaned_data.get("file"):
+            raise ValidationError("Enter a name for the uploaded team.")
+        return sample_name(self.cleaned_data.get("shipped", ""))
 
     def clean(self) -> dict[str, Any]:
         shipped, file = self.cleaned_data.pop("shipped", ""), self.cleaned_data.pop("file", None)

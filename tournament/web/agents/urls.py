@@ -67,6 +67,7 @@ urlpatterns = [
     path("instructor/teams/", instructor.teams, name="teams"),
     path("instructor/teams/draw/", team_management.assign_randomly, name="draw"),
     path("instructor/baselines/", baselines.index, name="baselines"),
+    path("instructor/baselines/ladder/", baselines.add_ladder, name="add_ladder"),
     path("instructor/teams.csv", instructor.export_teams, {"form": "csv"}, name="teams_csv"),
     path("instructor/teams.xlsx", instructor.export_teams, {"form": "xlsx"}, name="teams_xlsx"),
     path("instructor/people/", people.index, name="people"),

@@ -66,7 +66,7 @@ def current_access(request: HttpRequest) -> CourseAccess:
         accesses = course_access(request.user)
         owner = _course_id_of_object(request) if len(accesses) > 1 else None
         vars(request)["_course_access"] = (
-            accesses[owner] if owner else access_from_prefix(request) or _default_access(request)
+            accesses[owner] if owner else access_from_prefix(request) or default_access(request)
         )
     found: CourseAccess = vars(request)["_course_access"]
     return found
@@ -80,7 +80,7 @@ def set_current_access(request: HttpRequest, access: CourseAccess) -> None:
 def reject_deleted_course(request: HttpRequest) -> None:
     """Raise Http404 if the request refers to an object that remains of a deleted course."""
     if course_of(request).deleted_at:
-        set_current_access(request, _default_access(request))  # for the error page
+        set_current_access(request, default_access(request))  # for the error page
         raise Http404("This page does not exist.")
 
 
@@ -123,7 +123,7 @@ def course_id_of(segment: str, given: Mapping[str, Any]) -> int | None:
     )
 
 
-def _default_access(request: HttpRequest) -> CourseAccess:
+def default_access(request: HttpRequest) -> CourseAccess:
     """Return the user's access to the default course, for a URL that does not identify a course.
 
     A private course that the user cannot see comes last. Otherwise the order of preference is:

@@ -1,8 +1,8 @@
-"""Forms for creating and editing a course, and for changing a person's role or team."""
+"""Forms for creating and editing a course."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import Any
 from zoneinfo import ZoneInfo, available_timezones
@@ -11,20 +11,19 @@ from django import forms
 from django.conf import settings
 from django.forms import model_to_dict
 from django.http import QueryDict
+from django.utils.datastructures import MultiValueDict
 
-from tournament.core.database.folding import Folded
+from tournament.classroom.courses.access import Access
 from tournament.domain.accounts.names import clean_title
-from tournament.domain.agents.models import MAX_TEAM_NAME, Team
 from tournament.domain.courses.models import (
-    ACCESS_RULES,
     LARGEST_TEAM_SIZE,
     MAX_NAME,
     Course,
-    CourseRole,
 )
 from tournament.web.common import markdown
 from tournament.web.common.form_fields import CourseDateTimeField
 from tournament.web.common.number_fields import IntegerField
+from tournament.web.practice.forms import PracticeLimitsForm
 
 
 @cache
@@ -35,19 +34,23 @@ def _zones() -> dict[str, str]:
     return cities | {name.lower(): name for name in names}
 
 
-class CourseForm(forms.Form):
-    name = forms.CharField(max_length=200, help_text="Include the term, as in “AI, winter 2027”.")
-    time_zone = forms.CharField(
-        help_text="Used for deadlines and scheduled tournaments. Enter a time zone or city, such"
-        " as Europe/Berlin or New York. Leave blank to use the site's time zone"
-        f" ({settings.TIME_ZONE}).",
-        required=False,
+class NameAndAccessForm(forms.Form):
+    name = forms.CharField(
+        label="Course name", max_length=200, help_text="Include the term, as in “AI, winter 2027”."
     )
-    anyone_joins = forms.BooleanField(
-        label="Anyone with an account can join",
-        help_text="If this is off, only people on the roster can join. Current members stay.",
+    access = forms.TypedChoiceField(choices=Access.choices, coerce=Access, widget=forms.RadioSelect)
+
+    def clean_name(self) -> str:
+        return clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
+
+
+class CourseForm(NameAndAccessForm):
+    ADVANCED: tuple[str, ...] = ()
+
+    time_zone = forms.CharField(
+        help_text="For deadlines: a zone or city, such as Europe/Berlin or New York. The default is"
+        f" {settings.TIME_ZONE}.",
         required=False,
-        initial=True,
     )
     students_choose_teams = forms.BooleanField(
         label="Students can create, join and leave teams",
@@ -56,29 +59,38 @@ class CourseForm(forms.Form):
         initial=True,
     )
 
-    def clean_name(self) -> str:
-        return clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
-
     def clean_time_zone(self) -> str:
         name = "_".join(self.cleaned_data["time_zone"].lower().split())
         if name and name not in _zones():
             raise forms.ValidationError("Unknown time zone. Enter a name such as Europe/Berlin.")
         return _zones()[name] if name else ""
 
+    def advanced(self) -> list[forms.BoundField]:
+        return [self[name] for name in self.ADVANCED]
 
-class CourseSettingsForm(CourseForm):
+    def has_advanced_errors(self) -> bool:
+        return any(name in self.errors for name in self.ADVANCED)
+
+    def _course_fields(self) -> dict[str, Any]:
+        data = dict(self.cleaned_data)
+        return {**data.pop("access").course_fields(), **data}
+
+
+def _is_ticked(data: Mapping[str, Any], name: str) -> bool:
+    """Read a checkbox of an earlier release's form, which had two boxes instead of `access`."""
+    return bool(forms.CheckboxInput().value_from_datadict(data, MultiValueDict(), name))
+
+
+class CourseSettingsForm(CourseForm, PracticeLimitsForm):
     """The settings of an existing course.
 
     An earlier release's form lacks the fields that this class adds, and must not reset them.
     Browsers also omit unticked boxes, so the hidden field `complete` tells the two cases apart.
     """
 
+    ADVANCED = ("hides_names", "teams_lock_at", *PracticeLimitsForm.base_fields)
+
     complete = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
-    is_private = forms.BooleanField(
-        label="Private course",
-        help_text="Only members of the course can see its teams, results and replays.",
-        required=False,
-    )
     hides_names = forms.BooleanField(
         label="Hide members' names from other teams",
         help_text="Only a team's own members and the staff can see who is in the team.",
@@ -92,18 +104,26 @@ class CourseSettingsForm(CourseForm):
     )
 
     def __init__(self, data: QueryDict | None = None, *, course: Course) -> None:
-        current = model_to_dict(course)
+        current = model_to_dict(course) | {"access": Access.of(course)}
         self._omitted: set[str] = set()
-        if data is not None and "complete" not in data:
-            self._omitted = self.base_fields.keys() - CourseForm.base_fields.keys() - data.keys()
+        if data is None:
+            super().__init__(initial=current)
+            return
+        newer = {*PracticeLimitsForm.base_fields}
+        if "complete" not in data:
+            newer |= {"is_private", *self.base_fields} - CourseForm.base_fields.keys()
+        self._omitted = newer - data.keys()
         # The stored values fill the gaps, in case the form is shown again with errors.
-        stored = {name: current.get(name, True) for name in self._omitted}
-        super().__init__(None if data is None else {**data.dict(), **stored}, initial=current)
+        given = data.dict() | {name: current.get(name, True) for name in self._omitted}
+        boxes = {name: _is_ticked(given, name) for name in ("anyone_joins", "is_private")}
+        super().__init__({"access": Access.combining(**boxes), **given}, initial=current)
+        if "access" in data:
+            self._omitted.discard("is_private")
 
     def values(self) -> dict[str, Any]:
         """Return the keyword arguments for `change_course`. The form must be valid."""
         ignored = {"complete", *self._omitted}
-        data = {name: value for name, value in self.cleaned_data.items() if name not in ignored}
+        data = {name: value for name, value in self._course_fields().items() if name not in ignored}
         if data.get("teams_lock_at"):  # read in the time zone that is saved along with it
             zone = ZoneInfo(data["time_zone"] or settings.TIME_ZONE)
             data["teams_lock_at"] = data["teams_lock_at"].replace(tzinfo=zone)
@@ -129,40 +149,34 @@ class RulesForm(forms.Form):
     replaces = forms.CharField(required=False, widget=forms.HiddenInput)
 
 
-def _default_or_switch(label: str, help_text: str, *, on: str, off: str) -> forms.Field:
-    """Return a field whose value is True, False, or None for the default."""
-    return forms.TypedChoiceField(
-        label=label,
-        help_text=help_text,
-        choices={"": "Automatic", "on": on, "off": off},
+class NewCourseForm(CourseForm):
+    ADVANCED = ("students_choose_teams", "hides_names", "best")
+
+    hides_names = forms.TypedChoiceField(
+        label="Members' names",
+        help_text="Automatic: hidden if the copied course hides them, and otherwise shown.",
+        choices={"": "Automatic", "on": "Hidden from other teams", "off": "Shown to other teams"},
         coerce=lambda value: value == "on",
         empty_value=None,
         required=False,
     )
 
-
-class NewCourseForm(CourseForm):
-    is_private = _default_or_switch(
-        "Who can see the course",
-        "Automatic: members only if the course is roster-only or copies a private course, and"
-        " otherwise everyone.",
-        on="Members only (private)",
-        off="Everyone (public)",
-    )
-    hides_names = _default_or_switch(
-        "Members' names",
-        "Automatic: hidden if the copied course hides them, and otherwise shown.",
-        on="Hidden from other teams",
-        off="Shown to other teams",
-    )
-
-    def __init__(self, *args: Any, taught: Sequence[int], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
+    def __init__(
+        self, data: QueryDict | None, *, taught: Sequence[int], initial: dict[str, Any]
+    ) -> None:
         courses = Course.objects.filter(pk__in=taught)
-        followed = [one for one in courses if str(one.pk) == str(self.initial.get("follows"))]
+        given = None if data is None else {"access": _access_of_boxes(data, courses), **data.dict()}
+        super().__init__(given, initial=initial)
         # Until a course to copy from is chosen, default to the strictest setting of all candidates.
-        for name in ACCESS_RULES:
-            self.fields[name].initial = all(getattr(one, name) for one in followed or courses)
+        models = _followed(initial, courses) or courses
+        anyone_joins = all(one.anyone_joins for one in models)
+        is_private = not anyone_joins or any(one.is_private for one in models)
+        self.fields["access"].initial = Access.combining(
+            anyone_joins=anyone_joins, is_private=is_private
+        )
+        self.fields["students_choose_teams"].initial = all(
+            one.students_choose_teams for one in models
+        )
         self.fields["follows"] = forms.ModelChoiceField(
             courses,
             label="Copy from",
@@ -182,33 +196,18 @@ class NewCourseForm(CourseForm):
 
     def values(self) -> dict[str, Any]:
         """Return the keyword arguments for `create_course`. The form must be valid."""
-        return {name: value for name, value in self.cleaned_data.items() if value is not None}
+        return {name: value for name, value in self._course_fields().items() if value is not None}
 
 
-class RoleForm(forms.Form):
-    role = forms.ChoiceField(
-        choices=CourseRole.choices,
-        initial=CourseRole.STUDENT,
-        help_text="Teaching assistants can see all source code and grades, and can change teams."
-        " Instructors can also run tournaments and assign roles. Owners can also archive the"
-        " course.",
-    )
+def _followed(data: Mapping[str, Any], courses: Iterable[Course]) -> list[Course]:
+    return [one for one in courses if str(one.pk) == str(data.get("follows"))]
 
 
-class AddPersonForm(RoleForm):
-    name = forms.CharField(label="Username or email address", max_length=254)
-    field_order = ["name", "role"]
-
-
-class ChangeTeamForm(forms.Form):
-    name = forms.CharField(label="Or enter a name for a new team", required=False, max_length=200)
-
-    def __init__(self, *args: Any, course: Course, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        teams = Team.objects.filter(course=course, is_baseline=False).order_by(Folded("name"))
-        self.fields["team"] = forms.ModelChoiceField(teams, empty_label="No team", required=False)
-        self.order_fields(["team"])
-
-    def clean_name(self) -> str:
-        name = self.cleaned_data["name"]
-        return clean_title(name, max_length=MAX_TEAM_NAME) if name else ""
+def _access_of_boxes(data: QueryDict, courses: Iterable[Course]) -> Access | None:
+    """Return the access that an earlier release's form for a new course asks for, if any."""
+    anyone_joins = _is_ticked(data, "anyone_joins")
+    automatic = not anyone_joins or any(one.is_private for one in _followed(data, courses))
+    is_private = {"": automatic, "on": True, "off": False}.get(data.get("is_private", ""))
+    if is_private is None:
+        return None
+    return Access.combining(anyone_joins=anyone_joins, is_private=is_private)

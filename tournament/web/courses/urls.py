@@ -5,7 +5,7 @@ from django.views.generic import RedirectView
 
 from tournament.web.deletion.views import delete_course
 
-from .views import courses, joining, merging, people, rules, student_view
+from .views import courses, joining, merging, participation, people, person, rules, student_view
 
 app_name = "courses"
 urlpatterns = [
@@ -20,14 +20,16 @@ urlpatterns = [
 course_urlpatterns = [
     path("my-team/enrol/", joining.enrol, name="enrol"),
     path("instructor/course/", courses.settings, name="settings"),
+    path("instructor/course/access/", courses.confirm_name_and_access, name="name_and_access"),
     path("rules/", rules.show, name="rules"),
     path("instructor/course/rules/", rules.edit, name="edit_rules"),
     path("instructor/course/archive/", courses.archive, name="archive"),
     path("instructor/course/delete/", delete_course, name="delete_course"),
     path("instructor/people/remind/", people.remind, name="remind"),
-    path("people/<int:pk>/", people.person, name="person"),
+    path("people/<int:pk>/", person.show, name="person"),
     path("people/<int:pk>/remind/", people.remind, name="remind"),
     path("people/<int:pk>/team/", people.change_team, name="move"),
+    path("people/<int:pk>/participation/", participation.correct, name="participation"),
     path("people/<int:pk>/role/", people.change_role, name="role"),
     path("people/<int:pk>/account/", merging.link_account, name="give_place"),
     path("people/<int:pk>/merge/", merging.find_duplicate, name="find_duplicate"),

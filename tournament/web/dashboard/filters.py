@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 READY, CRASHING, MISSING, CHECKING = "ready", "crashing", "missing", "checking"
-ALL, EXTENDED, ALONE = "all", "extended", "alone"
+ALL, EXTENDED, ALONE, INACTIVE = "all", "extended", "alone", "inactive"
 
 
 @dataclass(frozen=True)
 class Filter:
-    """One list. `label` follows its count, and `subject` and `text` prefill an email to it."""
+    """One list. `label` names its link, and `subject` and `text` prefill an email to it."""
 
     key: str
     label: str
@@ -21,10 +21,10 @@ class Filter:
 
 
 _FILTERS = (
-    Filter(ALL, "in total", "All teams", "There are no teams yet."),
+    Filter(ALL, "All teams", "All teams", "There are no teams yet."),
     Filter(
         READY,
-        "ready",
+        "Ready",
         "Ready teams",
         "No team is ready.",
         "Your team is ready to play",
@@ -32,7 +32,7 @@ _FILTERS = (
     ),
     Filter(
         CRASHING,
-        "crashing",
+        "Crashing",
         "Crashing teams",
         "No team is crashing.",
         "Your team's agent is crashing",
@@ -41,29 +41,30 @@ _FILTERS = (
     ),
     Filter(
         MISSING,
-        "no submission",
+        "No submission",
         "Teams without a submission",
         "Every team has submitted.",
         "Your team has no submission yet",
         "Your team has no submission that can play yet. Please submit your agent and make sure"
         " that it passes the check.",
     ),
-    Filter(CHECKING, "being checked", "Teams waiting for a check", "No team is waiting."),
+    Filter(CHECKING, "Being checked", "Teams waiting for a check", "No team is waiting."),
     Filter(
         EXTENDED,
-        "extended",
-        "Teams with an extension",
-        "No team has an extension.",
-        "Your team's extension",
-        "Your team has an extension. The My team page shows your deadline.",
+        "Extra time",
+        "Teams with extra time",
+        "No team has extra time.",
+        "Your team's extra time",
+        "Your team has extra time. The My team page shows your deadline.",
     ),
     Filter(
         ALONE,
-        "without a team",
+        "Without a team",
         "Students without a team",
         "Every student is in a team.",
         "You are not in a team yet",
         "You are not in a team yet, and you need one to submit an agent.",
     ),
+    Filter(INACTIVE, "Inactive", "Inactive teams", "No team is empty or retired."),
 )
 FILTERS = {one.key: one for one in _FILTERS}

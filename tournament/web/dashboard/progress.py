@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
+from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, When
 
 from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.accounts.names import natural_sort_key
@@ -20,9 +20,9 @@ from tournament.domain.tournaments.models import Backend, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.results.agent_status import failing_for_staff
 
-from .filters import ALL, CHECKING, CRASHING, EXTENDED, MISSING, READY
+from .filters import ALL, CHECKING, CRASHING, EXTENDED, INACTIVE, MISSING, READY
 
-_STATUS_ORDER = (CRASHING, MISSING, CHECKING, READY)
+_STATUS_ORDER = (CRASHING, MISSING, CHECKING, READY, INACTIVE)
 
 
 class TeamStatus(NamedTuple):
@@ -36,6 +36,8 @@ class TeamStatus(NamedTuple):
     extended_until: datetime | None
 
     def is_in(self, key: str) -> bool:
+        if self.status == INACTIVE:
+            return key == INACTIVE
         return self.extended_until is not None if key == EXTENDED else key in (ALL, self.status)
 
 
@@ -55,17 +57,21 @@ def course_progress(course: Course) -> CourseProgress:
     upcoming, last = _next_and_last(course)
     is_native = upcoming is None or upcoming.backend == Backend.NATIVE
     rows = fetch_prepared(_team_rows, course.pk, is_native)
-    crashing = failing_for_staff(course.pk, [agent for *_, agent, _ in rows if agent])
+    crashing = failing_for_staff(
+        course.pk, [agent for *_, agent, _, plays in rows if agent and plays]
+    )
     extended = _extensions(course)
 
-    def status(agent: int | None, is_checking: bool) -> str:
+    def status(agent: int | None, is_checking: bool, plays: bool) -> str:
+        if not plays:
+            return INACTIVE
         if agent is None:
             return CHECKING if is_checking else MISSING
         return CRASHING if agent in crashing else READY
 
     teams = [
-        TeamStatus(pk, name, slug, status(agent, is_checking), agent, extended.get(pk))
-        for pk, name, slug, agent, is_checking in rows
+        TeamStatus(pk, name, slug, status(agent, is_checking, plays), agent, extended.get(pk))
+        for pk, name, slug, agent, is_checking, plays in rows
     ]
     teams.sort(key=lambda team: (_STATUS_ORDER.index(team.status), natural_sort_key(team.name)))
     return CourseProgress(upcoming, last, teams)
@@ -83,16 +89,17 @@ def _next_and_last(course: Course) -> tuple[Tournament | None, Tournament | None
 
 
 def _team_rows(course: int, is_native: bool) -> QuerySet[Team, Any]:
-    """Return each competing team's key, name, slug, active submission and if a check is pending."""
+    """Return the teams, each with its active submission, if a check is pending, and if it plays."""
     own = Agent.objects.filter(team=OuterRef("pk"))
     ready = own.filter(Q() if is_native else Q(native_only=False), state=AgentState.READY)
     competes = Q(Exists(Membership.objects.filter(team=OuterRef("pk"))))
     competes |= Q(plays_without_members=True, retired=False)
-    teams = Team.objects.filter(competes, course=course, is_baseline=False).order_by()
+    teams = Team.objects.filter(course=course, is_baseline=False).order_by()
     return teams.annotate(
         active=Subquery(by_priority(ready).values("pk")[:1]),
         is_checking=Exists(own.filter(state=AgentState.CHECKING)),
-    ).values_list("pk", "name", "slug", "active", "is_checking")
+        plays=Case(When(competes, then=1), default=0),
+    ).values_list("pk", "name", "slug", "active", "is_checking", "plays")
 
 
 def _extensions(course: Course) -> Mapping[int, datetime]:

@@ -69,7 +69,7 @@ def suggested_email(course: Course, progress: CourseProgress, shown: Filter) -> 
     if upcoming and upcoming.submissions_close_at and upcoming.all_ready and shown.key != EXTENDED:
         closes = format_moment(upcoming.submissions_close_at, course.zone)
         has_extension = any(team.extended_until for team in progress.teams_in(shown.key))
-        unless = ", unless your team has an extension" if has_extension else ""
+        unless = ", unless your team has extra time" if has_extension else ""
         paragraphs.append(f"Submissions for {upcoming} close on {closes}{unless}.")
     paragraphs.append(f"My team: {course.link}my-team/")
     return {

@@ -45,8 +45,8 @@ def members_of(course: Course, teams: Collection[int]) -> defaultdict[int, list[
     return members
 
 
-def students_without_team(course: Course) -> QuerySet[Enrolment]:
-    return people(course, "alone").filter(NOT_CLOSED)
+def students_without_team(course: Course, search: str = "") -> QuerySet[Enrolment]:
+    return people(course, "alone", search).filter(NOT_CLOSED)
 
 
 def count_people(course: Course) -> tuple[int, int]:

@@ -8,22 +8,26 @@ from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.utils.http import urlencode
 from django.views.decorators.http import require_POST, require_safe
 
+from tournament.classroom.courses.checklist import checklist, is_being_set_up
 from tournament.core.background import work
 from tournament.core.background.backlog import unfinished
 from tournament.core.plurals import counted
-from tournament.domain.agents.selectors import failed_checks
+from tournament.domain.agents.selectors import failed_checks, teams_matching
 from tournament.domain.permissions import Resource
 from tournament.pipeline.submissions import checks
+from tournament.web.agents.forms import RandomTeamsForm
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.todo import todo_items
+from tournament.web.courses.forms import NameAndAccessForm
 from tournament.web.stalls.report import course_stalls
 
 from . import rows
-from .filters import ALL, ALONE, CHECKING, FILTERS
-from .progress import course_progress
+from .filters import ALL, ALONE, FILTERS
+from .progress import CourseProgress, course_progress
 
 PER_PAGE = 15
 MAX_FAILED_CHECKS = 20
@@ -33,29 +37,49 @@ MAX_FAILED_CHECKS = 20
 @require_safe
 def dashboard(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
-    shown = FILTERS.get(request.GET.get("show", ""), FILTERS[ALL])
     progress = course_progress(course)
     alone, absent = rows.count_people(course)
-    counts = {key: len(progress.teams_in(key)) for key in FILTERS} | {ALONE: alone}
     context = {
         "progress": progress,
-        "shown": shown,
-        "tiles": [
-            (one, counts[key])
-            for key, one in FILTERS.items()
-            if key != CHECKING or counts[key] or one is shown
-        ],
         "absent": absent,
         "tab": "overview",
+        **_list_context(request, progress, alone),
         **_attention_context(request),
     }
-    number = request.GET.get("page")
-    if shown.key == ALONE:
-        context["page"] = Paginator(rows.students_without_team(course), PER_PAGE).get_page(number)
-    else:
-        page = Paginator(progress.teams_in(shown.key), PER_PAGE).get_page(number)
-        context |= {"page": page, "rows": rows.team_rows(course, list(page))}
+    has_tournament = progress.upcoming or progress.last
+    if not has_tournament and may(request, Resource.MANAGE) and is_being_set_up(course):
+        steps = checklist(course)
+        initial = {"name": course.name, "access": steps.access}
+        context |= {"steps": steps, "form": NameAndAccessForm(initial=initial)}
     return render(request, "dashboard/dashboard.html", context)
+
+
+def _list_context(request: HttpRequest, progress: CourseProgress, alone: int) -> dict[str, Any]:
+    course, number = course_of(request), request.GET.get("page")
+    shown = FILTERS.get(request.GET.get("show", ""), FILTERS[ALL])
+    search = request.GET.get("q", "").strip()[:100]
+    counts = {key: len(progress.teams_in(key)) for key in FILTERS} | {ALONE: alone}
+    context: dict[str, Any] = {
+        "shown": shown,
+        "counts": counts,
+        "filters": [
+            (FILTERS[key], count)
+            for key, count in counts.items()
+            if count or key in (ALL, shown.key)
+        ],
+        "words": search,
+        "query": urlencode({"show": shown.key, "q": search}),
+    }
+    if shown.key == ALONE:
+        page = Paginator(rows.students_without_team(course, search), PER_PAGE).get_page(number)
+        has_roster = course.enrolments.filter(on_roster=True).exists()
+        return context | {"page": page, "lot": RandomTeamsForm(initial={"roster_only": has_roster})}
+    teams = progress.teams_in(shown.key)
+    if search:  # a search of all teams also finds the inactive ones
+        found = set(teams_matching(search, course).values_list("pk", flat=True))
+        teams = [one for one in (progress.teams if shown.key == ALL else teams) if one.pk in found]
+    teams_page = Paginator(teams, PER_PAGE).get_page(number)
+    return context | {"page": teams_page, "rows": rows.team_rows(course, list(teams_page))}
 
 
 def _attention_context(request: HttpRequest) -> dict[str, Any]:

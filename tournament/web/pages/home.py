@@ -11,7 +11,6 @@ from django.templatetags.static import static
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from tournament.core.background.backlog import unfinished
 from tournament.domain.agents import selectors as agents
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import selectors as tournaments
@@ -24,9 +23,7 @@ from tournament.results.replays.front_page_gif import latest_gif
 from tournament.results.standings.selectors import entries_of, history
 from tournament.web.agents.views.team import outcome_context, session_invitation_id, status_context
 from tournament.web.common.access import may
-from tournament.web.common.current_course import course_of
-from tournament.web.common.todo import todo_items
-from tournament.web.stalls.background import failures
+from tournament.web.common.current_course import course_of, current_access
 from tournament.web.standings.leaderboard_table import leaderboard_table
 from tournament.web.volunteers.queries.public_stats import online_capacity
 
@@ -36,7 +33,9 @@ MAX_UPCOMING = 3
 
 @require_safe
 def home(request: HttpRequest) -> HttpResponse:
-    """Render an introduction for anonymous visitors, or a dashboard for signed-in users."""
+    """Render an introduction for anonymous visitors, or a summary for signed-in users."""
+    if may(request, Resource.STAFF) and current_access(request).team is None:
+        return redirect("agents:instructor")
     course = course_of(request)
     lines = leaderboard(course=course)
     context: dict[str, Any] = {
@@ -63,8 +62,6 @@ def home(request: HttpRequest) -> HttpResponse:
         context["invitations"] = agents.invitations_for(
             request.user, session_invitation_id(request), course=course
         )
-    if may(request, Resource.MANAGE):
-        context["needs"] = [*todo_items(course, unfinished()), *failures()]
     return render(request, "home_signed_in.html", context)
 
 

@@ -10,6 +10,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
+from tournament.classroom.courses.checklist import is_being_set_up
 from tournament.classroom.rosters.column_detection import column_warnings
 from tournament.classroom.rosters.row_parser import LineAction
 from tournament.classroom.rosters.services import import_roster
@@ -87,4 +88,4 @@ def _import(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
     if unconfirmed := len(done.staff) - sum(step.makes_assistant for step in done.steps):
         summary += f" Staff members left out because you did not tick them: {unconfirmed}."
     messages.success(request, summary)
-    return redirect("agents:people")
+    return redirect("agents:instructor" if is_being_set_up(course) else "agents:people")

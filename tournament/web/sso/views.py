@@ -8,7 +8,6 @@ from collections.abc import Callable
 from dataclasses import asdict
 from functools import wraps
 
-from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth import login
 from django.http import Http404, HttpRequest, HttpResponse
@@ -21,6 +20,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.landing import landing_url
 
 log = logging.getLogger(__name__)
 
@@ -57,7 +57,6 @@ def complete_sign_in(request: HttpRequest, claims: Claims, target: str | None) -
     If the identity must first be linked to an existing account, store the claims in the session and
     redirect to the confirmation page. Raise `Refusal` if the user may not sign in.
     """
-    target = target or settings.LOGIN_REDIRECT_URL
     if claims.email_problem:
         log.warning(
             "Single sign-on did not provide a usable email address: %s", claims.email_problem
@@ -79,7 +78,7 @@ def complete_sign_in(request: HttpRequest, claims: Claims, target: str | None) -
     if warning := _roster_warning(claims, user):
         messages.warning(request, warning)
     login(request, user)
-    return redirect(target)
+    return redirect(target or landing_url(request))
 
 
 def _roster_warning(claims: Claims, user: User) -> str:
@@ -117,7 +116,7 @@ def connect(request: SignedInRequest) -> HttpResponse:
     del request.session[PENDING_SESSION_KEY]
     with flash_result(request, "Your university account is now linked. You can use it to sign in."):
         services.connect(Claims(**pending_claims), request.user)
-    return redirect(target)
+    return redirect(target or landing_url(request))
 
 
 def render_failure(request: HttpRequest, message: str, status: int = 401) -> HttpResponse:

@@ -89,7 +89,7 @@ def review(request: SignedInRequest, token: str) -> HttpResponse:
             problem = NOT_STORED
         else:
             messages.success(request, f"Import finished: {summary}")
-            return redirect("agents:teams")
+            return redirect("agents:instructor")
         if staging.load(course, token) is None:  # a simultaneous request imported it
             return _gone(request)
     context = {

@@ -69,7 +69,8 @@ def test_archiving_warns_about_unpublished_grades_and_changes(owner, cup):
 def test_the_form_for_the_next_course_starts_with_the_same_access(owner, query, is_open):
     Course.objects.update(anyone_joins=is_open, students_choose_teams=is_open)
     form = owner.get(f"/new-course/{query}").context["form"]
-    assert (form["anyone_joins"].value(), form["students_choose_teams"].value()) == (is_open,) * 2
+    assert form["access"].value() == ("open" if is_open else "roster")
+    assert form["students_choose_teams"].value() == is_open
 
 
 def test_the_chosen_predecessor_decides_who_can_join(owner, course, ada):
@@ -77,6 +78,6 @@ def test_the_chosen_predecessor_decides_who_can_join(owner, course, ada):
     forms = [
         owner.get(f"/new-course/?follows={pk}").context["form"] for pk in (course.pk, closed.pk, "")
     ]
-    assert [form["anyone_joins"].value() for form in forms] == [True, False, False]
+    assert [form["access"].value() for form in forms] == ["open", "roster", "roster"]
     assert not create_course(name="Next", owner=ada, follows=closed).anyone_joins
     assert create_course(name="Open", owner=ada, follows=closed, anyone_joins=True).anyone_joins

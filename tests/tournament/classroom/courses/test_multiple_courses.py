@@ -64,7 +64,7 @@ def test_no_page_of_a_course_shows_or_links_to_another_course(
     Agent.objects.update(published=True)
     client, paths = client_of(ida), [ROBOTICS_URL]
     for path in paths:
-        response = client.get(path)
+        response = client.get(path, follow=path == ROBOTICS_URL)
         page = response.getvalue().decode(errors="replace") if not path.endswith("xlsx") else ""
         list(response)
         assert response.status_code == 200, path

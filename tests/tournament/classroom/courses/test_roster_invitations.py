@@ -116,7 +116,7 @@ def test_the_people_export_includes_members_who_joined_late_or_left(staff, clien
 
 def test_random_teams_can_be_limited_to_the_roster(staff, vic):
     import_roster(staff, "First name,Email\nAl,al@uni.example")
-    assert staff.get("/instructor/teams/").context["lot"]["roster_only"].value()
+    assert staff.get("/instructor/?show=alone").context["lot"]["roster_only"].value()
     staff.post("/instructor/teams/draw/", {"size": 2, "roster_only": "on"})
     assert teams()["Team 1"] == {"Al"}
 

@@ -52,7 +52,14 @@ def test_the_released_form_leaves_the_newer_settings_alone(staff):
     assert stored() == before
     form = staff.post(URL, RELEASED | {"time_zone": "Mars"}).context["form"]
     assert list(form.errors) == ["time_zone"]
-    assert form["is_private"].value()
+    assert form["access"].value() == "members"
+
+
+def test_practice_limits_are_saved_with_the_other_settings(staff):
+    staff.post(URL, FORM | {"practice_matches": 7})
+    staff.post(URL, FORM)
+    assert Course.objects.get().practice_matches == 7
+    assert staff.post(URL, FORM | {"comparisons": -1}).context["form"].has_advanced_errors()
 
 
 def test_an_existing_course_stays_public_when_it_becomes_roster_only(staff):

@@ -130,7 +130,9 @@ def test_everything_in_the_course_moves_to_the_kept_account(
     override(grading, bob, 95)
     accommodations.grant(holder=person_of(bob), hours=48, reason="", actor=ada)
     notices = set(bob.notices.all())
-    assert url_of(vic, bob) in staff.get(f"/people/{person_of(vic).pk}/merge/?q=bob").text
+    assert (
+        url_of(vic, bob) in staff.get(f"/people/{person_of(vic).pk}/merge/?q=bob", follow=True).text
+    )
     assert merge(staff, vic, bob).status_code == 302
     finish_work()
     assert values(grading.grades.all()) == values(grading.calculated.all())

@@ -17,6 +17,7 @@ from tests.tournament.classroom.rosters.import_helpers import (
     teams,
     text_of,
 )
+from tests.tournament.factories import make_tournament
 from tests.tournament.threads import run_concurrently
 from tournament.classroom.rosters.services import PREVIEW_OUTDATED as PLAN_CHANGED
 from tournament.domain.accounts.models import User
@@ -113,12 +114,19 @@ def test_similar_names_stay_distinct_and_markup_is_escaped(staff):
     assert b",'=1+1,s5@" in b"".join(staff.get("/instructor/teams.csv"))
 
 
+def test_an_import_returns_to_the_checklist_until_there_is_a_tournament(staff):
+    assert import_roster(staff).redirect_chain[-1][0] == "/instructor/"
+    make_tournament()
+    assert import_roster(staff).redirect_chain[-1][0] == "/instructor/people/"
+
+
 def test_importing_120_students_takes_few_queries(staff, django_assert_max_num_queries):
+    make_tournament()  # so that the import returns to the list of people
     lines = [f"s{n}@uni.example,{n // 2}" for n in range(120)]
     page = review(staff, "\n".join(["Email,Team", *lines]))
     with django_assert_max_num_queries(60):
         confirm(staff, page)
-    listed = staff.get("/instructor/teams/").context["page"].paginator.object_list
+    listed = staff.get("/instructor/").context["page"].paginator.object_list
     assert [team.name for team in listed] == [f"Team {n}" for n in range(60)]
 
 

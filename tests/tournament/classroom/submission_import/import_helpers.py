@@ -87,7 +87,7 @@ class Review:
 
     def confirm(self):
         assert self.plan.unanswered == []
-        assert self.submit().url.endswith("/instructor/teams/")
+        assert self.submit().url.endswith("/instructor/")
 
 
 def members():

@@ -76,7 +76,7 @@ def test_each_sample_is_imported_once_into_a_course_without_a_roster(staff, sett
     assert playing(make_tournament()) == set(versions())
     students = Team.objects.filter(is_baseline=False)
     assert playing(make_tournament("Other", baselines=[])) == {team.name for team in students}
-    page = staff.get("/instructor/teams/").text
+    page = staff.get("/instructor/").text
     assert all(team.get_absolute_url() in page for team in students)
     assert staged_files(settings) == []
 
@@ -225,7 +225,7 @@ def test_an_archived_course_accepts_nothing(staff, course, bobs_team):
 
 def test_an_upload_for_a_team_is_logged_and_shown(staff, ada, bob, bobs_team, closed, client_of):
     url = "/teams/night-owls/upload/"
-    assert all(url in staff.get(page).text for page in ("/instructor/teams/", "/teams/night-owls/"))
+    assert all(url in staff.get(page).text for page in ("/instructor/", "/teams/night-owls/"))
 
     def upload(text, **fields):
         file = SimpleUploadedFile("myTeam.py", text.encode())

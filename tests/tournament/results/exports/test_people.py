@@ -124,7 +124,7 @@ def test_only_instructors_can_download_the_people_export(owls, client_of, bob, a
 
 
 def test_the_export_is_linked_from_the_teams_and_people_pages(client_of, ada, owls):
-    for path in ("/instructor/teams/", "/instructor/people/"):
+    for path in ("/instructor/", "/instructor/people/"):
         assert 'href="/instructor/teams.csv"' in client_of(ada).get(path).text
 
 

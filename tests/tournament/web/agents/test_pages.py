@@ -47,7 +47,8 @@ PAGES = {
         /accounts/ /accounts/email/ /accounts/password/ /teams/night-owls/
         /my-team/submissions/ /my-team/results/ /my-team/members/""",
     "vic": "/ /my-team/ {invitation}",
-    "ada": """/ /my-team/ /instructor/ /instructor/teams/ /instructor/people/
+    "ada": """/instructor/course/ /new-course/ /my-team/ /instructor/
+        /instructor/?show=alone /instructor/people/
         /instructor/people/?q=nobody /teams/night-owls/ /agents/{faulty}/""",
 }
 
@@ -149,5 +150,5 @@ def test_a_missing_csrf_token_shows_that_the_form_has_expired(bob: User) -> None
 
 def test_the_instructor_page_of_an_empty_site_shows_the_next_step(client_of, ada):
     text = client_of(ada).get("/instructor/").content.decode()
-    assert "There are no teams yet." in text
+    assert "Set up your course" in text
     assert "Nothing needs" not in text

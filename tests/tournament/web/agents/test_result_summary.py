@@ -116,8 +116,13 @@ def test_a_submission_that_forfeits_is_shown_as_crashing_not_ready(
             page = client.get(path).text
             assert "Crashing" in page, path
             assert not READY.search(page), path
-    assert plain_text(client_of(ada).get("/instructor/teams/").text).count("Crashing") == 1
-    assert "1 crashing" in plain_text(client_of(ada).get("/instructor/").text)
+    assert (
+        plain_text(client_of(ada).get("/instructor/").text.partition("<tbody>")[2]).count(
+            "Crashing"
+        )
+        == 1
+    )
+    assert "Crashing 1" in plain_text(client_of(ada).get("/instructor/").text)
     assert Agent.objects.get(pk=agent.pk).state == "ready"
 
 

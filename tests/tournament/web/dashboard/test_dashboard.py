@@ -21,10 +21,10 @@ def in_days(days):
 
 
 def listed(client, key):
-    """Return the names on one list, after checking that its tile shows their number."""
+    """Return the names on one list, after checking that its filter shows their number."""
     context = client.get("/instructor/", {"show": key}).context
     names = [getattr(row, "name", None) or str(row) for row in context["page"]]
-    assert {one.key: count for one, count in context["tiles"]}[key] == len(names)
+    assert context["counts"][key] == len(names)
     return names
 
 
@@ -60,6 +60,7 @@ def test_every_number_filters_a_list(staff, make_team, make_user, vic):
     assert listed(staff, "extended") == ["Dd"]
     assert listed(staff, "alone") == ["vic"]
     assert listed(staff, "crashing") == []
+    assert listed(staff, "inactive") == ["Abandoned"]
     assert staff.get("/instructor/?show=nonsense&page=x").context["shown"].key == "all"
 
 
@@ -71,12 +72,13 @@ def test_a_submission_that_cannot_play_in_the_next_tournament_is_missing(staff, 
 
 def test_staff_see_real_names(staff, bob, bobs_team):
     bob.enrolments.update(first_name="Robert", last_name="<b>Tables")
-    assert "Robert &lt;b&gt;Tables" in staff.get("/instructor/").text
+    link = f'{bob.enrolments.get().get_absolute_url()}"><bdi>Robert &lt;b&gt;Tables'
+    assert link in staff.get("/instructor/").text
 
 
 def test_only_staff_see_crashes_in_hidden_results(staff, hidden_crash, bob, bobs_team, client_of):
     assert listed(staff, "crashing") == [bobs_team.name]
-    assert "Crashing" in staff.get("/instructor/teams/").text
+    assert "Crashing" in staff.get("/instructor/").text
     for path in ("/", "/my-team/", bobs_team.get_absolute_url()):
         assert "Crashing" not in client_of(bob).get(path).text
     add_agent(bobs_team)
@@ -93,10 +95,10 @@ def test_staff_are_warned_before_an_email_reveals_a_hidden_crash(staff, hidden_c
     assert revealed() == []
 
 
-def test_hidden_results_can_be_published_by_instructors(staff, hidden_crash):
-    url = f"{hidden_crash.get_absolute_url()}results/"
+def test_hidden_results_can_be_released_by_instructors(staff, hidden_crash):
+    url = f"{hidden_crash.get_absolute_url()}release/"
     assert url in staff.get("/instructor/").text
-    staff.post(url, {"results": "public"})
+    staff.post(f"{hidden_crash.get_absolute_url()}results/", {"results": "public"})
     assert url not in staff.get("/instructor/").text
 
 
@@ -111,8 +113,18 @@ def test_the_next_deadline_and_the_last_run_are_shown(staff):
     assert (progress.upcoming, progress.last) == (upcoming, last)
 
 
-def test_the_front_page_leads_staff_to_the_dashboard(staff):
-    assert 'href="/instructor/"' in staff.get("/").text.partition("<main")[2]
+def test_a_search_stays_within_the_filter_and_finds_inactive_teams(
+    staff, bobs_team, make_team, vic
+):
+    def found(**query):
+        page = staff.get("/instructor/teams/", query, follow=True).context["page"]
+        return [getattr(row, "name", None) or str(row) for row in page]
+
+    make_team("Barn Owls")
+    assert found(q="owls") == ["Night Owls", "Barn Owls"]
+    assert found(q="owls", show="missing") == found(q="bob") == ["Night Owls"]
+    assert found(q="owls", show="alone") == []
+    assert found(q="vic", show="alone") == ["vic"]
 
 
 @pytest.mark.parametrize("path", ["/instructor/", "/instructor/message/"])

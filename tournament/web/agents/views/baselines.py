@@ -1,44 +1,55 @@
-"""Staff views for listing, adding and retiring a course's baseline opponents."""
+"""Staff views for adding and retiring a course's baseline opponents."""
 
 from __future__ import annotations
 
+from django.contrib import messages
 from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import get_object_or_404, redirect
+from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import Team
-from tournament.domain.agents.selectors import team_rows
 from tournament.domain.permissions import Resource, require
-from tournament.results.agent_status import failing_ids
 from tournament.web.agents.forms import BaselineForm
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.flash_messages import flash_result
+from tournament.web.courses.settings_page import render_settings
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
 def index(request: HttpRequest) -> HttpResponse:
-    course, form = course_of(request), BaselineForm()
-    if request.method == "POST":
-        require(request.user, Resource.MANAGE, course)
-        form = BaselineForm(request.POST, request.FILES)
+    """Add a baseline on POST. The list is a section of *Settings*."""
+    if request.method != "POST":
+        return _to_list()
+    course, form = course_of(request), BaselineForm(request.POST, request.FILES)
+    require(request.user, Resource.MANAGE, course)
     if form.is_valid():
         try:
-            return redirect(baselines.add(course=course, **form.cleaned_data))
+            agent = baselines.add(course=course, **form.cleaned_data)
         except Refusal as refusal:
             form.add_error(None, str(refusal))
-    lines = team_rows(course.teams.filter(is_baseline=True))
-    context = {
-        "lines": lines,
-        "failing": failing_ids(one.latest for one in lines if one.latest),
-        "form": form,
-    }
-    return render(
-        request, "agents/instructor/baselines.html", context, status=422 if form.errors else 200
-    )
+        else:  # an uploaded file may fail its check, so its report is shown
+            return redirect(agent) if request.FILES else _to_list()
+    return render_settings(request, baseline_form=form)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def add_ladder(request: HttpRequest) -> HttpResponse:
+    with flash_result(request):
+        names = baselines.add_ladder(course=course_of(request))
+        messages.success(request, f"Baselines added: {listed(names)}.")
+    return redirect("agents:instructor")
+
+
+def _to_list() -> HttpResponse:
+    return redirect(reverse("course:settings", fragment="baselines"))
 
 
 @require_POST
@@ -46,4 +57,4 @@ def index(request: HttpRequest) -> HttpResponse:
 def retire(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, Q(is_baseline=True) | Q(plays_without_members=True), slug=slug)
     baselines.retire(team=team, retired=bool(request.POST.get("retired")))
-    return redirect("agents:baselines") if team.is_baseline else redirect(team)
+    return _to_list() if team.is_baseline else redirect(team)

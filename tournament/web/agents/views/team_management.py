@@ -68,4 +68,4 @@ def assign_randomly(request: HttpRequest) -> HttpResponse:
         messages.success(
             request, f"Students were randomly assigned to {counted(count, 'new team')}."
         )
-    return redirect("agents:teams")
+    return redirect("agents:instructor")

@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
-from django.forms import model_to_dict
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.classroom.archive_warnings import archive_warnings
-from tournament.classroom.courses import lifecycle
+from tournament.classroom.courses import checklist, lifecycle
 from tournament.classroom.deletion.courses import records_for
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource, allowed, course_access, require
-from tournament.web.common.access import DEFAULT_SIGN_IN_REASONS, SignedInRequest, may, requires
+from tournament.web.common.access import DEFAULT_SIGN_IN_REASONS, SignedInRequest, requires
 from tournament.web.common.current_course import course_of, urlconf_of
-from tournament.web.common.flash_messages import flash_result
-from tournament.web.courses.forms import CourseSettingsForm, NewCourseForm
-from tournament.web.practice.forms import PracticeLimitsForm
+from tournament.web.common.flash_messages import flash_result, validated_data
+from tournament.web.courses.forms import CourseSettingsForm, NameAndAccessForm, NewCourseForm
+from tournament.web.courses.settings_page import render_settings
 
 
 @require_safe
@@ -51,9 +47,8 @@ def create(request: SignedInRequest) -> HttpResponse:
         except Refusal as refusal:
             form.add_error("name", str(refusal))
         else:
-            names = ", ".join(course.teams.values_list("name", flat=True)) or "none yet"
-            messages.success(request, f"Created {course}. Baselines: {names}.")
-            return redirect(reverse("agents:people", urlconf_of(course.slug)))
+            messages.success(request, f"Created {course}.")
+            return redirect(reverse("agents:instructor", urlconf_of(course.slug)))
     return render(request, "courses/new.html", {"form": form}, status=422 if form.errors else 200)
 
 
@@ -74,13 +69,17 @@ def settings(request: SignedInRequest) -> HttpResponse:
         else:
             messages.success(request, "Course settings saved.")
             return redirect("course:settings")
-    context: dict[str, Any] = {
-        "form": form,
-        "lending": PracticeLimitsForm(initial=model_to_dict(course)),
-    }
-    if may(request, Resource.OWN_COURSE) and not course.archived_at:
-        context["archive_warnings"] = archive_warnings(course)
-    return render(request, "courses/settings.html", context, status=422 if form.errors else 200)
+    return render_settings(request, form=form)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def confirm_name_and_access(request: SignedInRequest) -> HttpResponse:
+    """Save the first step of the dashboard's checklist."""
+    with flash_result(request, "Name and access saved."):
+        given = validated_data(NameAndAccessForm(request.POST))
+        checklist.confirm_name_and_access(course=course_of(request), by=request.user, **given)
+    return redirect("agents:instructor")
 
 
 @require_POST

@@ -1,11 +1,12 @@
-"""The pages on which an instructor finds a student's duplicate account and merges the two."""
+"""Linking an account to a roster entry, and merging a student's two accounts."""
 
 from __future__ import annotations
 
 from django import forms
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from tournament.classroom.accounts import find_person
@@ -14,14 +15,11 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.people import merging
 from tournament.classroom.people.merge_plan import Plan, Side, account_name, plan_merge
 from tournament.core.errors import Refusal
-from tournament.domain.agents.enrolled_people import people
-from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 
-MAX_CANDIDATES = 20
+from .person import get_person
 
 
 class MergeForm(forms.Form):
@@ -43,30 +41,17 @@ class MergeForm(forms.Form):
 @require_safe
 @requires(Resource.MANAGE)
 def find_duplicate(request: HttpRequest, pk: int) -> HttpResponse:
-    person = _person(request, pk)
-    name = person.last_name or person.user.last_name
-    search = request.GET.get("q", name).strip()[:100]
-    candidates = [
-        one
-        for show in ("", "left")
-        for one in people(person.course_id, show, search)
-        .filter(role=CourseRole.STUDENT)
-        .exclude(pk=pk)[: MAX_CANDIDATES + 1]
-    ]
-    context = {
-        "person": person,
-        "words": search,
-        "candidates": candidates[:MAX_CANDIDATES],
-        "has_more": len(candidates) > MAX_CANDIDATES,
-    }
-    return render(request, "courses/find_duplicate.html", context)
+    """Redirect to the search for a duplicate on the person's page."""
+    person = get_person(request, pk)
+    search = request.GET.get("q", person.last_name or person.user.last_name)
+    return redirect(reverse("course:person", args=[pk], query={"q": search}, fragment="merge"))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def merge(request: SignedInRequest, pk: int, other: int) -> HttpResponse:
     """Preview the merge of person `other` into person `pk`, or carry it out on POST."""
-    kept, duplicate = _person(request, pk), _person(request, other)
+    kept, duplicate = get_person(request, pk), get_person(request, other)
     can_swap = duplicate.user.is_active and not duplicate.has_left
     if request.method != "POST" and can_swap and (kept.has_left or not kept.user.is_active):
         return redirect("course:merge", other, pk)
@@ -99,7 +84,7 @@ def link_account(request: SignedInRequest, pk: int) -> HttpResponse:
     If another account has claimed the entry but has nothing else in the course, the entry moves to
     the named account. If more than the entry would move, the instructor sees a merge preview.
     """
-    entry = _person(request, pk)
+    entry = get_person(request, pk)
     with flash_result(request):
         user = find_person(request.POST.get("account", ""))
         own = entry.course.enrolments.filter(user=user).first()
@@ -123,10 +108,6 @@ def _merge(
     messages.success(
         request,
         f"Merged the account {account_name(plan.duplicate)} into {account_name(plan.kept)}."
-        " If this changes a published grade, publish the grades again.",
+        " If this changes a released grade, release the grades again.",
     )
     return redirect(plan.kept)
-
-
-def _person(request: HttpRequest, pk: int) -> Enrolment:
-    return get_object_or_404(course_of(request).enrolments.select_related("user"), pk=pk)

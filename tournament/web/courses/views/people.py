@@ -6,25 +6,26 @@ from django.conf import settings
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import redirect, render
 from django.utils.http import urlencode
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.classroom import undelivered_mail
-from tournament.classroom.accounts import find_person
 from tournament.classroom.courses import invitations, members
+from tournament.classroom.courses.adding import add_account
 from tournament.classroom.privacy.deletion import delete_student
 from tournament.classroom.teams import assignment
-from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.agents import enrolled_people as people_queries
 from tournament.domain.courses import enrolment
-from tournament.domain.courses.models import CourseRole, Enrolment, role_with_article
+from tournament.domain.courses.models import CourseRole, role_with_article
 from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
-from tournament.web.courses.forms import AddPersonForm, ChangeTeamForm, RoleForm
+from tournament.web.courses.person_forms import AddPersonForm, ChangeTeamForm, RoleForm
+
+from .person import get_person
 
 PER_PAGE = 50
 
@@ -52,22 +53,6 @@ def index(request: HttpRequest) -> HttpResponse:
     return render(request, "courses/people.html", context)
 
 
-@require_safe
-@requires(Resource.STAFF)
-def person(request: HttpRequest, pk: int) -> HttpResponse:
-    found = _person(request, pk)
-    team = people_queries.team_of(found)
-    context = {
-        "person": found,
-        "team": team,
-        "merged_into": people_queries.merged_into(found),
-        "merges": people_queries.merges(found.course_id).filter(person=found),
-        "move": ChangeTeamForm(course=found.course, initial={"team": team}),
-        "role": RoleForm(initial={"role": found.role}),
-    }
-    return render(request, "courses/person.html", context)
-
-
 @require_POST
 @requires(Resource.TEAMS)
 def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
@@ -88,11 +73,11 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 @require_POST
 @requires(Resource.TEAMS)
 def change_team(request: HttpRequest, pk: int) -> HttpResponse:
-    found = _person(request, pk)
+    found = get_person(request, pk)
     with flash_result(
         request, "Team changed. Tournaments that have already started are not affected."
     ):
-        to = validated_data(ChangeTeamForm(request.POST, course=found.course))
+        to = validated_data(ChangeTeamForm(request.POST, course=found.course_id))
         assignment.move(course=found.course, user=found.user, to=to["name"] or to["team"])
     return redirect(found)
 
@@ -103,15 +88,8 @@ def add_person(request: SignedInRequest) -> HttpResponse:
     """Give any account on the site a role in this course."""
     with flash_result(request):
         given = validated_data(AddPersonForm({"role": CourseRole.STUDENT, **request.POST.dict()}))
-        user, role = find_person(given["name"]), given["role"]
-        staff = people_queries.people(course_of(request), "staff").filter(user=user).first()
-        if staff and role == CourseRole.STUDENT:
-            raise Refusal(
-                f"{user} is already {role_with_article(staff.role)}. To change that, select"
-                " their name in the list."
-            )
-        enrolment.appoint(course=course_of(request), user=user, role=role, by=request.user)
-        messages.success(request, f"{user} is now {role_with_article(role)}.")
+        person = add_account(course=course_of(request), by=request.user, **given)
+        messages.success(request, f"{person.user} is now {role_with_article(person.role)}.")
     return redirect("agents:people")
 
 
@@ -122,7 +100,7 @@ def change_role(request: SignedInRequest, pk: int) -> HttpResponse:
 
     This requires instructor rights, except that a staff member may step down to student.
     """
-    found = _person(request, pk)
+    found = get_person(request, pk)
     steps_down = found.user == request.user and request.POST.get("role") == CourseRole.STUDENT
     if not steps_down:
         require(request.user, Resource.MANAGE, found.course)
@@ -135,7 +113,7 @@ def change_role(request: SignedInRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
-    found = _person(request, pk)
+    found = get_person(request, pk)
     with flash_result(request, f"{found} has been removed from the course."):
         members.remove(person=found, by=request.user)
     return redirect("home" if found.user == request.user else "agents:people")
@@ -145,9 +123,5 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
 @requires(Resource.OWN_COURSE)
 def delete(request: HttpRequest, pk: int) -> HttpResponse:
     with flash_result(request):
-        messages.success(request, delete_student(person=_person(request, pk)))
+        messages.success(request, delete_student(person=get_person(request, pk)))
     return redirect("agents:people")
-
-
-def _person(request: HttpRequest, pk: int) -> Enrolment:
-    return get_object_or_404(course_of(request).enrolments.select_related("user", "mail"), pk=pk)

@@ -1,0 +1,53 @@
+"""The steps that set up a course, up to its first tournament."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from django.db import transaction
+
+from tournament.classroom.courses.access import Access
+from tournament.classroom.courses.lifecycle import change_course
+from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import FIRST, Course, CourseRole
+
+INITIAL_NAME = "Pacman"
+"""The name of the course that a new site has."""
+CONFIRMED = "Confirmed the course's name and access."
+
+
+@dataclass(frozen=True)
+class Checklist:
+    access: Access
+    is_named: bool
+    students: int
+    baselines: list[str]
+
+    @property
+    def next_step(self) -> str:
+        done = {"name": self.is_named, "students": self.students, "baselines": self.baselines}
+        return next((step for step, is_done in done.items() if not is_done), "tournament")
+
+
+def is_being_set_up(course: Course) -> bool:
+    return not (course.archived_at or course.tournaments.exists())
+
+
+def checklist(course: Course) -> Checklist:
+    access = Access.of(course)
+    is_untouched = (course.pk, course.name, access) == (FIRST, INITIAL_NAME, Access.OPEN)
+    baselines = course.teams.filter(is_baseline=True, retired=False).order_by("pk")
+    return Checklist(
+        access=access,
+        is_named=not is_untouched or course.events.filter(sentence=CONFIRMED).exists(),
+        students=course.enrolments.filter(role=CourseRole.STUDENT, has_left=False).count(),
+        baselines=list(baselines.values_list("name", flat=True)),
+    )
+
+
+@transaction.atomic
+def confirm_name_and_access(*, course: Course, name: str, access: Access, by: User) -> None:
+    """Save both, and log the step, which thus counts as done even if neither has changed."""
+    change_course(course=course, by=by, name=name, **access.course_fields())
+    if not course.events.filter(sentence=CONFIRMED).exists():
+        course.events.create(actor=by, sentence=CONFIRMED)

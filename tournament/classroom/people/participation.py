@@ -1,0 +1,68 @@
+"""The teams for which one person took part in the course's tournaments."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date
+from itertools import groupby
+from typing import NamedTuple
+
+from django.db.models import QuerySet
+
+from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.models import Participant, Tournament
+from tournament.domain.tournaments.states import TournamentState
+
+
+class Played(NamedTuple):
+    """A tournament that has started. The team's fields are empty if the person was absent."""
+
+    pk: int
+    name: str
+    slug: str
+    series: int | None
+    series_name: str | None
+    night: date | None
+    team_name: str
+    team_slug: str
+    entry_state: str
+
+
+@dataclass(frozen=True)
+class Stretch:
+    """A single tournament, or consecutive runs in which the person counted for the same team."""
+
+    first: Played
+    last: Played
+    runs: int
+
+
+def started_tournaments(course: int) -> QuerySet[Tournament]:
+    started = Tournament.objects.filter(course=course).exclude(started_at=None)
+    return started.exclude(state=TournamentState.CANCELLED)
+
+
+def played(person: Enrolment) -> list[Played]:
+    """Return the started tournaments, oldest first, with the runs of a series kept together."""
+    own = Participant.objects.filter(user=person.user_id, entry__team__course=person.course_id)
+    rows = own.order_by().values_list(
+        "entry__tournament", "entry__team__name", "entry__team__slug", "entry__state"
+    )
+    teams = {tournament: team for tournament, *team in rows}
+    found = started_tournaments(person.course_id).order_by("started_at", "pk")
+    groups: dict[tuple[int | None, int], list[Played]] = {}
+    for row in found.values_list("pk", "name", "slug", "series", "series__name", "night"):
+        one = Played(*row, *teams.get(row[0], ["", "", ""]))
+        groups.setdefault(_group(one), []).append(one)
+    by_night = (sorted(group, key=lambda one: one.night or date.min) for group in groups.values())
+    return [one for group in by_night for one in group]
+
+
+def stretches(tournaments: list[Played]) -> list[Stretch]:
+    groups = groupby(tournaments, lambda one: (_group(one), one.team_slug, one.entry_state))
+    runs = [list(run) for _, run in groups]
+    return [Stretch(run[0], run[-1], len(run)) for run in runs]
+
+
+def _group(one: Played) -> tuple[int | None, int]:
+    return one.series, 0 if one.series else one.pk

@@ -1,0 +1,100 @@
+"""The forms of the *People* page and of one person's page."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from django import forms
+from django.forms.utils import flatatt
+from django.utils.html import format_html, format_html_join
+from django.utils.safestring import SafeString
+
+from tournament.classroom.people.participation import Played
+from tournament.core.database.folding import Folded
+from tournament.domain.accounts.names import clean_title
+from tournament.domain.agents.models import MAX_TEAM_NAME, Team
+from tournament.domain.courses.models import CourseRole
+
+Options = Sequence[tuple[int, str]]
+NO_TEAM = "none"
+
+
+class LongSelect(forms.Select):
+    """A select without option groups. Django renders a template per option, which is slow."""
+
+    def render(self, name: str, value: Any, attrs: Any = None, renderer: Any = None) -> SafeString:
+        chosen = self.format_value(value) or [""]
+        options = format_html_join(
+            "",
+            '<option value="{}"{}>{}</option>',
+            ((key, " selected" * (str(key) in chosen), label) for key, label in self.choices),
+        )
+        more = flatatt(self.build_attrs(self.attrs, attrs))
+        return format_html('<select name="{}"{}>{}</select>', name, more, options)
+
+
+def team_options(course: int) -> Options:
+    teams = Team.objects.filter(course=course, is_baseline=False).order_by(Folded("name"))
+    return list(teams.values_list("pk", "name"))
+
+
+class RoleForm(forms.Form):
+    role = forms.ChoiceField(
+        choices=CourseRole.choices,
+        initial=CourseRole.STUDENT,
+        help_text="Teaching assistants can see all source code and grades, and can change teams."
+        " Instructors can also run tournaments and assign roles. Owners can also archive the"
+        " course.",
+    )
+
+
+class AddPersonForm(RoleForm):
+    name = forms.CharField(label="Username or email address", max_length=254)
+    field_order = ["name", "role"]
+
+
+class ChangeTeamForm(forms.Form):
+    team = forms.ModelChoiceField(Team.objects.all(), required=False, widget=LongSelect)
+    name = forms.CharField(label="Or enter a name for a new team", required=False, max_length=200)
+
+    def __init__(self, *args: Any, course: int, teams: Options = (), **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["team"].queryset = Team.objects.filter(course=course, is_baseline=False)
+        self.fields["team"].widget.choices = [("", "No team"), *teams]
+
+    def clean_name(self) -> str:
+        name = self.cleaned_data["name"]
+        return clean_title(name, max_length=MAX_TEAM_NAME) if name else ""
+
+
+class ParticipationForm(forms.Form):
+    """The team for which a student counts in a tournament. A cleaned `team` of None means none."""
+
+    tournament = forms.TypedChoiceField(
+        label="Tournament or run",
+        coerce=int,
+        widget=LongSelect,
+        error_messages=dict.fromkeys(
+            ("required", "invalid_choice"), "Choose a tournament that has started."
+        ),
+    )
+    team = forms.TypedChoiceField(
+        label="Counts for",
+        coerce=lambda value: None if value == NO_TEAM else int(value),
+        widget=LongSelect,
+        error_messages=dict.fromkeys(
+            ("required", "invalid_choice"), "Choose a team, or “No team”."
+        ),
+    )
+    in_later_runs = forms.BooleanField(
+        label="Also in the later runs that have started", required=False, initial=True
+    )
+
+    def __init__(self, *args: Any, tournaments: Sequence[Played], teams: Options) -> None:
+        super().__init__(*args, auto_id="participation_%s")
+        names = [(one.pk, one.name) for one in tournaments]
+        self.fields["tournament"].choices = [("", "Choose a tournament"), *names]
+        self.fields["team"].choices = [("", "Choose a team"), (NO_TEAM, "No team"), *teams]
+        if not any(one.series for one in tournaments):
+            del self.fields["in_later_runs"]

@@ -1,0 +1,40 @@
+"""The *Settings* page, which both of its forms show again if they have errors."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+
+from tournament.classroom.archive_warnings import archive_warnings
+from tournament.domain.agents.selectors import team_rows
+from tournament.domain.permissions import Resource
+from tournament.results.agent_status import failing_ids
+from tournament.web.agents.forms import BaselineForm
+from tournament.web.common.access import may
+from tournament.web.common.current_course import course_of
+
+from .forms import CourseSettingsForm
+
+
+def render_settings(
+    request: HttpRequest,
+    *,
+    form: CourseSettingsForm | None = None,
+    baseline_form: BaselineForm | None = None,
+) -> HttpResponse:
+    course = course_of(request)
+    form = form or CourseSettingsForm(course=course)
+    baseline_form = baseline_form or BaselineForm()
+    lines = team_rows(course.teams.filter(is_baseline=True).order_by("retired", "pk"))
+    context: dict[str, Any] = {
+        "form": form,
+        "baseline_form": baseline_form,
+        "lines": lines,
+        "failing": failing_ids(one.latest for one in lines if one.latest),
+    }
+    if may(request, Resource.OWN_COURSE) and not course.archived_at:
+        context["archive_warnings"] = archive_warnings(course)
+    status = 422 if form.errors or baseline_form.errors else 200
+    return render(request, "courses/settings.html", context, status=status)
