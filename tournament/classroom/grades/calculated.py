@@ -8,6 +8,7 @@ changes results or people does not have to report its changes.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
@@ -57,14 +58,14 @@ def load(grading: Grading) -> Calculation:
     is_outdated = not is_current(grading)
     if is_outdated:
         _enqueue_once(grading.pk)
-        if not (grading.series_id or grading.needs_ratings):
+        if _is_cheap(grading):
             return Calculation(calculate_grades(grading), is_pending=False)
-    return Calculation(_stored(grading), is_outdated)
+    return Calculation(stored(grading), is_outdated)
 
 
 def read(grading: Grading) -> list[Grade]:
     """Return a scheme's current grades without writing anything. This may fit ratings."""
-    return _stored(grading) if is_current(grading) else calculate_grades(grading)
+    return stored(grading) if is_current(grading) else calculate_grades(grading)
 
 
 def for_release(grading: Grading) -> list[Grade]:
@@ -74,12 +75,33 @@ def for_release(grading: Grading) -> list[Grade]:
     """
     digest = _digest(grading)
     if digest == grading.calculated_from:
-        return _stored(grading)
+        return stored(grading)
     return cached(f"released-grades-{grading.pk}", digest, partial(calculate_grades, grading))
 
 
-def _stored(grading: Grading) -> list[Grade]:
+def catch_up(grading: Grading) -> bool:
+    """Update outdated stored grades if that is cheap, or else queue it. Return True if current.
+
+    A tournament that is being played is never updated here, so that no page holds its lock.
+    """
+    if is_current(grading):
+        return True
+    if _is_cheap(grading) and not (grading.tournament and grading.tournament.is_live):
+        refresh(grading)
+        return True
+    _enqueue_once(grading.pk)
+    return False
+
+
+def _is_cheap(grading: Grading) -> bool:
+    return not (grading.series_id or grading.needs_ratings)
+
+
+def stored(grading: Grading, people: Collection[int] | None = None) -> list[Grade]:
+    """Return the stored calculation as unsaved grades, of all enrolments or only of `people`."""
     rows = grading.calculated.select_related("person__user", "entry__team").order_by("pk")
+    if people is not None:
+        rows = rows.filter(person__in=people)
     common = {"grading": grading, "most": rounded(grading.most)}
     return [
         Grade(

@@ -35,7 +35,7 @@ def _source(grading: Grading) -> Iterator[str]:
         yield "Each run is graded with the team that you were in. A missed run is worth 0 marks."
     elif grading.tournament:
         yield f"The grade is based on your team's results in “{grading.tournament}”. {maximum}"
-    elif grading.manual_maximum is not None:
+    elif grading.is_manual:
         yield f"Staff enter these grades by hand. {maximum}"
     else:
         yield f"The tournament has not been chosen yet. {maximum}"

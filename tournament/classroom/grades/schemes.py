@@ -10,6 +10,7 @@ import hashlib
 from django.db import transaction
 from django.db.models import QuerySet
 
+from tournament.classroom.series.models import Series
 from tournament.core.errors import EditConflict, Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
@@ -59,7 +60,7 @@ def save(*, grading: Grading, seen: str = "", **fields: object) -> None:
 def remove(*, grading: Grading, actor: User) -> None:
     """Delete a grading scheme and its published grades."""
     course = lock(grading.course_id)
-    message = f"Deleted the grading scheme “{grading}” and its grades."
+    message = f"Deleted the column “{grading}” and its grades."
     if grading.tournament:
         record(tournament=grading.tournament, actor=actor, action=Action.GRADES, sentence=message)
     else:
@@ -67,10 +68,16 @@ def remove(*, grading: Grading, actor: User) -> None:
     grading.delete()
 
 
+def unsaved_for(source: Tournament | Series) -> Grading:
+    """Return a scheme without rules that is named after the tournament that it grades."""
+    field = "series" if isinstance(source, Series) else "tournament"
+    return Grading(course=source.course, name=source.name[:60], **{field: source})
+
+
 def copyable(user: User) -> QuerySet[Grading]:
     """Return the schemes of all courses that `user` teaches, including archived courses."""
     taught = Enrolment.objects.filter(user=user, role__in=TEACHING, has_left=False)
-    schemes = Grading.objects.filter(course__in=taught.values("course"))
+    schemes = Grading.objects.filter(course__in=taught.values("course"), manual_maximum=None)
     return schemes.select_related("course").order_by("-course_id", "pk")
 
 
@@ -93,15 +100,15 @@ def copy_of(original: Grading, course: Course) -> tuple[Grading, list[str]]:
 def _check_unchanged(grading: Grading, seen: str, fields: dict[str, object]) -> None:
     stored = Grading.objects.filter(pk=grading.pk).first()
     if stored is None:
-        raise Refusal("Someone else has deleted this grading scheme.")
+        raise Refusal("Someone else has deleted this column.")
     if seen and seen != version_of(stored):
         raise EditConflict(
-            "Someone else changed this grading scheme while you were editing it, so nothing was"
+            "Someone else changed these marks while you were editing them, so nothing was"
             " saved. Compare their version with yours. Saving again replaces their changes."
         )
     source = {"tournament": stored.tournament, "series": stored.series}
     if stored.published_at and any(fields.get(name, old) != old for name, old in source.items()):
         raise Refusal(
-            "These grades have been published, so the scheme cannot move to another tournament or"
-            " series. Copy the scheme instead."
+            "These grades have been released, so the column cannot move to another tournament."
+            " Copy it instead."
         )

@@ -51,8 +51,15 @@ def _rising_marks(teams: list[int]) -> list[list[Any]]:
     ]
 
 
+class _MarksField(DecimalField):
+    """A field in which spaces alone count as blank."""
+
+    def to_python(self, value: Any) -> Any:
+        return super().to_python(value.strip() if isinstance(value, str) else value)
+
+
 def _marks(label: str, help_text: str = "", **attrs: Any) -> DecimalField:
-    return DecimalField(
+    return _MarksField(
         label=label,
         help_text=help_text,
         min_value=0,

@@ -1,15 +1,16 @@
-"""Views for creating, copying, editing and deleting grading schemes."""
+"""Views for creating, copying, editing and deleting the gradings of tournaments."""
 
 from __future__ import annotations
 
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.grades import schemes
 from tournament.classroom.grades.description import describe
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.permissions import Resource
@@ -20,44 +21,70 @@ from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 
 from .scheme_forms import GradingForm
+from .views import get_grading, render_grades_tab
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def new(request: SignedInRequest) -> HttpResponse:
-    """Create a scheme. With `?copy=PK`, the form starts with the rules of that scheme."""
-    course, originals = course_of(request), schemes.copyable(request.user)
-    if not (key := request.GET.get("copy")):
-        return _edit(request, Grading(course=course), originals=originals)
-    original = next((one for one in originals if str(one.pk) == key), None)
-    if original is None:
-        raise Http404
-    grading, missing = schemes.copy_of(original, course)
-    return _edit(request, grading, original=original, missing=missing)
+    """With `?copy=PK`, create a grading with the rules of another, for any tournament."""
+    if request.method != "POST" and not request.GET.get("copy"):
+        return redirect("tournaments:create")
+    return _add(request, Grading(course=course_of(request)))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def create(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = get_object_or_404(
-        Tournament.objects.exclude(state=TournamentState.CANCELLED), slug=slug
-    )
-    grading = Grading(course=tournament.course, tournament=tournament, name=tournament.name)
-    return _edit(request, grading)
+def create(request: SignedInRequest, slug: str) -> HttpResponse:
+    usable = Tournament.objects.exclude(state=TournamentState.CANCELLED)
+    return _grade(request, get_object_or_404(usable, slug=slug))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def create_for_series(request: SignedInRequest, pk: int) -> HttpResponse:
+    return _grade(request, get_object_or_404(Series, pk=pk))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def edit(request: HttpRequest, pk: int) -> HttpResponse:
-    return _edit(request, get_object_or_404(Grading, pk=pk))
+    grading = get_grading(pk)
+    if grading.is_manual:
+        if request.method == "POST":
+            messages.error(request, "This column is entered by hand, so it has no rules to save.")
+        return redirect("grades:column", pk)
+    return _edit(request, grading)
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
-    with flash_result(request, "The grading scheme and its grades have been deleted."):
+    with flash_result(request, "The column and its grades have been deleted."):
         schemes.remove(grading=get_object_or_404(Grading, pk=pk), actor=request.user)
     return redirect("grades:gradebook")
+
+
+def _grade(request: SignedInRequest, source: Tournament | Series) -> HttpResponse:
+    """Show the form that grades `source`, unless it is graded and `?add` is missing."""
+    is_wanted = request.method == "POST" or request.GET.keys() & {"add", "copy"}
+    if not is_wanted and (existing := source.gradings.first()):
+        return redirect(existing)
+    return _add(request, schemes.unsaved_for(source))
+
+
+def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
+    originals = schemes.copyable(request.user)
+    if not (key := request.GET.get("copy")):
+        return _edit(request, blank, originals=originals)
+    original = next((one for one in originals if str(one.pk) == key), None)
+    if original is None:
+        raise Http404
+    grading, missing = schemes.copy_of(original, blank.course)
+    if blank.name:
+        grading.name = blank.name
+    grading.tournament, grading.series = blank.tournament, blank.series
+    return _edit(request, grading, original=original, missing=missing)
 
 
 def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResponse:
@@ -68,7 +95,7 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
             schemes.save(grading=grading, seen=form.cleaned_data["seen"], **form.settings)
         except EditConflict as conflict:
             # The form keeps the user's input, and the next save replaces the version shown.
-            grading, data = get_object_or_404(Grading, pk=grading.pk), request.POST.copy()
+            grading, data = get_grading(grading.pk), request.POST.copy()
             data["seen"] = schemes.version_of(grading)
             form, status = GradingForm(data, grading=grading), 409
             context |= {"conflict": str(conflict), "lines": describe(grading)}
@@ -76,7 +103,8 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
             messages.error(request, str(refusal))
         else:
             total = format_number(grading.most)
-            messages.success(request, f"Scheme saved. The highest possible grade is {total}.")
+            messages.success(request, f"Marks saved. The highest possible grade is {total}.")
             return redirect(grading)
-    context |= {"form": form, "grading": grading}
-    return render(request, "grades/form.html", context, status=status)
+    response = render_grades_tab(request, grading, "grades/form.html", form=form, **context)
+    response.status_code = status
+    return response

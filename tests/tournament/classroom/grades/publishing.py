@@ -1,6 +1,7 @@
 """Helpers that override and publish grades through the site's pages."""
 
 from tournament.classroom.grades import calculated, selectors, services
+from tournament.classroom.grades.models import Grading
 from tournament.domain.agents.models import Team
 
 
@@ -24,7 +25,7 @@ def remove_override(client, grading, target):
 
 def preview(client, grading):
     calculated.refresh(grading)
-    return client.get(f"/gradings/{grading.pk}/publish/").context["preview"]
+    return selectors.preview_of(Grading.objects.get(pk=grading.pk))
 
 
 def publish(client, grading, **fields):

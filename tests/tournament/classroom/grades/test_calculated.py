@@ -148,7 +148,7 @@ def test_no_page_fits_a_rating(grading, client_of, ada, monkeypatch, is_outdated
 def test_a_preview_of_outdated_grades_cannot_be_published(grading, client_of, ada):
     staff = client_of(ada)
     calculated.refresh(grading)
-    seen = staff.get(grading.get_absolute_url()).context["preview"].digest
+    seen = staff.get(f"/gradings/{grading.pk}/publish/").context["preview"].digest
     annul_the_rivals_pairing(grading)
     staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen})
     assert not grading.grades.exists()

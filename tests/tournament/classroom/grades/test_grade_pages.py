@@ -12,6 +12,7 @@ from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.web.grades import views
+from tournament.web.release import review
 
 
 @pytest.fixture
@@ -51,10 +52,27 @@ def test_the_table_of_a_series_has_overrides_and_links_but_no_runs(grading, staf
 
 
 def test_the_grades_to_lower_are_paginated(grading, staff, monkeypatch):
-    monkeypatch.setattr(views, "PER_PAGE", 1)
+    monkeypatch.setattr(review, "PER_PAGE", 1)
     publish(staff, grading)
     grading.grades.update(value=101)
     kept = [[row.key] for row in preview(staff, grading).kept]
     pages = [staff.get(f"/gradings/{grading.pk}/publish/?kept={n}").text for n in (1, 2)]
     assert [re.findall(r'name="lower" value="(student-\d+)"', page) for page in pages] == kept
     assert "?kept=2" in pages[0]
+
+
+def test_each_page_of_the_table_has_the_rows_of_the_full_preview(
+    grading, staff, rivals, eve, monkeypatch
+):
+    monkeypatch.setattr(views, "PER_PAGE", 1)
+    publish(staff, grading)
+    override(staff, grading, rivals[0], -90, kind="adjust")
+    override(staff, grading, eve, 50)
+
+    def summary(rows):
+        return [(row.person, row.team, str(row.old), str(row.new), row.new.reason) for row in rows]
+
+    pages = [staff.get(grading.get_absolute_url(), {"page": n}).context for n in (1, 2)]
+    full = sorted(preview(staff, grading).rows, key=lambda row: -row.new.value)
+    assert summary(row for page in pages for row in page["grades"]) == summary(full)
+    assert pages[0]["overview"].changes == 2

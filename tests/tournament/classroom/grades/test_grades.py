@@ -4,6 +4,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from tests.tournament.built_once import built_once
+from tests.tournament.classroom.grades.publishing import preview
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -46,8 +47,8 @@ def values(grading):
 
 
 def publish(staff, grading, seen=None):
-    calculated.refresh(grading)
-    seen = seen or staff.get(grading.get_absolute_url()).context["preview"].digest
+    current = preview(staff, grading)
+    seen = seen or current.digest
     return staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen}, follow=True).text
 
 
@@ -92,23 +93,23 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
 ):
     student = client_of(eve)
     assert "78.33" not in student.get("/my-team/grades/").text
-    seen = staff.get(grading.get_absolute_url()).context["preview"].digest
+    seen = staff.get(f"/gradings/{grading.pk}/publish/").context["preview"].digest
     assert "2 new or changed" in publish(staff, grading, seen)
     job = grading.tournament.jobs.get(first__number__in=[2, 3], second__number__in=[2, 3])
     controls.annul_job(job=job, actor=None, reason="Wrong board")
     calculated.refresh(grading)
     page = staff.get(grading.get_absolute_url()).text
-    assert "78.33 of 100 → <strong>100.00 of 100" in page
+    assert '<strong>100.00</strong><br><span class="soft small">released: 78.33' in page
     assert "Wrong board" in page
     link = f'href="{grading.get_absolute_url()}"'
-    assert link in staff.get("/").text
+    assert link in staff.get("/instructor/").text
     assert "grades have changed" in publish(staff, grading, seen)
     own = student.get("/my-team/grades/").text
     assert ("78.33" in own, "100.00" in own) == (True, False)
     assert b"Early Birds,78.33,100" in staff.get(f"/gradings/{grading.pk}/grades.csv").getvalue()
     assert "1 new or changed" in publish(staff, grading)
     assert notifications_of(eve)[-1] == "Your grade has changed."
-    assert link not in staff.get("/").text
+    assert link not in staff.get("/instructor/").text
 
 
 def test_grades_of_a_hidden_or_unfinished_tournament_cannot_be_published(grading, staff):

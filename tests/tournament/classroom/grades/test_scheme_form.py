@@ -34,12 +34,16 @@ def submit(client, url, **changes):
     return client.post(url, fields_of(client.get(url, follow=True)) | changes)
 
 
+def post_new(client, **fields):
+    return client.post(NEW, {"name": "Final", "for_points": 100} | fields)
+
+
 def edit_url(grading):
     return f"/gradings/{grading.pk}/edit/"
 
 
 def test_a_scheme_is_made_first_and_gets_its_tournament_later(staff, rivals):
-    assert submit(staff, NEW, name="Final").status_code == 302
+    assert post_new(staff).status_code == 302
     grading = Grading.objects.get()
     assert staff.get(grading.get_absolute_url()).status_code == 200
     cup = started_tournament(rivals)
@@ -66,7 +70,7 @@ def test_a_series_can_change_and_end_while_it_and_its_draft_have_schemes(clock, 
     staff.post("/series/new/", form)
     series, draft = Series.objects.get(), Tournament.objects.get()
     submit(staff, f"{draft.get_absolute_url()}grades/")
-    submit(staff, NEW, name="Term", source=f"series-{series.pk}", best_runs=3)
+    submit(staff, f"/series/{series.pk}/grades/", best_runs=3)
     for action, data in (("edit", form | {"at": "03:00"}), ("end", {})):
         assert staff.post(f"/series/{series.pk}/{action}/", data).status_code == 302
     assert [(one.tournament, one.series) for one in Grading.objects.all()] == [
@@ -82,13 +86,15 @@ def test_a_series_can_change_and_end_while_it_and_its_draft_have_schemes(clock, 
         ("best_runs", {"best_runs": 0}),
         ("last_day", {"first_day": "2026-10-02", "last_day": "2026-10-01"}),
         ("late_penalty", {"late_penalty": 101}),
+        ("late_penalty_cap", {"late_penalty_cap": 0}),
         ("source", {"source": "tournament-999"}),
         ("for_points", {"for_points": ""}),
     ],
 )
 def test_bad_input_is_reported_at_its_field(staff, course, field, changes):
     series = Series.objects.create(course=course, at="02:00", also=["2026-10-01", "2026-10-02"])
-    page = submit(staff, NEW, **{"name": "Term", "source": f"series-{series.pk}", **changes})
+    page = submit(staff, f"/series/{series.pk}/grades/", **{"name": "Term", **changes})
+    assert page.status_code == 422
     assert list(page.context["form"].errors) == [field]
     assert not Grading.objects.exists()
 
@@ -96,7 +102,7 @@ def test_bad_input_is_reported_at_its_field(staff, course, field, changes):
 def test_a_threshold_for_a_baseline_that_did_not_play_is_refused(staff, rivals):
     cup, (baseline,) = started_tournament(rivals), make_baselines(1)
     field = f"threshold_{baseline.pk}"
-    page = submit(staff, NEW, name="A", source=f"tournament-{cup.pk}", **{field: 70})
+    page = post_new(staff, source=f"tournament-{cup.pk}", **{field: 70})
     assert set(page.context["form"].errors) == {field}
 
 
@@ -114,6 +120,7 @@ def test_the_second_of_two_editors_sees_the_first_version_before_replacing_it(st
 def test_a_post_of_the_released_fields_keeps_the_newer_settings(staff):
     (baseline,) = make_baselines(1)
     newer = {"thresholds": [[baseline.pk, "70"]], "late_penalty": 5, "weight": 40}
+    newer |= {"late_penalty_cap": 20}
     newer |= {"is_shown_to_students": True, "tournament": make_tournament()}
     grading = Grading.objects.create(name="Final", **newer)
     released = {"name": "Cup", "for_baselines": 0, "for_place": 30, "for_points": 0}
@@ -133,9 +140,8 @@ def test_published_grades_keep_their_tournament(staff):
 
 
 def test_an_archived_course_refuses_a_new_scheme(staff):
-    data = fields_of(staff.get(NEW)) | {"name": "Final"}
     Course.objects.update(archived_at=timezone.now())
-    staff.post(NEW, data)
+    post_new(staff)
     assert not Grading.objects.exists()
 
 
@@ -156,4 +162,51 @@ def test_a_scheme_is_copied_only_from_a_course_that_the_user_teaches(staff, ada,
     assert lacking.name in page.text
     staff.post(f"/courses/{own.course.slug}{url}", fields_of(page))
     copy = own.course.gradings.get()
-    assert (copy.thresholds, copy.late_penalty, copy.weight) == ([[own.pk, "50"]], 5, None)
+    assert (copy.thresholds, copy.late_penalty, copy.weight) == ([[own.pk, "50"]], 5, 1)
+
+
+def test_the_grades_tab_suggests_rising_marks_for_winning_the_pairings(staff):
+    weak, strong = make_baselines(2)
+    url = f"{make_tournament().get_absolute_url()}grades/"
+    assert not staff.get(url).context["form"].has_advanced_values
+    submit(staff, url)
+    grading = Grading.objects.get()
+    assert grading.threshold_marks == {weak.pk: 50, strong.pk: 100}
+    assert (grading.most, grading.confidence) == (100, None)
+    assert staff.get(url).url.endswith(grading.get_absolute_url())
+    submit(staff, f"{url}?add", name="Second")
+    assert "Second" in staff.get(grading.get_absolute_url()).text
+
+
+def test_saving_an_older_scheme_unchanged_keeps_every_rule(staff):
+    (baseline,) = make_baselines(1)
+    rules = {"for_baselines": 30, "baselines": [baseline.pk], "confidence": 80, "nights": 3}
+    grading = Grading.objects.create(tournament=make_tournament(), name="Final", **rules)
+    assert staff.get(edit_url(grading)).context["form"].has_advanced_values
+    assert submit(staff, edit_url(grading)).status_code == 302
+    assert Grading.objects.filter(**rules).get().most == 30
+    submit(staff, edit_url(grading), confidence="")
+    assert Grading.objects.get().confidence is None
+
+
+def test_earlier_marks_are_copied_to_the_tournament_of_the_tab(staff, course):
+    original = Grading.objects.create(course=course, name="Old", for_place=7, late_penalty_cap=9)
+    cup = make_tournament()
+    submit(staff, f"{cup.get_absolute_url()}grades/?copy={original.pk}")
+    assert [(one.name, one.most, one.late_penalty_cap) for one in cup.gradings.all()] == [
+        (cup.name, 7, 9)
+    ]
+
+
+def test_a_manual_column_cannot_be_given_rules(staff, course):
+    report = Grading.objects.create(course=course, name="Report", manual_maximum=20)
+    staff.post(edit_url(report), {"name": "Report", "for_points": 5}, follow=True)
+    assert Grading.objects.get().for_points == 0
+
+
+def test_an_assistant_sees_the_marks_of_a_draft_but_not_the_draft(client_of, course, eve):
+    appoint(course=course, user=eve, role="assistant")
+    draft = make_tournament()
+    grading = Grading.objects.create(tournament=draft, name="Final", for_points=1)
+    page = client_of(eve).get(grading.get_absolute_url())
+    assert (page.status_code, draft.get_absolute_url() in page.text) == (200, False)

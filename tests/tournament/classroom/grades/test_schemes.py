@@ -191,7 +191,7 @@ def test_a_series_without_its_baseline_is_refused_and_a_run_without_it_is_named(
     complete = play_run(series, 2, [*rivals, baseline])
     preview(staff, grading)
     page = staff.get(f"/gradings/{grading.pk}/publish/")
-    (warning,) = map(str, page.context["messages"])
+    (warning,) = filter(None, page.context["warnings"])
     assert (str(without) in warning, str(complete) in warning) == (True, False)
     assert warning in page.text
     assert publish(staff, grading)

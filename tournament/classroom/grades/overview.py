@@ -1,0 +1,92 @@
+"""One column's current grades, for a page that explains only a few of them.
+
+A full preview loads every explanation, which is too slow for a large course.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from decimal import Decimal
+from functools import cached_property
+from statistics import median
+
+from tournament.domain.agents.models import Membership, Team
+from tournament.domain.courses.models import CourseRole, Enrolment
+
+from . import calculated, overrides
+from .gradebook.cells import Columns, load_cells
+from .models import Grading
+from .preview import Change, compare
+
+
+class Overview:
+    """The numbers of a column's stored calculation, compared with its released grades."""
+
+    def __init__(self, grading: Grading) -> None:
+        self.grading, self._overrides = grading, overrides.of_scheme(grading)
+        columns = Columns(grading.course, [grading], {grading.pk: self._overrides})
+        self._cells = {person: own[grading.pk] for person, own in load_cells(columns).items()}
+        self._latest = {pk: cell.latest for pk, cell in self._cells.items() if cell.latest}
+
+    @cached_property
+    def people(self) -> list[int]:
+        """The IDs of the enrolments that a release would grade, best first, team by team."""
+        by_team = self.grading.calculated.order_by("pk").values_list("person", flat=True)
+        found = [pk for pk in dict.fromkeys([*by_team, *self._latest]) if pk in self._latest]
+        return sorted(found, key=lambda pk: (self._latest[pk].is_excused, -self._latest[pk].value))
+
+    @cached_property
+    def unreleased(self) -> int:
+        return sum(not cell.is_published for cell in self._cells.values())
+
+    @cached_property
+    def changes(self) -> int:
+        return self.unreleased + sum(cell.is_outdated for cell in self._cells.values())
+
+    @cached_property
+    def kept(self) -> int:
+        return sum(cell.is_kept for cell in self._cells.values())
+
+    @cached_property
+    def spread(self) -> dict[str, Decimal]:
+        values = sorted(cell.value for cell in self._latest.values() if not cell.is_excused)
+        if not values:
+            return {}
+        return {"lowest": values[0], "median": median(values), "highest": values[-1]}
+
+    def ungraded(self) -> list[int]:
+        """Return the IDs of the enrolments of current students who would get no grade."""
+        enrolled = self.grading.course.enrolments.filter(role=CourseRole.STUDENT, has_left=False)
+        return [pk for pk in enrolled.values_list("pk", flat=True) if pk not in self._latest]
+
+    def rows(self, keys: Sequence[int]) -> list[Change]:
+        """Return the rows of the full preview for these enrolments, in the same order."""
+        grading, course = self.grading, self.grading.course_id
+        people = Enrolment.objects.select_related("user").in_bulk(keys)
+        results = calculated.stored(grading, people)
+        released = list(grading.grades.filter(person__in=keys).select_related("entry"))
+        users = [one.user_id for one in people.values()]
+        members = Membership.objects.filter(course=course, user__in=users)
+        current_teams = dict(members.values_list("user", "team"))
+        used = {one.entry.team_id for one in (*results, *released) if one.entry}
+        used |= {one.team_id for one in released if one.team_id} | {*current_teams.values()}
+        teams = Team.objects.in_bulk(used)
+        own = self._overrides_of(set(people))
+        rows = compare(grading, released, results, own, people, teams, current_teams)
+        return sorted(rows, key=lambda row: keys.index(row.person.pk))
+
+    def _overrides_of(self, people: set[int]) -> overrides.SchemeOverrides:
+        """A team's override reaches its current members only if nobody is graded with the team."""
+        every = self._overrides
+        with_team = self.grading.calculated.filter(entry__team__in=every.teams)
+        graded = set(with_team.values_list("entry__team", flat=True))
+        return replace(
+            every,
+            people={pk: one for pk, one in every.people.items() if pk in people},
+            members={
+                pk: team
+                for pk, team in every.members.items()
+                if pk in people and team not in graded
+            },
+        )
