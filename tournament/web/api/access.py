@@ -41,6 +41,8 @@ _OBJECTS = {
     "matches": ("matches", "match"),
     "practice": ("practice", "practice"),
     "gradings": ("gradings", "grading"),
+    "series": ("series", "series"),
+    "people": ("people", "person"),
 }
 """Maps an API URL's first path segment to that of the object's page, and to a noun for messages."""
 

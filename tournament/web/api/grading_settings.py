@@ -11,7 +11,7 @@ from tournament.web.grades.marks_form import FULL_MARKS
 from tournament.web.grades.scheme_forms import GradingForm
 
 from .error_handlers import cleaned_data, invalid
-from .form_input import Slug, StrictBody, form_values, initial_values, team_keys
+from .form_input import DayText, Slug, StrictBody, form_values, initial_values, team_keys
 
 _NAMES = {
     "for_playing": "marks.participation",
@@ -72,6 +72,16 @@ class NewGrading(StrictBody):
     is_shown_to_students: bool | None = Field(
         None, description="Show the rules to students before any grade is published."
     )
+
+
+class NewSeriesGrading(NewGrading):
+    """The rules by which each run is graded, and the runs that count."""
+
+    best_runs: int | None = Field(
+        None, description="The grade is the average of this many best runs. The default is 1."
+    )
+    first_day: DayText | None = Field(None, description="Earlier runs do not count.")
+    last_day: DayText | None = Field(None, description="Later runs do not count.")
 
 
 def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:

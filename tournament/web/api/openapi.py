@@ -33,12 +33,14 @@ on the site's pages, as far as your token's scopes allow.
 TAGS = {
     "Site": "The site's version, and your account and token.",
     "Courses": "Courses, and their settings for local matches.",
+    "People": "A course's students and staff, and the import of its roster.",
     "Teams": "Teams and their active submissions.",
     "Submissions": "Submit code and read its check report.",
     "Practice": "Request practice matches for your team.",
     "Tournaments": "Tournaments and deadlines. Instructors create, start and publish them.",
+    "Series": "Tournaments that repeat on a schedule.",
     "Results": "Standings, ratings, matches, replays and logs.",
-    "Extensions": "Later deadlines for single teams.",
+    "Extensions": "Extra time for a team or a student.",
     "Grades": "Your own grades, and the gradebook for staff.",
 }
 """The groups of endpoints, in the order in which the reference shows them."""

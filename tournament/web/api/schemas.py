@@ -17,6 +17,17 @@ class TeamReference(Schema):
     name: str
 
 
+class PersonReference(Schema):
+    """The identifier and the name of a person in a course."""
+
+    id: int
+    full_name: str
+
+    @staticmethod
+    def resolve_full_name(person: object) -> str:
+        return str(person)
+
+
 class TournamentReference(Schema):
     """The identifier and the name of a tournament."""
 

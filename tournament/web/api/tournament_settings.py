@@ -61,7 +61,10 @@ def _body_fields() -> dict[str, Any]:
     )
 
 
-class NewTournament(create_model("Settings", __base__=StrictBody, **_body_fields())):  # type: ignore[misc]
+BODY_FIELDS = _body_fields()
+
+
+class NewTournament(create_model("Settings", __base__=StrictBody, **BODY_FIELDS)):  # type: ignore[misc]
     """The settings of a tournament. An omitted or null setting gets the default of the page."""
 
     model_config = {
@@ -74,7 +77,7 @@ class NewTournament(create_model("Settings", __base__=StrictBody, **_body_fields
 def validated_settings(body: NewTournament, course: Course) -> dict[str, Any]:
     """Return the keyword arguments for `create_tournament`, or raise a Problem."""
     choices = SettingChoices(course)
-    _reject_ignored_settings(body, choices)
+    reject_ignored_settings(body, choices)
     given: dict[str, Any] = {}
     errors: dict[str, list[str]] = {}
     for name, setting in SETTINGS.items():
@@ -88,7 +91,7 @@ def validated_settings(body: NewTournament, course: Course) -> dict[str, Any]:
     except ValidationError as error:
         errors |= error.message_dict
     if errors:
-        raise invalid(*((_path(name), text) for name in errors for text in errors[name]))
+        raise invalid(*((api_path(name), text) for name in errors for text in errors[name]))
     return fields
 
 
@@ -100,12 +103,12 @@ def _read(setting: Setting, value: Any, course: Course) -> Any:
     return value
 
 
-def _path(name: str) -> str:
+def api_path(name: str) -> str:
     setting = SETTINGS[name]
     return f"limits.{setting.api.name}" if setting.is_limit else setting.api.name
 
 
-def _reject_ignored_settings(body: NewTournament, choices: SettingChoices) -> None:
+def reject_ignored_settings(body: Any, choices: SettingChoices) -> None:
     """Raise a Problem for settings that the page would hide, and that `validate` would ignore."""
     errors = []
     if body.teams is not None and body.baselines is not None:

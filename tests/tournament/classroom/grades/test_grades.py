@@ -140,7 +140,7 @@ def test_the_downloaded_gradebook_matches_the_preview(grading, staff):
         "1 of 2 rows",
         "Nobody in this course",
         "not in your file: <bdi>bob",
-        "not been published",
+        "not been released",
     ):
         assert expected in page.text
     file = staff.post(url, form | {"download": page.context["seal"]}).getvalue()

@@ -13,10 +13,15 @@ from django.utils import timezone
 
 from pacman_engine.teams.upload.archive import TeamArchive
 from tests.tournament.permission_matrix import A, ApiEndpoint, I, M, S, T, allow
+from tournament.classroom.grades.models import Override
 from tournament.classroom.practice.models import Practice
+from tournament.classroom.rosters.table_reader import read_text
+from tournament.classroom.series.models import Series
 from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Agent, Check, Team
-from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import HIDDEN, Entry, PlannedExtension, Tournament
+from tournament.web.rosters.forms import ReviewForm
 
 EVERYBODY, SIGNED_IN, TEAM = allow(A, S, M, I), allow(S, M, I), allow(M, T, I)
 STAFF, INSTRUCTORS = allow(T, I), allow(I)
@@ -30,6 +35,13 @@ RUNNING = "/tournaments/{tournaments/slug/extensions}"
 MATCH = "/matches/{matches/pk}"
 PRACTICE = "/practice/{practice/pk}"
 GRADING = "/gradings/{gradings/pk}"
+SERIES, PERSON = "/series/{series/pk}", "/people/{people/pk}"
+OF_STUDENT = f"{GRADING}/overrides/students/{{person}}"
+OF_TEAM = f"{GRADING}/overrides/teams/{{teams/slug}}"
+STUDENT_GRADE, TEAM_GRADE = f"{GRADING}/students/{{person}}/", f"{GRADING}/teams/{{teams/team}}/"
+EXTRA_TIME, IMPORT = "/instructor/extensions/", "/instructor/people/import/"
+ROSTER = "Name,Email\nZoe Zhang,zoe@uni.example\n"
+RUN_DAY = timezone.now().date() + timedelta(days=30)
 
 
 def read(path, open_to, page=""):
@@ -72,6 +84,42 @@ def _hide_results(names):
     Tournament.objects.filter(slug=names["tournaments/slug"]).update(shown_until=HIDDEN)
 
 
+def _with(**body):
+    return lambda names: dict(body)
+
+
+def _roster(names):
+    course = Course.objects.get(slug=names["courses/slug"])
+    form = ReviewForm.of(read_text(ROSTER))
+    assert form.is_valid()
+    return {"text": ROSTER, "digest": form.plan(course).digest}
+
+
+def _schedule_run(names):
+    lock_rows(Course.objects.all())
+    Series.objects.update(also=[RUN_DAY.isoformat()], next_at=timezone.now() + timedelta(days=1))
+    PlannedExtension.objects.update(day=RUN_DAY)
+
+
+def _run_extension(names):
+    deadline = f"{RUN_DAY + timedelta(days=2)}T12:00"
+    return _extension(names) | {"day": RUN_DAY.isoformat(), "deadline": deadline}
+
+
+def _disqualify(names):
+    lock_rows(Tournament.objects.filter(slug=names["tournaments/slug/extensions"]))
+    Entry.objects.filter(
+        tournament__slug=names["tournaments/slug/extensions"], team=names["teams/team"]
+    ).update(state="disqualified")
+
+
+def _override_student(names):
+    lock_rows(Course.objects.all())
+    Override.objects.filter(grading=names["gradings/pk"]).update(team=None, person=names["person"])
+
+
+_OVERRIDE = _with(value=9, comment="Oral exam")
+
 SITE_ENDPOINTS = [
     read("/", EVERYBODY),
     read("/me", SIGNED_IN, "/accounts/"),
@@ -81,6 +129,26 @@ SITE_ENDPOINTS = [
 COURSE_ENDPOINTS = [
     read(COURSE, EVERYBODY, "/"),
     read(f"{COURSE}/play-settings", EVERYBODY, "/play/"),
+    # People
+    read(f"{COURSE}/people", STAFF, "/instructor/people/"),
+    write(
+        "post",
+        f"{COURSE}/people",
+        INSTRUCTORS,
+        "/instructor/people/promote/",
+        body=_with(account="ivy"),
+    ),
+    write("put", f"{PERSON}/role", INSTRUCTORS, f"{PERSON}/role/", body=_with(role="student")),
+    write(
+        "put",
+        f"{PERSON}/team",
+        STAFF,
+        f"{PERSON}/team/",
+        body=lambda names: {"team": names["teams/slug"]},
+    ),
+    write("delete", PERSON, INSTRUCTORS, f"{PERSON}/remove/"),
+    write("post", f"{COURSE}/roster/preview", INSTRUCTORS, IMPORT, body=_with(text=ROSTER)),
+    write("post", f"{COURSE}/roster", INSTRUCTORS, IMPORT, body=_roster),
     # Teams and submissions
     read(f"{COURSE}/teams", EVERYBODY, "/leaderboard/"),
     read(OWN_TEAM, EVERYBODY, f"{OWN_TEAM}/"),
@@ -139,7 +207,70 @@ COURSE_ENDPOINTS = [
     write("post", f"{CUP}/publish", INSTRUCTORS, f"{CUP}/results/", prepare=_hide_results),
     write("post", f"{RUNNING}/cancel", INSTRUCTORS, f"{RUNNING}/cancel/"),
     write("delete", DRAFT, INSTRUCTORS, f"{DRAFT}/delete/"),
+    write(
+        "post",
+        f"{RUNNING}/removals",
+        INSTRUCTORS,
+        f"{RUNNING}/entries/1/out/",
+        body=lambda names: {"team": names["teams/slug"], "state": "disqualified"},
+    ),
+    write(
+        "delete",
+        f"{RUNNING}/removals/{{teams/slug}}",
+        INSTRUCTORS,
+        f"{RUNNING}/entries/1/in/",
+        prepare=_disqualify,
+    ),
+    # Series
+    read(f"{COURSE}/series", INSTRUCTORS, f"{SERIES}/settings/"),
+    read(SERIES, INSTRUCTORS, f"{SERIES}/settings/"),
+    write(
+        "post",
+        f"{COURSE}/series",
+        INSTRUCTORS,
+        "/series/new/",
+        body=_with(name="League", extra_dates=[RUN_DAY.isoformat()]),
+    ),
+    write(
+        "patch",
+        SERIES,
+        INSTRUCTORS,
+        f"{SERIES}/edit/",
+        body=_with(time="03:00", backend="wasm", layouts=["glowworm", "meadow"]),
+    ),
+    write("post", f"{SERIES}/end", INSTRUCTORS, f"{SERIES}/end/"),
+    write("post", f"{SERIES}/publish", INSTRUCTORS, f"{SERIES}/release/"),
     # Extensions
+    read(f"{COURSE}/accommodations", INSTRUCTORS, EXTRA_TIME),
+    write(
+        "post",
+        f"{COURSE}/accommodations",
+        INSTRUCTORS,
+        EXTRA_TIME,
+        body=lambda names: {"student": names["person"], "hours": 24},
+    ),
+    write(
+        "delete",
+        f"{COURSE}/accommodations/{{accommodations/number}}",
+        INSTRUCTORS,
+        f"{EXTRA_TIME}accommodations/{{accommodations/number}}/revoke/",
+    ),
+    read(f"{SERIES}/extensions", INSTRUCTORS, f"{SERIES}/teams/"),
+    write(
+        "post",
+        f"{SERIES}/extensions",
+        INSTRUCTORS,
+        f"{SERIES}/teams/",
+        body=_run_extension,
+        prepare=_schedule_run,
+    ),
+    write(
+        "delete",
+        f"{SERIES}/extensions/{RUN_DAY}/{{teams/slug}}",
+        INSTRUCTORS,
+        f"{EXTRA_TIME}planned/{{planned/number}}/revoke/",
+        prepare=_schedule_run,
+    ),
     read(f"{RUNNING}/extensions", INSTRUCTORS, f"{RUNNING}/extensions/"),
     write("post", f"{RUNNING}/extensions", INSTRUCTORS, f"{RUNNING}/extensions/", body=_extension),
     write(
@@ -152,6 +283,33 @@ COURSE_ENDPOINTS = [
     read(f"{COURSE}/my-grades", SIGNED_IN, "/my-team/grades/"),
     read(f"{COURSE}/gradebook", STAFF, "/instructor/gradebook/"),
     read(f"{COURSE}/gradings", STAFF, "/instructor/grades/"),
+    read(f"{GRADING}/overrides", STAFF, f"{GRADING}/"),
+    write("put", OF_STUDENT, STAFF, STUDENT_GRADE, body=_OVERRIDE),
+    write("delete", OF_STUDENT, STAFF, STUDENT_GRADE, prepare=_override_student),
+    write("put", OF_TEAM, STAFF, TEAM_GRADE, body=_OVERRIDE),
+    write("delete", OF_TEAM, STAFF, TEAM_GRADE),
+    write(
+        "post",
+        f"{COURSE}/manual-columns",
+        INSTRUCTORS,
+        "/instructor/gradebook/columns/new/",
+        body=_with(name="Report", out_of=20),
+    ),
+    write(
+        "put",
+        f"{COURSE}/weights",
+        INSTRUCTORS,
+        "/instructor/gradebook/weights/",
+        body=lambda names: {"weights": {str(names["gradings/pk"]): 2}},
+    ),
+    write(
+        "post",
+        f"{SERIES}/gradings",
+        INSTRUCTORS,
+        f"{SERIES}/grades/",
+        body=_with(name="League"),
+        prepare=_schedule_run,
+    ),
     read(GRADING, STAFF, f"{GRADING}/"),
     read(f"{GRADING}/grades", STAFF, f"{GRADING}/grades.csv"),
     write(

@@ -96,7 +96,7 @@ def test_students_see_only_their_own_published_grades(staff, grading, eve):
     assert student.get(url).json()["items"] == []
     assert publish(staff, grading).json()["changed"] == 2
     assert publish(staff, grading).json()["changed"] == 0
-    Grading.objects.update(weight=50)
+    Grading.objects.update(weight=None)
     (own,) = student.get(url).json()["items"]
     assert (own["grade"]["value"], own["weight"], own["rules"]) == (40, None, [])
     Grading.objects.update(weight=100)
@@ -146,12 +146,13 @@ def test_a_team_with_an_open_extension_is_published_only_on_request(staff, gradi
 
 
 def test_outdated_calculations_are_not_listed(staff, grading, eves_team):
-    Grading.objects.update(for_baselines=10, baselines=[eves_team.pk])
+    Grading.objects.update(for_baselines=10, baselines=[eves_team.pk], confidence=90)
     assert problem_of(staff.get(f"{API}/gradings/{grading.pk}/grades")) == (409, "grades-pending")
     assert staff.get(f"{API}/courses/first/gradebook").json()["calculating"] == [grading.pk]
 
 
 def test_the_gradebook_has_no_total_where_a_grade_is_missing(staff, grading, vic):
+    Grading.objects.update(weight=None)
     assert staff.get(f"{API}/courses/first/gradebook").json()["total_obstacle"]
     Grading.objects.update(weight=100)
     rows = by_student(staff, "/courses/first/gradebook")

@@ -52,9 +52,11 @@ def grow(api_samples, course, ada, bobs_team, make_user, make_team):
         teams = list(Team.objects.filter(agents__isnull=False).distinct())
         cup = _play_tournament(name, teams)
         enter_teams(make_tournament(f"{name} live", state="running"), teams[:2])
+        grading = _publish_grades(cup, ada)
         return api_samples | {
             "tournaments/slug": cup.slug,
-            "gradings/pk": _publish_grades(cup, ada).pk,
+            "gradings/pk": grading.pk,
+            "series/pk": _add_exceptions(name, teams, grading, student).pk,
             "tournaments/slug/extensions": _plan_tournament(f"{name} next", teams).slug,
         }
 
@@ -90,6 +92,18 @@ def _plan_tournament(name, teams):
             until = deadline + timedelta(days=1)
             Extension.objects.create(tournament=draft, team=team, until=until, reason="Illness")
     return draft
+
+
+@transaction.atomic
+def _add_exceptions(name, teams, grading, student):
+    """Give extra time and an override to every team, and return a series with that extra time."""
+    course, now = lock(grading.course_id), timezone.now()
+    series = course.series.create(name=name, at="02:00")
+    course.accommodations.create(person=student.enrolments.get(course=course), hours=1)
+    for team in teams:
+        series.planned_extensions.create(team=team, day=now.date(), until=now, reason="Illness")
+        grading.overrides.create(team=team, kind="set", value=1, comment="Oral exam")
+    return series
 
 
 def is_list(operation):

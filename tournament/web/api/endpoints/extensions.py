@@ -10,6 +10,7 @@ from ninja import Field, Query, Router, Schema, Status
 
 from tournament.core.plurals import listed
 from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import models
 from tournament.pipeline.planning import extensions
@@ -91,16 +92,11 @@ def grant_extension(
     baseline, their points can change. The response is then 409 with the possible changes, unless
     you send `confirm`.
     """
-    tournament, course = get_tournament(request, slug), course_of(request)
-    data = form_values(body.model_dump(), _NAMES)
-    (data["team"],) = team_keys(course, "team", [body.team])
-    given = cleaned_data(ExtensionForm(data, course=course), _NAMES)
-    if needs_preview(given) and not body.confirm:
-        raise confirmation_required(_consequence(tournament, given["team"]))
+    tournament = get_tournament(request, slug)
+    given = confirmed_terms(body, course_of(request), tournament)
     outcome = extensions.extend(tournament=tournament, actor=request.user, **given)
-    warnings = [outcome.message if outcome.is_refused else "", published_code_warning(tournament)]
     granted = _describe(_extension_of(tournament, body.team))
-    return Status(201, {**granted, "warnings": list(filter(None, warnings))})
+    return Status(201, {**granted, "warnings": warnings_about(outcome, tournament)})
 
 
 @router.delete(_PATH + "/{slug:team}", auth=BearerToken(Resource.MANAGE), response={204: None})
@@ -109,6 +105,23 @@ def revoke_extension(request: SignedInRequest, slug: str, team: str) -> Status[N
     extension = _extension_of(get_tournament(request, slug), team)
     extensions.revoke(extension=extension, actor=request.user)
     return Status(204, None)
+
+
+def confirmed_terms(
+    body: NewExtension, course: Course, tournament: models.Tournament | None
+) -> dict[str, Any]:
+    """Return the arguments for `extend`, or raise a Problem. A future run has no `tournament`."""
+    data = form_values(body.model_dump(), _NAMES)
+    (data["team"],) = team_keys(course, "team", [body.team])
+    given = cleaned_data(ExtensionForm(data, course=course), _NAMES)
+    if needs_preview(given) and not body.confirm:
+        raise confirmation_required(_consequence(tournament, given["team"]))
+    return given
+
+
+def warnings_about(outcome: extensions.Outcome, tournament: models.Tournament | None) -> list[str]:
+    refusal = outcome.message if outcome.is_refused else ""
+    return list(filter(None, (refusal, published_code_warning(tournament) if tournament else "")))
 
 
 def _extension_of(tournament: models.Tournament, team: str) -> models.Extension:
@@ -131,13 +144,15 @@ def _describe(extension: models.Extension) -> dict[str, Any]:
     }
 
 
-def _consequence(tournament: models.Tournament, team: Team) -> str:
+def _consequence(tournament: models.Tournament | None, team: Team) -> str:
     text = (
         f"If {team} enters a new submission, its new results count for all teams. Points, ranks and"
         " ratings can change. Published grades change only when you publish them again."
     )
+    if not (tournament and tournament.started_at):
+        return text
     changes = [
         f"{one.line.entry.team} (now {one.line.tally.points}, then {one.lowest} to {one.highest})"
-        for one in (possible_changes(tournament, team) if tournament.started_at else [])
+        for one in possible_changes(tournament, team)
     ]
     return f"{text} These teams' points can change: {listed(changes)}." if changes else text

@@ -43,6 +43,7 @@ class Marks(Schema):
 
 class ExplainedMarks(Marks):
     explanation: str
+    is_excused: bool = Field(description="If true, `value` is not a grade and does not count.")
 
 
 class Grade(Schema):
@@ -66,6 +67,7 @@ class GradebookGrade(Marks):
 
     grading: int = Field(description="The grading scheme's ID.")
     is_published: bool
+    is_excused: bool = Field(description="If true, `value` is not a grade and does not count.")
     is_overridden: bool
     is_outdated: bool = Field(description="Whether publishing would change the published grade.")
     is_kept: bool = Field(description="Whether the grade is kept above the recalculated one.")
@@ -174,7 +176,8 @@ def _marks(marks: totals.Marks) -> Marks:
 def _explained(grade: models.Grade | None) -> ExplainedMarks | None:
     if grade is None:
         return None
-    return ExplainedMarks(**_marks(grade).model_dump(), explanation=grade.reason)
+    marks = _marks(grade).model_dump()
+    return ExplainedMarks(**marks, explanation=grade.reason, is_excused=grade.is_excused)
 
 
 def _grade(changes: overrides.SchemeOverrides, row: Change) -> Grade:

@@ -17,25 +17,34 @@ from tournament.classroom.grades import (
     selectors,
     services,
 )
+from tournament.classroom.grades.gradebook import totals, weights
+from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.grades.preview import Change
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted, listed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.api.access import BearerToken
+from tournament.web.api.error_handlers import cleaned_data, invalid
 from tournament.web.api.form_input import (
     Slug,
     StrictBody,
+    Text,
     confirmation_required,
+    query_dict,
     team_keys,
 )
-from tournament.web.api.grading_settings import NewGrading, validated_rules
+from tournament.web.api.grading_settings import NewGrading, NewSeriesGrading, validated_rules
 from tournament.web.api.pagination import Page, PageQuery, paginate
 from tournament.web.api.schemas import TournamentReference, absolute_url
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.grades import views
+from tournament.web.grades.column_forms import ColumnForm
+from tournament.web.grades.weights_form import WeightsForm
+
+from .series import series_of
 
 router = Router(tags=["Grades"])
 
@@ -50,6 +59,8 @@ class Grading(Schema):
     series: str | None = Field(description="The name of the series whose best runs are graded.")
     out_of: float = Field(description="The highest possible grade.")
     weight: float | None = Field(description="The share of the term's total, in percent.")
+    relative_weight: float | None = Field(description="The weight as it was set.")
+    is_manual: bool = Field(description="Whether staff enter the grades, as overrides.")
     rules: list[str] = Field(description="The rules, as sentences.")
     is_shown_to_students: bool = Field(description="Whether students can read the rules.")
     published_at: datetime | None
@@ -67,6 +78,22 @@ class GradingStatus(Grading):
     digest: str | None = Field(
         description="Identifies the current grades. Null while they are being calculated."
     )
+
+
+class NewManualColumn(StrictBody):
+    name: Text
+    out_of: float = Field(description="The highest possible grade.")
+
+
+class NewWeights(StrictBody):
+    weights: dict[Slug, float] = Field(
+        description="Weights by the ID of a grading. One that is omitted or 0 is not in the total.",
+        examples=[{"1": 2, "2": 1}],
+    )
+
+
+class Weights(Schema):
+    gradings: list[Grading]
 
 
 class GradePublicationOptions(StrictBody):
@@ -114,9 +141,49 @@ def create_grading(request: HttpRequest, slug: str, body: NewGrading) -> Status[
     tournament = get_tournament(request, slug)
     if tournament.state == TournamentState.CANCELLED:
         raise Refusal(f"{tournament} has been cancelled, so it cannot be graded.")
-    grading = models.Grading(course=course_of(request), tournament=tournament, name=tournament.name)
-    schemes.save(grading=grading, **validated_rules(body, grading))
-    return Status(201, get_grading(request, grading.pk))
+    return _create(request, schemes.unsaved_for(tournament), body)
+
+
+@router.post(
+    "/series/{int:id}/gradings", auth=BearerToken(Resource.MANAGE), response={201: GradingStatus}
+)
+def create_series_grading(
+    request: HttpRequest, id: int, body: NewSeriesGrading
+) -> Status[dict[str, Any]]:
+    """Grade the best runs of a series. Students see no grades until you publish them."""
+    return _create(request, schemes.unsaved_for(series_of(id)), body)
+
+
+@router.post(
+    "/courses/{slug:course}/manual-columns",
+    auth=BearerToken(Resource.MANAGE),
+    response={201: GradingStatus},
+)
+def create_manual_column(
+    request: SignedInRequest, course: str, body: NewManualColumn
+) -> Status[dict[str, Any]]:
+    """Add a column such as a written report. Enter its grades as overrides, then publish them."""
+    form = ColumnForm(query_dict({"name": body.name, "maximum": body.out_of}), None, None)
+    given = cleaned_data(form, {"maximum": "out_of"})
+    column = manual.create(
+        course=course_of(request), name=given["name"], maximum=given["maximum"], actor=request.user
+    )
+    return Status(201, get_grading(request, column.pk))
+
+
+@router.put("/courses/{slug:course}/weights", auth=BearerToken(Resource.MANAGE), response=Weights)
+def set_weights(request: SignedInRequest, course: str, body: NewWeights) -> dict[str, Any]:
+    """Replace the weights of all columns. Weights are relative, so 1, 1 and 1 give three thirds."""
+    own = course_of(request)
+    columns = list(own.gradings.all())
+    if unknown := body.weights.keys() - {str(one.pk) for one in columns}:
+        raise invalid(("weights", f"This course has no grading with the ID {min(unknown)!a}."))
+    data = query_dict({f"weight_{key}": value for key, value in body.weights.items()})
+    form = WeightsForm(data, columns)
+    cleaned_data(form, {f"weight_{one.pk}": f"weights.{one.pk}" for one in columns})
+    seen = weights.digest(columns)
+    weights.save(course=own, weights=form.weights(), seen=seen, actor=request.user)
+    return {"gradings": _describe(list(own.gradings.select_related("tournament", "series")))}
 
 
 @router.get("/gradings/{int:id}", auth=BearerToken(Resource.STAFF), response=GradingStatus)
@@ -166,6 +233,13 @@ def publish_grades(
     return outcome._asdict()
 
 
+def _create(
+    request: HttpRequest, grading: models.Grading, body: NewGrading
+) -> Status[dict[str, Any]]:
+    schemes.save(grading=grading, **validated_rules(body, grading))
+    return Status(201, get_grading(request, grading.pk))
+
+
 def _check_consequences(grading: models.Grading, rows: list[Change]) -> None:
     """Raise a Problem with the warnings that the publishing page shows, if there are any."""
     warnings = missing_baselines.warnings(grading)
@@ -182,6 +256,7 @@ def _check_consequences(grading: models.Grading, rows: list[Change]) -> None:
 
 def _describe(gradings: list[models.Grading]) -> list[dict[str, Any]]:
     rules = description.describe_all(gradings)
+    every = list(models.Grading.objects.filter(course__in={one.course_id for one in gradings}))
     return [
         {
             "id": one.pk,
@@ -190,7 +265,9 @@ def _describe(gradings: list[models.Grading]) -> list[dict[str, Any]]:
             "tournament": one.tournament,
             "series": one.series.name if one.series else None,
             "out_of": one.most,
-            "weight": one.weight,
+            "weight": totals.share_of(one, every),
+            "relative_weight": one.weight,
+            "is_manual": one.is_manual,
             "rules": rules[one.pk],
             "is_shown_to_students": one.is_shown_to_students,
             "published_at": one.published_at,

@@ -11,7 +11,7 @@ from tournament.classroom.deletion.tournaments import delete_tournament
 from tournament.core.errors import Refusal
 from tournament.core.plurals import listed
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments import deadlines, models
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
@@ -44,7 +44,7 @@ class PublishOptions(StrictBody):
 
 
 _DEFAULT_START = StartOptions.model_validate({})
-_DEFAULT_PUBLISH = PublishOptions.model_validate({})
+DEFAULT_PUBLISH = PublishOptions.model_validate({})
 
 
 @router.post("/courses/{slug:course}/tournaments", auth=_INSTRUCTORS, response={201: Tournament})
@@ -88,7 +88,7 @@ def start_tournament(
 
 @router.post("/tournaments/{slug:slug}/publish", auth=_INSTRUCTORS, response=Tournament)
 def publish_results(
-    request: SignedInRequest, slug: str, body: PublishOptions = _DEFAULT_PUBLISH
+    request: SignedInRequest, slug: str, body: PublishOptions = DEFAULT_PUBLISH
 ) -> Tournament:
     """Make a tournament's hidden or frozen results public. Source code stays private.
 
@@ -98,12 +98,8 @@ def publish_results(
     """
     tournament = get_tournament(request, slug)
     if tournament.shown_until is not None:
-        extended = deadlines.open_extensions().filter(tournament=tournament)
-        if not body.confirm and (teams := list(extended.values_list("team__name", flat=True))):
-            raise confirmation_required(
-                "These teams have an open extension, and could study the results and replays before"
-                f" they submit: {listed(teams)}."
-            )
+        if not body.confirm:
+            check_open_extensions([tournament])
         controls.set_visibility(tournament=tournament, actor=request.user)
     return _current(request, slug)
 
@@ -133,6 +129,16 @@ def delete_draft(request: SignedInRequest, slug: str) -> Status[None]:
         raise Refusal(f"{tournament} has started. To delete it and its results, use its page.")
     delete_tournament(tournament=tournament, actor=request.user)
     return Status(204, None)
+
+
+def check_open_extensions(tournaments: list[models.Tournament]) -> None:
+    """Raise a Problem if a team could still submit to one of the tournaments."""
+    extended = deadlines.open_extensions().filter(tournament__in=tournaments)
+    if teams := list(dict.fromkeys(extended.values_list("team__name", flat=True))):
+        raise confirmation_required(
+            "These teams have an open extension, and could study the results and replays before"
+            f" they submit: {listed(teams)}."
+        )
 
 
 def _current(request: HttpRequest, slug: str) -> Tournament:
