@@ -89,8 +89,8 @@ async function save(cell, text) {
     const total = cell.parentElement.querySelector(".total");
     if (total) total.innerHTML = answer.total;
   }
-  status.textContent = answer.error ? "" : `Saved ${nameOf(cell)}.`;
-  report(cell, answer.error && `${nameOf(cell)}: “${text}” was not saved. ${answer.error}`);
+  status.textContent = answer.error ? "" : "Saved.";
+  report(cell, answer.error && `${nameOf(cell)}: nothing was saved. ${answer.error}`);
   clearTimeout(refreshTimer);
   refreshTimer = setTimeout(refresh, REFRESH_DELAY_MS);
 }
@@ -129,7 +129,7 @@ listen("keydown", (cell, event) => {
   event.preventDefault();
 });
 listen("focusin", (cell) => {
-  Object.assign(details, { href: linkOf(cell).href, textContent: `Comment and history: ${nameOf(cell)}`, hidden: false });
+  Object.assign(details, { href: linkOf(cell).href, textContent: `Details: ${nameOf(cell)}`, hidden: false });
 });
 table.classList.add("is-editable");
 bar.hidden = false;

@@ -182,9 +182,9 @@ def _load(
         member=Subquery(student.values("pk"))
     )
     numbers = (hundredths(name) for name in ("value", "maximum", "grading__manual_maximum"))
-    fields = ("grading", "person", "team", "member", "kind", "is_extra_credit", "comment", *numbers)
+    fields = ("grading", "person", "team", "member", "kind", "is_extra_credit", "comment")
     found: defaultdict[int, SchemeOverrides] = defaultdict(SchemeOverrides)
-    for row in rows.order_by("pk", "member").values_list(*fields):
+    for row in rows.order_by("pk", "member").values_list(*fields, *numbers):
         pk, person, team, member, kind, is_extra_credit, comment, value, most, manual = row
         maximum = None if most is None else from_hundredths(most)
         rule = Rule(kind, from_hundredths(value), maximum, is_extra_credit, comment, team)

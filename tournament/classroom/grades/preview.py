@@ -9,7 +9,8 @@ beneath it stays protected for the day when the excuse is removed.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from copy import copy
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
@@ -21,6 +22,7 @@ from tournament.domain.tournaments.states import EntryState
 
 from .models import Grade, Grading
 from .overrides import Mark, SchemeOverrides, apply, apply_to_student
+from .stored_grades import Result, attach
 from .team_marks import DISQUALIFIED, LATE, Sanctions, format_score, rounded
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
@@ -54,7 +56,7 @@ class Change:
     def keys(self) -> set[str]:
         return {self.group, self.key}
 
-    @property
+    @cached_property
     def changes_value(self) -> bool:
         return str(self.old) != str(self.new)
 
@@ -65,7 +67,7 @@ class Change:
 
     @property
     def is_kept(self) -> bool:
-        return str(self.new) != str(self.recalculated)
+        return self.new is not self.recalculated and str(self.new) != str(self.recalculated)
 
     @property
     def is_lowered(self) -> bool:
@@ -128,7 +130,7 @@ class Preview:
     def differs(self) -> bool:
         return any(row.differs for row in self.rows)
 
-    @property
+    @cached_property
     def digest(self) -> str:
         """The SHA-256 hex digest of the grades, used to check that they still match the preview."""
         lower = _comparable(row.recalculated for row in self.kept)
@@ -138,7 +140,7 @@ class Preview:
 def compare(
     grading: Grading,
     published: list[Grade],
-    calculated: list[Grade],
+    calculated: Sequence[Grade | Result],
     overrides: SchemeOverrides,
     people: Mapping[int, Enrolment],
     teams: Mapping[int, Team],
@@ -153,14 +155,13 @@ def compare(
     before = {one.person_id: one for one in published}
     results = {one.person_id: one for one in calculated}
     bases = {one.person_id: Mark(one.value, _team_of(one), one.reason) for one in calculated}
-    marks = apply(overrides, bases, maximum)
+    marks, blank = apply(overrides, bases, maximum), Grade(grading=grading, most=maximum)
 
-    def build(person: int, result: Grade | None, base: Mark | None, mark: Mark) -> Grade:
-        grade = Grade(grading=grading, person=people[person], most=maximum, sanctions={})
-        if result:
-            grade.entry, grade.sanctions = result.entry, result.sanctions
-        grade.team, grade.value, grade.reason = teams.get(mark.team or 0), mark.value, mark.reason
-        grade.is_excused = mark.is_excused
+    def build(person: int, result: Grade | Result | None, base: Mark | None, mark: Mark) -> Grade:
+        grade = copy(blank)  # several times faster than the constructor
+        attach(grade, people[person], result.entry if result else None, teams.get(mark.team or 0))
+        grade.value, grade.reason, grade.is_excused = mark.value, mark.reason, mark.is_excused
+        grade.sanctions = result.sanctions if result else {}
         if not base or base.reason != mark.reason:
             grade.base_value, grade.base_reason = (base.value, base.reason) if base else (None, "")
         return grade
@@ -194,6 +195,8 @@ def kept_mark(
     if _new_sanctions(old, sanctions):
         return None
     old_base = _base_of(old, maximum)
+    if base and mark and old_base and (old_base.value, old_base.team) == (base.value, mark.team):
+        return None  # the usual case: the same result, to which the same overrides apply
     noted = old_base._replace(reason=f"{old_base.reason}\n{KEPT}") if old_base else None
     kept = apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
     return kept if _order(kept, old_base) > _order(mark, base) else None
@@ -234,7 +237,7 @@ def _order(*marks: Mark | None) -> list[Decimal]:
     return [mark.value if mark else Decimal(-1) for mark in marks]
 
 
-def _team_of(grade: Grade) -> int | None:
+def _team_of(grade: Grade | Result) -> int | None:
     return grade.team_id or (grade.entry.team_id if grade.entry else None)
 
 

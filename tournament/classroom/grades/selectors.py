@@ -22,9 +22,10 @@ from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.visibility import SETTLED
 
-from . import calculated, missing_baselines, overrides
+from . import calculated, missing_baselines, overrides, stored_grades
 from .calculation import graded_tournaments, is_public, source_tournaments
 from .models import Grade, Grading
+from .overview import Overview
 from .preview import Change, Preview, compare
 
 _GRADE_CHANGING_ACTIONS = (
@@ -83,18 +84,21 @@ def published(grading: Grading) -> list[Grade]:
 
 def preview_of(grading: Grading, grades: list[Grade] | None = None) -> Preview:
     """Compare the published grades with `grades`, which default to the stored calculation."""
-    current = calculated.load(grading) if grades is None else calculated.Calculation(grades, False)
-    course = grading.course_id
+    current = None if grades is None else calculated.Calculation(grades, False)
+    if current is None and not calculated.is_current(grading):
+        current = calculated.load(grading)
+    stored = stored_grades.load(grading, with_results=current is None)
     rows = compare(
         grading,
-        published(grading),
-        current.grades,
+        stored.published,
+        current.grades if current else stored.results,
         overrides.of_scheme(grading),
-        {one.pk: one for one in Enrolment.objects.filter(course=course).select_related("user")},
-        {one.pk: one for one in Team.objects.filter(course=course)},
-        dict(Membership.objects.filter(course=course).values_list("user", "team")),
+        stored.people,
+        stored.teams,
+        dict(Membership.objects.filter(course=grading.course_id).values_list("user", "team")),
     )
-    return Preview(rows, causes_of_changes(grading), current.is_pending)
+    is_pending = current is not None and current.is_pending
+    return Preview(rows, causes_of_changes(grading), is_pending)
 
 
 def causes_of_changes(grading: Grading) -> list[AuditEvent]:
@@ -109,6 +113,27 @@ def causes_of_changes(grading: Grading) -> list[AuditEvent]:
     if not events.exists():  # saves loading the runs
         return []
     return list(events.filter(tournament__in=graded_tournaments(grading)))
+
+
+def preview_for(grading: Grading, target: Enrolment | Team) -> Preview:
+    """Return only the rows of one student, or of the students who are graded with one team."""
+    if not calculated.is_current(grading):
+        whole = preview_of(grading)
+        rows, is_pending = whole.rows, whole.is_pending
+    else:
+        keys = [target.pk] if isinstance(target, Enrolment) else _linked_to(grading, target)
+        rows, is_pending = Overview(grading).rows(keys), False
+    return Preview([row for row in rows if target in (row.person, row.team)], [], is_pending)
+
+
+def _linked_to(grading: Grading, team: Team) -> list[int]:
+    """Return the IDs of the enrolments that are, were or may be graded with a team."""
+    released = grading.grades.filter(Q(team=team) | Q(entry__team=team)).values("person")
+    results = grading.calculated.filter(entry__team=team).values("person")
+    linked = Q(pk__in=released) | Q(pk__in=results) | Q(user__in=team.members.all())
+    return list(
+        Enrolment.objects.filter(linked, course=team.course_id).values_list("pk", flat=True)
+    )
 
 
 def publication_blocker(grading: Grading) -> str:

@@ -58,15 +58,17 @@ def publish(
     published. A published grade that a recalculation would lower or remove is kept, unless `lower`
     has one of its keys or `ALL`.
 
-    `seen` is the hash of the grades that the instructor previewed. Raises Refusal if the grades
-    have changed since then, or if a selected grade cannot be published yet.
+    `seen` is the hash of the grades that the instructor previewed: all of them, or those that
+    `only` selects. Raises Refusal if the grades have changed since then, or if a selected grade
+    cannot be published yet.
     """
     current = calculated.refresh(lock_scheme(grading))
     grading = Grading.objects.get(pk=grading.pk)  # with the tournament as it is under its lock
     if problem := publication_blocker(grading):
         raise Refusal(problem)
     preview = preview_of(grading, current)
-    if preview.digest != seen:
+    chosen = Preview([row for row in preview.rows if row.keys.intersection(only or ())])
+    if preview.digest != seen and not (chosen.rows and chosen.digest == seen):
         raise Refusal(
             "The grades have changed since you opened this page. Review them and release again."
         )

@@ -56,7 +56,7 @@ class ColumnForm(forms.Form):
         super().__init__(data, files, initial=initial)
         self.sheet: sheet.Sheet | None = None
         if column:
-            self.fields["maximum"].help_text = "Changing it does not scale the marks already given."
+            self.fields["maximum"].help_text = "Marks already given are not scaled."
 
     def clean(self) -> None:
         file, text = self.cleaned_data.get("file"), self.cleaned_data.get("cells", "")

@@ -79,8 +79,8 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
     version = override_services.version_of(override)
     if data and conflict:  # the user has now seen the other change, and may replace it
         data["seen"] = version
-    is_team, preview = isinstance(target, Team), selectors.preview_of(grading)
-    rows = [row for row in preview.rows if target in (row.person, row.team)]
+    is_team, preview = isinstance(target, Team), selectors.preview_for(grading, target)
+    rows = preview.rows
     if isinstance(target, Team):
         its_team: Team | None = target
     else:

@@ -151,6 +151,18 @@ def test_the_result_beneath_an_excuse_is_not_lowered(staff, cup, ada, eve):
     assert str(cup.grades.get(person__user=eve)) == "60.00 of 100"
 
 
+def test_one_grade_is_released_from_its_page_unless_it_has_changed(staff, cup, bob, eve, rivals):
+    def release_from(page):
+        form = {"seen": page.context["preview"].digest, "only": page.context["key"]}
+        staff.post(f"/gradings/{cup.pk}/publish/", form)
+        return {str(one.person): one.value for one in cup.grades.all()}
+
+    pages = [staff.get(page_of(cup, one)) for one in (eve, rivals[0])]
+    type_into(staff, cup, bob, "90")
+    assert [release_from(page) for page in pages] == [{"eve": 60}] * 2
+    assert release_from(staff.get(page_of(cup, rivals[0]))) == {"eve": 60, "bob": 90}
+
+
 def test_a_team_cannot_be_excused(staff, cup, rivals):
     assert override(staff, cup, rivals[0], "", "excuse").status_code == 422
 

@@ -223,6 +223,7 @@ def test_query_counts_do_not_grow_with_the_grades(grading, staff, rivals, eve, v
         return len(queries)
 
     publish(staff, grading, only=f"team-{rivals[0].pk}")
+    override(staff, grading, rivals[0], 40)  # Django skips a query about no overridden teams
     count()  # fills the caches
     few = count()
     for target in (*rivals, vic):

@@ -22,6 +22,10 @@ from tournament.domain.courses.models import Course
 UNPUBLISHED, OVERRIDDEN, OUTDATED = "not published", "overridden", "out of date"
 KEPT, EXCUSED = "kept above the recalculated grade", "excused"
 _NO_RESULT = -1  # the result of a grade that comes from overrides alone
+_COMPARED = (
+    *("grading", "person", "team", "entry__team", "value", "most", "is_excused", "sanctions"),
+    *("reason", "base_value", "base_reason"),
+)
 
 
 class Cell(NamedTuple):
@@ -173,7 +177,7 @@ def _with_current_sanctions(keys: list[int]) -> list[tuple[Grade, Sanctions | No
     recalculated = CalculatedGrade.objects.filter(
         grading=OuterRef("grading"), person=OuterRef("person")
     )
-    grades = Grade.objects.filter(pk__in=keys).select_related("entry")
+    grades = Grade.objects.filter(pk__in=keys).select_related("entry").only(*_COMPARED)
     annotated = grades.annotate(sanctions_now=Subquery(recalculated.values("sanctions")))
     return [(one, one.sanctions_now) for one in annotated]
 

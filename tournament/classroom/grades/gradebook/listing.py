@@ -44,18 +44,25 @@ class Summary:
 
     @cached_property
     def _complete_totals(self) -> dict[int, float]:
-        book, found = self.book, {}
-        if book.total_obstacle:
+        if self.book.total_obstacle:
             return {}
-        weighting = book.weighting
-        for person, own in book.cells.items():
-            if any(cell.is_excused for cell in own.values()):
-                # The student has other shares, so the total so far may have another maximum.
-                if (total := book.total(own)) and total.is_complete:
-                    found[person] = float(fraction(total) * weighting.most)
-            elif own.keys() >= weighting.weights.keys():
-                found[person] = float(weighting.value(own))
+        # Teammates usually have the very same cell objects, and those belong to one column each.
+        known: dict[tuple[int, ...], float | None] = {}
+        found = {}
+        for person, own in self.book.cells.items():
+            if (key := tuple(map(id, own.values()))) not in known:
+                known[key] = self._total(own)
+            if (total := known[key]) is not None:
+                found[person] = total
         return found
+
+    def _total(self, own: Mapping[int, Cell]) -> float | None:
+        weighting = self.book.weighting
+        if any(cell.is_excused for cell in own.values()):
+            # The student has other shares, so the total so far may have another maximum.
+            total = self.book.total(own)
+            return float(fraction(total) * weighting.most) if total and total.is_complete else None
+        return float(weighting.value(own)) if own.keys() >= weighting.weights.keys() else None
 
 
 def summary_of(columns: Columns, enrolled: Sequence[int]) -> Summary:

@@ -1,0 +1,60 @@
+"""Editing the gradebook's cells in place, in a browser."""
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.live_site import Site
+from tests.system.browser.accessibility import axe_violations
+from tests.system.browser.conftest import OpenPage, screenshot, sign_in
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser]
+BOOK = "/instructor/gradebook/"
+
+
+@pytest.fixture
+def page(fresh_page: Page, site: Site) -> Iterator[Page]:
+    """The gradebook with an empty manual column. Chromium logs a refused grade as an error."""
+    sign_in(fresh_page, "ada")
+    fresh_page.goto(f"{BOOK}columns/new/")
+    fresh_page.get_by_label("Name").fill("Report")
+    fresh_page.get_by_label("Maximum marks").fill("20")
+    fresh_page.get_by_role("button", name="Add column").click()
+    expect(fresh_page.locator(".is-editable")).to_be_visible()
+    yield fresh_page
+    site.run("-m", "tests.seed_site", "remove-scheme", "Report")
+
+
+def test_grades_are_typed_into_the_gradebook(page: Page, open_page: OpenPage) -> None:
+    other = open_page("ada")
+    other.goto(BOOK)
+    cells, problems = "tbody td:has(a[href*=students])", page.locator("#cell-bar [role=alert]")
+    first, second, third = (page.locator(cells).nth(row) for row in range(3))
+
+    first.click()
+    page.keyboard.type("17,5\nex\n21\n")
+    expect(problems).to_contain_text("21 is above the maximum of 20.")
+    expect(first).to_have_text("17.50")
+    expect(second).to_have_text("Excused")
+    screenshot(page, "gradebook-editing")
+    assert axe_violations(page) == []
+
+    other.locator(cells).nth(2).click()
+    other.keyboard.type("9\n")
+    expect(other.locator(cells).nth(2)).to_have_text("9.00")
+    third.click()
+    page.keyboard.type("12\n")
+    expect(problems).to_contain_text("set to 9 of 20")
+    expect(third).to_have_text("9.00")
+
+    first.get_by_role("link").press("Enter")
+    expect(first.get_by_role("textbox")).to_have_value("17.5")
+    page.keyboard.type("3")
+    page.keyboard.press("Escape")
+    page.keyboard.press("ArrowDown")
+    page.keyboard.press("Delete")
+    page.keyboard.press("Enter")
+    expect(second).not_to_have_text("Excused")
+    expect(first).to_have_text("17.50")
+    expect(page.locator("#columns")).to_contain_text("2 not released")
