@@ -7,7 +7,7 @@ a half-played tournament, and all tournaments have `TERM_TEAMS` teams. A page's 
 as a multiple of the time for the documentation page `/guide/`. The slowdown between the two runs
 must stay within `MAX_GROWTH`, or `MAX_GROWTH_OF_LISTS` for pages that list past tournaments.
 
-A third run measures the dashboard and the gradebook in a course of `TERM_STUDENTS` students.
+A third run measures the staff's pages in a course of `TERM_STUDENTS` students.
 """
 
 from __future__ import annotations
@@ -26,10 +26,10 @@ ROOT = Path(__file__).resolve().parents[1]
 TEAMS = os.environ.get("TERM_TEAMS", "60")
 NIGHTS = os.environ.get("TERM_NIGHTS", "61")
 STUDENTS = os.environ.get("TERM_STUDENTS", "500")
-MAX_STAFF_COST = 10.0
-"""Maximum cost of the dashboard in a large course, in guide pages."""
-MAX_GRADEBOOK_COST = 15.0
-"""The gradebook's limit is higher, because it reads every grade in the course."""
+MAX_STAFF_COST = 15.0
+"""Maximum cost of a staff page in a large course, in guide pages."""
+MAX_DASHBOARD_COST = 10.0
+"""The dashboard's limit is lower, because staff open it most often."""
 MAX_GROWTH = 2.0
 """Maximum factor by which a page may get slower between one tournament and a whole term.
 
@@ -59,7 +59,7 @@ def large_course() -> Iterator[dict[str, Any]]:
         costs = json.loads(python("-m", "benchmarks.load.page_costs", "staff"))
     for name, ratio in costs.items():
         figure = {"name": f"{name}, {STUDENTS} students", "value": ratio, "unit": "guide pages"}
-        limit = MAX_GRADEBOOK_COST if name.startswith("gradebook") else MAX_STAFF_COST
+        limit = MAX_DASHBOARD_COST if name == "dashboard" else MAX_STAFF_COST
         yield {**figure, "at_most": limit}
 
 

@@ -17,7 +17,7 @@ from tournament.classroom.grades.models import Grade, Grading, Override
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
-from tournament.domain.tournaments.models import Entry, Job, Participant, Tournament
+from tournament.domain.tournaments.models import HIDDEN, Entry, Job, Participant, Tournament
 
 TEAM_SIZE, BASELINES = 4, 3
 WITHOUT_TEAM = 0.04  # the share of students
@@ -68,6 +68,7 @@ def _add_schemes(baselines: list[Team]) -> None:
     course = Course.objects.get()
     runs = list(Tournament.objects.exclude(finished_at=None).order_by("night"))
     Grading.objects.all().delete()
+    Tournament.objects.filter(pk=runs[-2].pk).update(shown_until=HIDDEN)  # one run to release
     steps = [[team.pk, str(50 + 20 * number)] for number, team in enumerate(baselines)]
     for number in range(1, MILESTONES + 1):
         run = runs[(len(runs) - 1) * number // MILESTONES]

@@ -27,12 +27,6 @@ TABS = {
     "jobs": "jobs/",
     "statistics": "statistics/",
 }
-STAFF_PAGES = {
-    "dashboard": "/instructor/",
-    "gradebook": "/instructor/gradebook/",
-    "gradebook, sorted by total": "/instructor/gradebook/?sort=-total&page=2",
-    "gradebook, searched": "/instructor/gradebook/?q=family1",
-}
 
 
 def main(what: str, *numbers: str) -> None:
@@ -52,7 +46,7 @@ def main(what: str, *numbers: str) -> None:
     update_ratings()
     if what == "staff":
         staff = tournament_history.STAFF
-        print(json.dumps({name: ratio(staff, url) for name, url in STAFF_PAGES.items()}))
+        print(json.dumps({name: ratio(staff, url) for name, url in staff_pages().items()}))
         return
     found = {
         name: ratio(who, url)
@@ -84,9 +78,7 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "running: live standings": ("", f"{TONIGHT}live/standings/"),
         "a job": ("", f"/jobs/{job}/"),
         "runtime image": ("", "/runtime/"),
-        "front page, instructor": (STAFF, "/"),
         "instructor": (STAFF, "/instructor/"),
-        "instructor: teams": (STAFF, "/instructor/teams/"),
         "audit": (STAFF, f"{LAST}audit/"),
         "settings": (STAFF, f"{LAST}settings/"),
         "notices": (PLAYER, "/my-team/notices/"),
@@ -94,6 +86,38 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "a series": (STAFF, "/series/1/"),
         "grades": (STAFF, "/gradings/1/"),
         "new tournament": (STAFF, "/tournaments/new/"),
+    }
+
+
+def staff_pages() -> dict[str, str]:
+    """Map the name of each of the staff's pages in the large course to its URL."""
+    from tournament.classroom.grades.models import Grading
+    from tournament.domain.courses.models import Enrolment
+
+    single, runs = (Grading.objects.get(name=name) for name in ("Milestone 1", "Best runs 4"))
+    student = Enrolment.objects.filter(role="student").latest("user__memberships__pk")
+    tournament, series = single.tournament.get_absolute_url(), runs.series.get_absolute_url()
+    tabs = ("teams/", "settings/", "release/")
+    return {
+        "dashboard": "/instructor/",
+        "tournaments": "/tournaments/",
+        "new tournament": "/tournaments/new/?preset=graded-league",
+        "people": "/instructor/people/",
+        "a student": student.get_absolute_url(),
+        "a student's grade": f"{runs.get_absolute_url()}students/{student.pk}/",
+        "gradebook": "/instructor/gradebook/",
+        "gradebook, sorted by total": "/instructor/gradebook/?sort=-total&page=2",
+        "gradebook, searched": "/instructor/gradebook/?q=family1",
+        "new column": "/instructor/gradebook/columns/new/",
+        "course settings": "/instructor/course/",
+        "activity log": "/instructor/activity/",
+        "tournament: overview": tournament,
+        **{f"tournament: {tab[:-1]}": tournament + tab for tab in (*tabs, "cross-table/", "jobs/")},
+        "tournament: grades": single.get_absolute_url(),
+        "league: overview": series,
+        **{f"league: {tab[:-1]}": series + tab for tab in (*tabs, "results/")},
+        "league: grades": runs.get_absolute_url(),
+        "league: marks": f"{runs.get_absolute_url()}edit/",
     }
 
 

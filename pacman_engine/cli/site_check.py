@@ -118,5 +118,5 @@ def _deadline_lines(submission: Mapping[str, Any], course: Mapping[str, Any]) ->
     return [
         *lines,
         f"Late: v{submission['version']} arrived after the deadline of {missed}, so it will not "
-        f"play there.{instead} If you need an extension, ask your instructor.",
+        f"play there.{instead} If you need extra time, ask your instructor.",
     ]

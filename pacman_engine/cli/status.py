@@ -76,7 +76,7 @@ def _deadline_rows(deadlines: Sequence[Document], course: Document) -> list[tupl
 def _describe_deadline(one: Document, course: Document) -> str:
     when = f"{format_time(one['deadline'], course)} ({time_left(one['deadline'])}"
     if extension := one["extension"]:
-        when += ", with your extension"
+        when += ", with your extra time"
         if extension["is_penalised"]:
             after = extension["penalty_after"]
             when += " and a late penalty" + (

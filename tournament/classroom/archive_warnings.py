@@ -25,7 +25,7 @@ def archive_warnings(course: Course) -> list[TodoItem]:
     )
     for extension in extensions.select_related("team", "tournament"):
         message = (
-            f"{extension.team} has an extension for {extension.tournament}. The team's submission"
+            f"{extension.team} has extra time for {extension.tournament}. The team's submission"
             " cannot be entered while the course is archived."
         )
         warnings.append(TodoItem(message, f"{extension.tournament.get_absolute_url()}extensions/"))

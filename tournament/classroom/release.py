@@ -45,6 +45,7 @@ def after_release(grading: Grading, runs: Iterable[Tournament]) -> Grading:
     """Return a copy of a scheme whose selectors answer as they will once `runs` are public."""
     later = copy(grading)
     later.released_runs = frozenset(run.pk for run in runs)
+    later.loaded_sources = source_tournaments(grading)
     return later
 
 

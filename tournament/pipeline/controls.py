@@ -166,7 +166,7 @@ def reject_during_extension(tournaments: QuerySet[Tournament]) -> None:
         ends = format_moment(last.until, last.tournament.course.zone)
         raise ExtensionActive(
             f"Nothing was published: {last.team} can submit to {last.tournament} until {ends} and"
-            " could copy the code. Wait until the team's extension ends, or revoke it."
+            " could copy the code. Wait until the team's extra time ends, or revoke it."
         )
 
 

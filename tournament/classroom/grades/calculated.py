@@ -19,7 +19,7 @@ from django.utils import timezone
 
 from tournament.core.background import work
 from tournament.core.background.work import WorkState
-from tournament.core.cache import cached
+from tournament.core.cache import TimedCache
 from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
@@ -39,6 +39,9 @@ CALCULATION_VERSION = 2
 """Increase this when a release changes grades or explanations, so that they are recalculated."""
 RETRY_AFTER = timedelta(minutes=10)
 """Time after which a calculation that has failed is queued again."""
+
+_KEEP_SECONDS = 600
+_for_release: TimedCache[tuple[int, str], list[Grade]] = TimedCache(size=4, max_age=_KEEP_SECONDS)
 
 
 @dataclass(frozen=True)
@@ -76,7 +79,8 @@ def for_release(grading: Grading) -> list[Grade]:
     digest = _digest(grading)
     if digest == grading.calculated_from:
         return stored(grading)
-    return cached(f"released-grades-{grading.pk}", digest, partial(calculate_grades, grading))
+    calculate = partial(calculate_grades, grading)
+    return _for_release.get((grading.pk, digest), calculate, refresh_after=_KEEP_SECONDS)
 
 
 def catch_up(grading: Grading) -> bool:

@@ -44,6 +44,8 @@ def source_tournaments(grading: Grading) -> list[Tournament]:
     - For a series, the list has the started runs between the scheme's first and last day.
     - For a scheme with neither, the list is empty.
     """
+    if grading.loaded_sources is not None:
+        return grading.loaded_sources
     runs = Tournament.objects.filter(state__in=STARTED_STATES).order_by("-night")
     if last := grading.tournament:
         if not (last.night and grading.compares_with_baselines):

@@ -172,7 +172,7 @@ def _erase_reasons(own_teams: list[Team], all_teams: set[int]) -> None:
     Accommodation.objects.filter(team__in=all_teams).update(reason="")
     PlannedExtension.objects.filter(team__in=own_teams).delete()
     if extensions := Extension.objects.filter(team__in=own_teams):
-        extensions.update(reason="", outcome="The extension has ended.")
+        extensions.update(reason="", outcome="The extra time has ended.")
     if entries := Entry.objects.filter(team__in=own_teams).exclude(reason=""):
         entries.update(reason="")
     Contest.objects.filter(team__in=own_teams).update(reason="")

@@ -69,9 +69,9 @@ def revoke(planned: PlannedExtension) -> None:
     """Raise Refusal if the run has been created in the meantime, or the course is archived."""
     lock(planned.series.course_id)
     if not PlannedExtension.objects.filter(pk=planned.pk).delete()[0]:
-        raise Refusal("This extension has changed since you opened the page. Try again.")
+        raise Refusal("This extra time has changed since you opened the page. Try again.")
     run = FutureRun(planned.series, planned.day)
-    _announce(run, planned.team, f"The extension for {planned.team} was revoked.")
+    _announce(run, planned.team, f"The extra time for {planned.team} was revoked.")
 
 
 def _plan(

@@ -45,7 +45,7 @@ def grant(*, holder: Enrolment | Team, hours: int, reason: str, actor: User) -> 
     course = _lock(holder.course_id)
     holder.accommodations.all().delete()
     holder.accommodations.create(course=course, hours=hours, reason=reason)
-    _changed(course, actor, f"Added an accommodation of {counted(hours, 'hour')}.")
+    _changed(course, actor, f"Gave {counted(hours, 'extra hour')} for every deadline.")
 
 
 @transaction.atomic
@@ -54,7 +54,7 @@ def revoke(*, accommodation: Accommodation, actor: User) -> None:
     course = _lock(accommodation.course_id)
     if course.accommodations.filter(pk=accommodation.pk).delete()[0]:
         hours = counted(accommodation.hours, "hour")
-        _changed(course, actor, f"Revoked an accommodation of {hours}.")
+        _changed(course, actor, f"Revoked extra time of {hours} for every deadline.")
 
 
 def outdated() -> list[Tournament]:
@@ -92,10 +92,10 @@ def apply(tournament: Tournament) -> None:
             extension.set_deadlines(one_off, until)
             extension.save()
             ends = deadlines.format_moment(extension.until, tournament.course.zone)
-            message = mention(extension.team) + f" has an extension until {ends}."
+            message = mention(extension.team) + f" has extra time until {ends}."
         else:
             extension.delete()
-            message = "The extension for " + mention(extension.team) + " no longer applies."
+            message = "The extra time for " + mention(extension.team) + " no longer applies."
             # The common deadline applies to the team again, so a reminder may be due.
             Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
         record(tournament=tournament, action=Action.EXTEND, sentence=message)

@@ -80,7 +80,7 @@ def _adopt_planned_extensions(tournament: Tournament, teams: list[Team]) -> None
             is_penalised=one.is_penalised,
             counts_for_all=one.counts_for_all or one.team.is_baseline,
         )
-        message = mention(one.team) + " has an extension that was granted in advance."
+        message = mention(one.team) + " has extra time that was given in advance."
         record(tournament=tournament, action=Action.EXTEND, sentence=message)
         one.delete()
 

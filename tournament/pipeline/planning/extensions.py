@@ -93,7 +93,7 @@ def extend(
 
 def granted_message(team: Team, ends: str, reason: str, *, is_penalised: bool) -> str:
     penalty = " The late penalty applies." if is_penalised else ""
-    granted = mention(team) + f" has an extension until {ends}.{penalty}"
+    granted = mention(team) + f" has extra time until {ends}.{penalty}"
     return granted + private_reason(f" Reason: {reason}", team)
 
 
@@ -106,17 +106,17 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
     tournament = _lock(extension.tournament)
     row = tournament.extensions.filter(pk=extension.pk, outcome="").first()
     if row is None:
-        raise Refusal("This extension has already ended, so it cannot be revoked.")
+        raise Refusal("This extra time has already ended, so it cannot be revoked.")
     if row.granted_until:
         row.set_deadlines(None, row.accommodated_until)
         row.save()
     elif row.accommodated_until and row.team_id in accommodations_by_team(tournament.course_id):
-        raise Refusal("This extension comes from an accommodation. Revoke the accommodation first.")
+        raise Refusal("This extra time applies to every deadline. Revoke that row instead.")
     else:
         row.delete()
     # The common deadline may apply to the team again, so a reminder may be due.
     Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
-    _announce(row, Action.EXTEND, "The extension for " + mention(row.team) + " was revoked.", actor)
+    _announce(row, Action.EXTEND, "The extra time for " + mention(row.team) + " was revoked.", actor)
 
 
 @transaction.atomic
@@ -125,7 +125,7 @@ def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
     tournament = _lock(extension.tournament)
     row = tournament.extensions.filter(GRANTED, pk=extension.pk)
     if not row.update(is_penalised=applies):
-        raise Refusal("This extension was revoked or comes from an accommodation.")
+        raise Refusal("This extra time was revoked, or applies to every deadline.")
     message = f"The late penalty {'applies' if applies else 'was waived'} for "
     _announce(extension, Action.PENALTY, message + mention(extension.team) + ".", actor)
 

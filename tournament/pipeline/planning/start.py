@@ -61,7 +61,7 @@ MAX_ATTEMPTS = 5
 
 A concurrently stored submission forces a new attempt.
 """
-SUPERSEDED = "This extension had no effect, because the tournament's deadline was later."
+SUPERSEDED = "This extra time had no effect, because the tournament's deadline was later."
 AUTO_START_TIMEOUT = timedelta(hours=1)
 """Maximum time that an automatic start waits for upload checks, or for a runtime image
 to be built.

@@ -116,7 +116,7 @@ def _handle_missed_start(
         message = (
             mention(team) + " began an upload on time, but it took more than"
             f" {MAX_REQUEST_AGE // deadlines.MINUTE} minutes and counts as late. An instructor "
-            "can grant an extension."
+            "can give extra time."
         )
         _announce(tournament, team, message)
     elif tournament.started_at and (extension is None or extension.outcome):

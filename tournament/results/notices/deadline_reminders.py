@@ -78,7 +78,7 @@ def remind_of_extension(extension: Extension) -> None:
     removed = tournament.entries.filter(team=extension.team_id).exclude(state=EntryState.ACTIVE)
     if not people or removed.exists():
         return
-    when = f"Your extension ends on {format_moment(extension.until, tournament.course.zone)}"
+    when = f"Your extra time ends on {format_moment(extension.until, tournament.course.zone)}"
     when += ", and it has a late penalty" if extension.is_penalised else ""
     notification = _reminder(tournament, key, when, entrant_after_extension(extension))
     with transaction.atomic():

@@ -35,6 +35,7 @@ def review_context(
 ) -> dict[str, Any]:
     """`posted` has the selection of a release that was refused, so that it is shown again."""
     runs = list(release.hidden_runs(source)) if source else []
+    grading = grading and release.after_release(grading, [])
     offered = _choices(bool(runs), grading)
     what = next((one for one in offered if one == query.get("what")), offered[0])
     runs = [] if what == Choice.GRADES else runs

@@ -59,5 +59,5 @@ def _scheduled(course: Course) -> Iterator[MasterTask]:
     ended = extensions.unsettled_extensions().filter(tournament__course=course)
     for team, until, started in ended.values_list("team__name", "until", "tournament__started_at"):
         yield MasterTask(
-            f"entering {team} after its extension", latest(until, started), CHECK_TIMEOUT
+            f"entering {team} after its extra time", latest(until, started), CHECK_TIMEOUT
         )

@@ -12,7 +12,7 @@ from django.http import QueryDict
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString, mark_safe
 
-from tournament.domain.permissions import may_see_members
+from tournament.domain.permissions import Resource, allowed, course_access, may_see_members
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import EntryState
@@ -30,12 +30,13 @@ if TYPE_CHECKING:
 def standings_table(tournament: Tournament, user: Person | None) -> str:
     """Return the standings.
 
-    Once the tournament has ended, they name the members that `user` may see. Without a user, they
-    name nobody.
+    Once the tournament has ended, they name the members that `user` may see. They name nobody
+    without a user, or for staff, who find real names on the tab for teams.
     """
 
     def make() -> str:
-        entered = participants(tournament) if user and tournament.has_ended else {}
+        has_names = user and tournament.has_ended and not _is_staff(user, tournament)
+        entered = participants(tournament) if has_names else {}
         people = {
             entry: members
             for entry, members in entered.items()
@@ -58,6 +59,10 @@ def standings_table(tournament: Tournament, user: Person | None) -> str:
         return render_to_string("tournaments/_standings.html", context)
 
     return cached_while_live(tournament, "standings", make)
+
+
+def _is_staff(user: Person, tournament: Tournament) -> bool:
+    return allowed(user, Resource.STAFF, course_access(user)[tournament.course_id].course)
 
 
 def crosstable(tournament: Tournament, row_block: int, column_block: int) -> str:

@@ -219,8 +219,7 @@ def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
             request.GET.get("out")
         ),
         "awaited": plan.awaited,
-        "takes": format_duration(plan.estimate.seconds) if plan.jobs else "",
-        "takes_words": _estimate_caption(tournament, format_duration(plan.estimate.spread)),
+        "estimate": _estimate_text(tournament, plan.estimate.seconds, plan.estimate.spread),
         "start_words": f"{size} of three matches. Starting locks in the teams' submissions and"
         " all match settings. After that, you can pause or cancel the tournament but not edit it.",
         "urls": {
@@ -231,10 +230,8 @@ def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
     }
 
 
-def _estimate_caption(tournament: Tournament, spread: str) -> str:
-    """Return the caption for the tournament's estimated duration.
-
-    The estimate covers only this server, because help from volunteers' hosts cannot be predicted.
-    """
+def _estimate_text(tournament: Tournament, seconds: float, spread: float) -> str:
+    """The estimate covers only this server, because help from volunteers cannot be predicted."""
     server_only = effective_computed_by(tournament) == ComputedBy.SERVER
-    return f"estimated time{'' if server_only else ' on this server alone'} (± {spread})"
+    where = "" if server_only else " on this server alone"
+    return f"Estimated time{where}: {format_duration(seconds)} (± {format_duration(spread)})."

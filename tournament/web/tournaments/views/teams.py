@@ -71,12 +71,14 @@ def _tab(request: SignedInRequest, source: Source) -> HttpResponse:
         return granted
     search = request.GET.get("q", "").strip()[:100]
     page = Paginator(_teams(source, search), PER_PAGE).get_page(request.GET.get("page"))
+    lines = _rows(source, list(page))
     extra_time = Paginator(rows_of_source(source), PER_PAGE)
     context = {
         "form": form,
         "words": search,
         "page": page,
-        "lines": _rows(source, list(page)),
+        "lines": lines,
+        "has_entries": any(line.entry for line in lines),
         "extra_time": extra_time.get_page(request.GET.get("extra")),
     }
     if isinstance(source, Tournament) and source.state in STARTED_STATES:
