@@ -12,22 +12,15 @@
 from __future__ import annotations
 
 import csv
-import os
-import subprocess
-import sys
-from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
-from tests.live_site import ROOT, free_port
-from tests.migrated_db import copy_migrated_db
 from tests.system.browser.accessibility import axe_violations
-from tests.system.browser.conftest import TIMEOUT_MS, screenshot, sign_in, watch_page
+from tests.system.browser.conftest import screenshot, sign_in
+from tests.system.browser.term.conftest import Step
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
-Step = Callable[[str], None]
 
 CANVAS = """Student,ID,SIS User ID,SIS Login ID,Section,Pacman (4711)
     Points Possible,,,,,100
@@ -48,46 +41,6 @@ GRADES = {
 }
 
 
-@pytest.fixture
-def port() -> int:
-    return free_port()
-
-
-@pytest.fixture
-def step(tmp_path: Path, port: int, runtime_image: object) -> Iterator[Step]:
-    """Start the site, and yield a function that runs a method of `term_site.Term` in it."""
-    copy_migrated_db(tmp_path / "var")
-    environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
-    environment |= {"VAR_DIR": str(tmp_path / "var"), "WEB_PORT": str(port), "TIME_ZONE": "UTC"}
-    with subprocess.Popen(
-        [sys.executable, "-m", "tests.system.browser.term_site", str(port)],
-        cwd=ROOT,
-        env=environment | {"NUMPY": "0", "LOG_LEVEL": "warning"},
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        text=True,
-    ) as site:
-
-        def step(name: str) -> None:
-            assert site.stdout
-            print(name, file=site.stdin, flush=True)
-            assert site.stdout.readline() == "done\n", f"{name} failed; see the error output"
-
-        step("set_up")
-        yield step
-
-
-@pytest.fixture
-def page(browser: Browser, step: Step, port: int, request: pytest.FixtureRequest) -> Iterator[Page]:
-    errors: list[object] = []
-    with browser.new_context(base_url=f"http://127.0.0.1:{port}") as context:
-        context.set_default_timeout(TIMEOUT_MS)
-        page = context.new_page()
-        with watch_page(page, request.node, pageerror=lambda error: errors.append(error)):
-            yield page
-    assert errors == []
-
-
 def follow(page: Page, name: str, role: str = "button") -> None:
     """Select a button or a link, and wait for the next page."""
     with page.expect_navigation() as navigation:
@@ -96,41 +49,43 @@ def follow(page: Page, name: str, role: str = "button") -> None:
 
 
 def grant_extra_time(page: Page) -> None:
-    page.goto("/instructor/extensions/")
-    page.get_by_label("Student or team").select_option(label="Cy Chen (st04)")
+    page.goto("/tournaments/qualifier/teams/")
+    follow(page, "Cy Chen", "link")
+    page.locator("#extra-time summary").first.click()
     page.get_by_label("Extra hours").fill("48")
-    follow(page, "Add accommodation")
-    form = page.locator("#grant")
+    follow(page, "Give extra time")
+    page.goto("/tournaments/qualifier/teams/")
+    form = page.locator("#give")
     form.locator("[name=team]").select_option(label="Foxes")
-    form.locator("[name=tournament]").select_option(label="Qualifier")
-    form.get_by_label("New deadline").fill("2027-03-05T18:00")
     form.get_by_label("Reason").fill("Missed the deadline")
+    form.get_by_text("Advanced").click()
+    form.get_by_label("exact deadline").fill("2027-03-05T18:00")
     form.get_by_label("Late penalty applies").check()
-    follow(page, "Grant extension")
+    follow(page, "Give extra time")
     screenshot(page, "term-extensions")
 
 
 def create_scheme(page: Page, name: str, **fields: str) -> str:
     """Create a scheme for the tournament of the same name, and return the scheme's URL."""
-    page.goto("/instructor/grades/new/")
-    page.get_by_label("Results to grade").select_option(label=name)
-    for field, value in ({"name": name, "for_points": "0"} | fields).items():
+    page.goto(f"/tournaments/{name.lower()}/grades/")
+    page.locator("main").get_by_text("Advanced").click()
+    for field, value in ({"for_points": "0"} | fields).items():
         page.locator(f"input[name={field}]").fill(value)
     page.get_by_label("Students who did not take part get 0").check()
-    follow(page, "Save and preview")
+    follow(page, "Save marks")
     return page.url
 
 
 def publish(page: Page, scheme: str) -> None:
     page.goto(scheme)
-    follow(page, "Review and publish", "link")
-    follow(page, "Publish grades")
+    follow(page, "Release", "link")
+    follow(page, "Release grades")
 
 
 def merge_anas_accounts(page: Page) -> None:
     page.goto("/instructor/people/?q=Alt")
     follow(page, "Ana Alt", "link")
-    follow(page, "Merge with another account", "link")
+    page.get_by_text("Merge with another account").click()
     page.locator("main").get_by_role("searchbox").fill("ana")
     follow(page, "Search")
     screenshot(page, "term-find-duplicate")
@@ -172,6 +127,7 @@ def export_total(page: Page) -> str:
 
 
 def test_a_term_ends_in_a_correct_canvas_file_and_explained_grades(page: Page, step: Step) -> None:
+    step("set_up")
     sign_in(page, "ada")
     grant_extra_time(page)
     qualifier = create_scheme(

@@ -1,6 +1,6 @@
 """A site in one process, with a movable clock and made-up results, for a term in a browser.
 
-    python -m tests.system.browser.term_site PORT
+    python -m tests.system.browser.term.site PORT
 
 The process reads the name of a step from each line of its input, runs the step and answers
 "done". The test cannot run these steps itself, because Django rejects database
@@ -35,6 +35,43 @@ class Term:
 
     def __init__(self) -> None:
         self.clock = time_machine.travel(DEADLINE - DAY).start()
+
+    def add_instructor(self) -> None:
+        """Leave the site as an operator hands it over: empty, apart from one account."""
+        from tournament.classroom import accounts
+
+        accounts.sign_up(username="ada", email="ada@home.example", password=PASSWORD)
+        accounts.make_instructor(name="ada")
+
+    def students_submit(self) -> None:
+        """Check the baselines, and give each team a submission. Without a roster, two form."""
+        from tournament.classroom import accounts
+        from tournament.classroom.teams.membership import create_team
+        from tournament.core.background import work
+        from tournament.domain.agents.models import Check, Team
+        from tournament.domain.courses.models import FIRST
+        from tournament.pipeline.submissions import checks
+
+        for pk in Check.objects.filter(state="queued").values_list("pk", flat=True):
+            work.run(checks.KIND, pk)
+        teams = Team.objects.filter(is_baseline=False)
+        for name in () if teams.exists() else ("Owls", "Hares"):
+            user = accounts.sign_up(username=name, email=f"{name}@home.example", password=PASSWORD)
+            create_team(user=user, name=name, course=FIRST)
+        self._submit(*teams.values_list("name", flat=True))
+
+    def play_league(self) -> None:
+        """Let the weeks pass. Every run starts by itself, and its extra time runs out."""
+        from tests.tournament.simulated_term import play_to_completion, tick
+        from tournament.classroom.series.models import Series
+
+        series = Series.objects.get()
+        for day in series.days:
+            for wait in (HOUR, 3 * DAY):
+                self.clock.move_to(series.moment(day) + wait)
+                tick()
+                play_to_completion()
+        self.calculate_grades()
 
     def set_up(self) -> None:
         """Create the class. Ana plays as `ana`, but accepts her invitation as `ana2`."""
@@ -124,6 +161,7 @@ def main(port: int) -> None:
 
     setup_test_environment()
     settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
+    settings.SESSION_COOKIE_AGE = 365 * DAY.total_seconds()  # one sign-in lasts the whole term
     settings.WHITENOISE_AUTOREFRESH = True
     celery_app.conf.update(broker_url="memory://", broker_transport_options={})
     server = ThreadedWSGIServer(("127.0.0.1", port), WSGIRequestHandler)

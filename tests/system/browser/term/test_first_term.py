@@ -1,0 +1,156 @@
+"""A new instructor's way through the site, with a count of the clicks and forms that it takes.
+
+Each test opens the front page and then uses only what the pages offer. A link, a button, a box or a
+file chooser is one click, and a drop-down list is two. Typing is free. A form counts each time that
+it is submitted with a visible field, including the sign-in form.
+"""
+
+from __future__ import annotations
+
+import csv
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+
+from tests.seed_site import PASSWORD
+from tests.system.browser.accessibility import axe_violations
+from tests.system.browser.conftest import screenshot
+from tests.system.browser.term.conftest import Step
+from tests.system.browser.term.site import ROSTER
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser]
+
+MAX_FIELDS = 10
+REPORT = "Login;Report\nst01;12\nst02;17,5\nst03;20\nst04;9,25\nst05;15\n"
+VISIBLE_FIELDS = """form => new Set(
+    [...form.querySelectorAll('input:not([type=hidden]), select, textarea')]
+        .filter(field => field.checkVisibility())
+        .map(field => field.closest('fieldset') ?? field)
+).size"""
+
+
+class Instructor:
+    def __init__(self, page: Page) -> None:
+        self.page, self.main, self.clicks, self.forms = page, page.locator("main"), 0, 0
+
+    def sign_in(self) -> None:
+        self.page.goto("/")
+        self.open(self.page.get_by_role("banner").get_by_role("link", name="Sign in"))
+        self.page.get_by_label("Username").fill("ada")
+        self.page.get_by_label("Password").fill(PASSWORD)
+        self.submit("Sign in")
+
+    def click(self, target: Locator) -> None:
+        self.clicks += 1
+        target.click()
+
+    def open(self, target: Locator) -> None:
+        with self.page.expect_navigation() as navigation:
+            self.click(target)
+        assert navigation.value.ok, self.main.inner_text()
+
+    def follow(self, name: str) -> None:
+        self.open(self.main.get_by_role("link", name=name).first)
+
+    def submit(self, name: str) -> None:
+        button = self.page.get_by_role("button", name=name).last
+        self.forms += bool(button.locator("xpath=ancestor::form").evaluate(VISIBLE_FIELDS))
+        self.open(button)
+
+    def choose(self, label: str, option: str) -> None:
+        self.clicks += 2
+        self.main.get_by_label(label, exact=True).select_option(label=option)
+
+    def attach(self, text: str) -> None:
+        self.clicks += 1
+        file = {"name": "file.csv", "mimeType": "text/csv", "buffer": text.encode()}
+        self.main.locator("[type=file]").set_input_files(file)
+
+    def look(self, name: str) -> None:
+        screenshot(self.page, f"first-{name}")
+        assert axe_violations(self.page) == []
+
+
+def test_an_empty_site_has_a_running_tournament_after_eight_clicks(page: Page, step: Step) -> None:
+    step("add_instructor")
+    ada = Instructor(page)
+    ada.sign_in()
+    ada.look("checklist")
+    ada.submit("Add baselines")
+    step("students_submit")
+    ada.follow("New tournament")
+    ada.look("form")
+    ada.submit("Create tournament")
+    ada.look("draft")
+    ada.click(page.locator("#start summary"))
+    ada.submit("Start tournament")
+    expect(page.locator("#progress .pill")).to_contain_text("Running")
+    expect(page.locator("#progress .lead")).to_contain_text("2 teams and 3 baselines")
+    print(f"{ada.clicks} clicks")
+    assert ada.clicks <= 8
+
+
+def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> None:
+    step("add_instructor")
+    ada = Instructor(page)
+    ada.sign_in()
+    ada.forms = 0  # signing in is not part of the term
+
+    ada.follow("Import a roster")
+    ada.attach(ROSTER)
+    ada.submit("Continue")
+    ada.submit("Import 5 people")
+
+    ada.follow("New tournament")
+    ada.follow("Graded league")
+    assert ada.main.locator("form").evaluate(VISIBLE_FIELDS) <= MAX_FIELDS
+    ada.main.get_by_label("Last day", exact=True).fill("2027-03-25")
+    expect(page.locator("#summary")).to_contain_text("(4 runs)")
+    ada.look("league-form")
+    ada.submit("Create tournament")
+    ada.look("league")
+    step("students_submit")
+
+    ada.follow("Teams and extra time")
+    ada.choose("Team", "Foxes")
+    ada.main.get_by_label("Reason").fill("Ill")
+    ada.submit("Give extra time")
+    expect(page.locator("#extra-time")).to_contain_text("Fri 5 Mar, 23:59")
+    ada.look("extra-time")
+    step("play_league")
+
+    page.reload()
+    ada.follow("Release")
+    ada.look("release")
+    expect(page.locator("#grades tbody tr")).to_have_count(4)
+    ada.submit("Release results and grades")
+    ada.look("grades")
+
+    ada.open(page.get_by_role("banner").get_by_role("link", name="Instructor"))
+    ada.look("dashboard")
+    ada.follow("Gradebook")
+    ada.follow("Add column")
+    ada.main.get_by_label("Name", exact=True).fill("Report")
+    ada.main.get_by_label("Maximum marks").fill("20")
+    ada.attach(REPORT)
+    ada.submit("Add column")
+    ada.look("gradebook")
+    ada.open(page.locator("#columns").get_by_role("link", name="Release"))
+    ada.submit("Release grades")
+    ada.follow("Gradebook")
+    with page.expect_download() as download:
+        ada.click(ada.main.get_by_role("link", name="CSV"))
+
+    print(f"{ada.clicks} clicks, {ada.forms} forms")
+    assert ada.clicks <= 25
+    assert ada.forms <= 6
+    _, *rows = csv.reader(download.value.path().read_text("utf-8-sig").splitlines())
+    # The teams finish in the order of their creation. Ana has no team, and so no total.
+    assert {row[0]: tuple(row[5:8]) for row in rows} == {
+        "Ana Alt": ("", "12.0", ""),
+        "Ed Eng": ("100.0", "17.5", "93.75"),
+        "Flo Fry": ("100.0", "20.0", "100.0"),
+        "Cy Chen": ("60.0", "9.25", "53.13"),
+        "Di Diaz": ("20.0", "15.0", "47.5"),
+    }
+    assert [row[-1] for row in rows if row[0] != "Ana Alt"] == [""] * 4  # all are released
