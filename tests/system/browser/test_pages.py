@@ -84,7 +84,6 @@ PAGES = {
     "gradebook": ("ada", "/instructor/gradebook/"),
     "add-column": ("ada", "/instructor/gradebook/columns/new/"),
     "rule-for-grades": ("ada", f"{CUP}grades/"),
-    "new-scheme": ("ada", "/instructor/grades/new/"),
     "notices": ("bob", "/my-team/notices/"),
     "layouts": ("ada", "/layouts/"),
     "new-layout": ("ada", "/layouts/new/"),
@@ -95,6 +94,7 @@ PAGES = {
 }
 GRADE_PAGES = {
     "scheme": "/gradings/{scheme}/",
+    "marks": "/gradings/{scheme}/edit/",
     "override": "/gradings/{scheme}/students/2/",
     "team-override": "/gradings/{scheme}/teams/{team}/",
     "publish": "/gradings/{scheme}/publish/",

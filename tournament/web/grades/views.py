@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from django.core.paginator import Paginator
@@ -43,11 +44,12 @@ def _table(overview: Overview, number: str | None) -> dict[str, Any]:
         entries = [row.new.entry for row in rows if row.new and row.new.entry]
         prefetch_related_objects(entries, "tournament")
     named = grading.course.enrolments.filter(pk__in=ungraded[:MAX_NAMED]).select_related("user")
+    brief = partial(description.in_brief, is_series=bool(grading.series_id))
     withheld = grading.course.tournaments.exclude(shown_until=None).exclude(started_at=None)
     return {
         "overview": overview,
         "page": page,
-        "grades": rows,
+        "grades": [(row, brief(row.new.reason)) for row in rows if row.new],
         "ungraded": len(ungraded) if rows or grading.is_manual else 0,
         "named": named,
         "causes": selectors.causes_of_changes(grading),
@@ -67,15 +69,16 @@ def render_grades_tab(
     source = tournament or grading.series
     context |= {"grading": grading, "graded": source}
     release_url = reverse("grades:publish", args=[grading.pk]) if grading.pk and manages else ""
+    has_own_button = {"is_release_due": False} if "form" in context else {}
     if source is None or (tournament and not (tournament.started_at or manages)):
         is_due = grading.has_unpublished_changes or not grading.published_at
-        context |= {"graded": None, "release_url": release_url, "is_release_due": is_due}
-        return render(request, template, context)
+        header = {"graded": None, "release_url": release_url, "is_release_due": is_due}
+        return render(request, template, context | header | has_own_button)
     if len(switch := _switch(grading)) > 1:
         context["switch"] = switch
         if release_url and (grading.series or (tournament and tournament.started_at)):
             context["release_url"] = release_url
-    return frame.render_tab(request, source, "grades", template, **context)
+    return frame.render_tab(request, source, "grades", template, **context | has_own_button)
 
 
 def _switch(grading: Grading) -> list[dict[str, Any]]:

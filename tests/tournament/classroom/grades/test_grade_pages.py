@@ -74,5 +74,5 @@ def test_each_page_of_the_table_has_the_rows_of_the_full_preview(
 
     pages = [staff.get(grading.get_absolute_url(), {"page": n}).context for n in (1, 2)]
     full = sorted(preview(staff, grading).rows, key=lambda row: -row.new.value)
-    assert summary(row for page in pages for row in page["grades"]) == summary(full)
+    assert summary(row for page in pages for row, _ in page["grades"]) == summary(full)
     assert pages[0]["overview"].changes == 2

@@ -142,6 +142,11 @@ def test_a_roster_with_an_open_question_is_not_imported(api):
     assert len(api("get", f"{COURSE}/people", search="ana@")) == 1
 
 
+def test_the_columns_of_a_roster_can_be_chosen(api):
+    preview = api("post", f"{COURSE}/roster/preview", text=ROSTER, columns=["name", "email", ""])
+    assert (len(preview["people"]), preview["new_teams"]) == (4, [])
+
+
 def test_a_roster_that_differs_from_its_preview_is_not_imported(api):
     digest = api("post", f"{COURSE}/roster/preview", text=ROSTER)["digest"]
     response = api.send("post", f"{COURSE}/roster", text=f"{ROSTER}Ed,ed@x.example,", digest=digest)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any
 
 from django.http import HttpRequest
 from ninja import Field, Router, Schema
+from pydantic import Strict
 
 from tournament.classroom.rosters import services
 from tournament.classroom.rosters.column_detection import column_warnings
@@ -26,7 +27,7 @@ from tournament.web.rosters.forms import ReviewForm, RosterUploadForm
 router = Router(tags=["People"])
 _INSTRUCTORS = BearerToken(Resource.MANAGE)
 _Key = Annotated[str, Field(max_length=200)]
-_MeaningName = Literal[tuple(Meaning.values)]  # type: ignore[valid-type]
+_MeaningName = Annotated[Meaning, Strict(False)]
 
 
 class RosterText(StrictBody):
