@@ -20,7 +20,7 @@ def test_emailing_the_teams_without_a_submission_takes_three_clicks(
     """The check rejected the only submission of one team on the site."""
     page = open_page("ada")
     page.goto("/instructor/")
-    page.get_by_role("link", name="no submission").click()
+    page.get_by_role("link", name="No submission").click()
     expect(page.get_by_role("row", name="Night Owls")).to_have_count(0)
     page.get_by_role("link", name="Email these teams").click()
     recipients = page.get_by_role("list", name="Recipients")

@@ -8,13 +8,13 @@ from tournament.domain.courses.models import Course
 
 
 class Access(models.TextChoices):
-    OPEN = "open", "Open: anyone can join, and results are public"
-    MEMBERS = "members", "Members only: anyone can join, and only members see results"
+    OPEN = "open", "Open: anyone can join and see results"
+    MEMBERS = "members", "Members only: anyone can join; members see results"
     ROSTER_PUBLIC = (
         "roster_public",
-        "Roster, public: only the roster can join, and results are public",
+        "Roster, public: by invitation; anyone sees results",
     )
-    ROSTER = "roster", "Roster, private: only the roster can join or see results"
+    ROSTER = "roster", "Roster, private: by invitation; members see results"
 
     @classmethod
     def of(cls, course: Course) -> Access:

@@ -8,37 +8,62 @@ from dataclasses import dataclass
 from typing import Any
 
 from django.db.models import Count, F, Q, QuerySet
+from django.utils.html import escape, format_html_join
 
 from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import Agent, Membership
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.web.grades.gradebook_cells import url_pattern
 
 from .progress import TeamStatus
+
+_NAME_FIELDS = (
+    *("first_name", "last_name", "email", "login", "number"),
+    *(f"user__{name}" for name in ("first_name", "last_name", "username", "is_placeholder")),
+)
 
 
 @dataclass(frozen=True)
 class TeamRow:
-    """`agent` is the submission that would play, or else the team's latest submission."""
+    """`agent` is the submission that would play, or else the team's latest submission.
+
+    `members` is HTML, because a template takes several times as long to link to each of them.
+    """
 
     team: TeamStatus
-    people: list[Enrolment]
+    members: str
     agent: Agent | None
 
 
 def team_rows(course: Course, teams: Sequence[TeamStatus]) -> list[TeamRow]:
     """Return a row for each of `teams`, in the same order."""
-    members = members_of(course, [team.pk for team in teams])
+    members = _member_links(course, [team.pk for team in teams])
     shown = Q(pk__in=[team.agent for team in teams if team.agent])
     shown |= Q(team__in=[team.pk for team in teams if not team.agent])
     agents = Agent.objects.filter(shown).only("team", "version", "state", "uploaded_at")
     latest = {agent.team_id: agent for agent in agents.order_by("version")}
-    return [TeamRow(team, members[team.pk], latest.get(team.pk)) for team in teams]
+    return [TeamRow(team, members.get(team.pk, ""), latest.get(team.pk)) for team in teams]
 
 
 def members_of(course: Course, teams: Collection[int]) -> defaultdict[int, list[Enrolment]]:
     """Map the primary keys of `teams` to their members' enrolments."""
-    found = Enrolment.objects.filter(course=course, user__memberships__team__in=teams)
+    return _by_team(Enrolment.objects.filter(course=course), teams)
+
+
+def _member_links(course: Course, teams: Collection[int]) -> dict[int, str]:
+    named = Enrolment.objects.filter(course=course).only(*_NAME_FIELDS)
+    link = f'<a href="{escape(url_pattern("course:person"))}"><bdi>{{}}</bdi></a>'
+    return {
+        team: format_html_join(", ", link, ((one.pk, str(one)) for one in members))
+        for team, members in _by_team(named, teams).items()
+    }
+
+
+def _by_team(
+    enrolled: QuerySet[Enrolment], teams: Collection[int]
+) -> defaultdict[int, list[Enrolment]]:
+    found = enrolled.filter(user__memberships__team__in=teams)
     members: defaultdict[int, list[Enrolment]] = defaultdict(list)
     for person in found.annotate(team=F("user__memberships__team")).select_related("user"):
         members[person.team].append(person)

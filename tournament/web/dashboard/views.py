@@ -29,7 +29,7 @@ from . import rows
 from .filters import ALL, ALONE, FILTERS
 from .progress import CourseProgress, course_progress
 
-PER_PAGE = 15
+PER_PAGE = 12
 MAX_FAILED_CHECKS = 20
 
 

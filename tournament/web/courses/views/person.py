@@ -9,6 +9,7 @@ from django.shortcuts import get_object_or_404, render
 from django.views.decorators.http import require_safe
 
 from tournament.classroom.people.participation import played, stretches
+from tournament.core.database import folding
 from tournament.domain.agents import enrolled_people
 from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.permissions import Resource
@@ -62,13 +63,12 @@ def _duplicates(person: Enrolment, search: str | None) -> dict[str, Any]:
     if search is None:
         return {"words": person.last_name or person.user.last_name}
     search = search.strip()[:100]
-    found = [
-        one
-        for show in ("", "left")
-        for one in enrolled_people.people(person.course_id, show, search)
-        .filter(role=CourseRole.STUDENT)
-        .exclude(pk=person.pk)[: MAX_CANDIDATES + 1]
-    ]
+    course = person.course_id
+    everyone = enrolled_people.people(course) | enrolled_people.people(course, "left")
+    others = everyone.filter(role=CourseRole.STUDENT).exclude(pk=person.pk)
+    if search:
+        others = others.filter(pk__in=folding.search(others, enrolled_people.SEARCH_FIELDS, search))
+    found = list(others[: MAX_CANDIDATES + 1])
     return {
         "words": search,
         "was_searched": True,
