@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.forms.utils import flatatt
+from django.http import QueryDict
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
@@ -60,8 +61,9 @@ class ChangeTeamForm(forms.Form):
 
     def __init__(self, *args: Any, course: int, teams: Options = (), **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["team"].queryset = Team.objects.filter(course=course, is_baseline=False)
-        self.fields["team"].widget.choices = [("", "No team"), *teams]
+        field = cast("forms.ModelChoiceField[Team]", self.fields["team"])
+        field.queryset = Team.objects.filter(course=course, is_baseline=False)
+        field.widget.choices = [("", "No team"), *teams]
 
     def clean_name(self) -> str:
         name = self.cleaned_data["name"]
@@ -91,10 +93,13 @@ class ParticipationForm(forms.Form):
         label="Also in the later runs that have started", required=False, initial=True
     )
 
-    def __init__(self, *args: Any, tournaments: Sequence[Played], teams: Options) -> None:
-        super().__init__(*args, auto_id="participation_%s")
+    def __init__(
+        self, data: QueryDict | None = None, *, tournaments: Sequence[Played], teams: Options
+    ) -> None:
+        super().__init__(data, auto_id="participation_%s")
         names = [(one.pk, one.name) for one in tournaments]
-        self.fields["tournament"].choices = [("", "Choose a tournament"), *names]
-        self.fields["team"].choices = [("", "Choose a team"), (NO_TEAM, "No team"), *teams]
+        fields = cast("dict[str, forms.ChoiceField]", self.fields)
+        fields["tournament"].choices = [("", "Choose a tournament"), *names]
+        fields["team"].choices = [("", "Choose a team"), (NO_TEAM, "No team"), *teams]
         if not any(one.series for one in tournaments):
             del self.fields["in_later_runs"]

@@ -51,7 +51,7 @@ def owner(course, ada, client_of):
 
 
 def test_a_site_with_one_course_has_no_course_prefix_in_its_urls(owner):
-    assert "/courses/" not in text_of(owner.get("/"))
+    assert "/courses/" not in text_of(owner.get("/", follow=True))
 
 
 @pytest.mark.slow

@@ -75,9 +75,9 @@ def test_a_dispute_survives_a_master_restart_and_reports_the_first_difference(
     assert (
         "Odd" not in client_of(vic).get(page).text + client_of(vic).get(f"{page}contest/live/").text
     )
-    assert "Early Birds has disputed" in client_of(ada).get("/").text
+    assert "Early Birds has disputed" in client_of(ada).get("/instructor/").text
     student.post(f"{page}contest/", {"accept": ""})
-    assert "has disputed" not in client_of(ada).get("/").text
+    assert "has disputed" not in client_of(ada).get("/instructor/").text
 
 
 def test_a_failed_rerun_is_reported_and_can_be_requested_again(matches, client_of, ada):

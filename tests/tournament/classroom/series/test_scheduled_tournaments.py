@@ -146,7 +146,7 @@ def test_a_run_with_too_few_teams_is_cancelled_without_an_alert(series, clock, s
     clock.shift(DAY)
     tick()
     assert states_by_day()[24] == "cancelled"
-    assert "Nothing needs your attention" in staff.get("/").text
+    assert not staff.get("/instructor/").context["needs"]
 
 
 @pytest.mark.parametrize(("check", "at_first"), [("queued", "starting"), ("failed", "running")])
@@ -168,7 +168,7 @@ def test_a_run_waits_for_its_sandbox_and_then_alerts_the_instructor(
         clock.shift(wait)
         tick()
         assert states_by_day()[24] == state
-    assert "could not start. No image." in staff.get("/").text
+    assert "could not start. No image." in staff.get("/instructor/").text
 
 
 def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, rivals):
@@ -243,4 +243,4 @@ def test_editing_a_series_does_not_publish_a_manually_hidden_run(series, staff, 
 
 def test_the_instructor_is_alerted_if_no_master_starts_a_run(series, staff, clock):
     clock.shift(DAY)
-    assert "start the master" in staff.get("/").text
+    assert "start the master" in staff.get("/instructor/").text

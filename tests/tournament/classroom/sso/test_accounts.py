@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from django.contrib.auth.models import AnonymousUser
+from django.contrib.messages.storage.cookie import CookieStorage
 from django.core.exceptions import ImproperlyConfigured
 
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
@@ -13,6 +15,7 @@ from tournament.classroom.sso.services import connect, sign_in
 from tournament.core import sso_settings
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
+from tournament.web.sso.views import complete_sign_in
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 ZOE = Claims("https://uni.example", "aB3", ["zoe@uni.example"])
@@ -21,6 +24,14 @@ ZOE = Claims("https://uni.example", "aB3", ["zoe@uni.example"])
 def test_accounts_are_keyed_by_provider_and_case_sensitive_identifier():
     others = (Claims(ZOE.provider, "ab3"), Claims("https://other.example", ZOE.uid))
     assert len({sign_in(one) for one in (ZOE, ZOE, *others)}) == User.objects.count() == 3
+
+
+def test_staff_land_on_the_dashboard(ada, rf, client):
+    connect(ZOE, ada)
+    request = rf.get("/")
+    request.user, request.session = AnonymousUser(), client.session
+    request._messages = CookieStorage(request)
+    assert complete_sign_in(request, ZOE, None).url == "/instructor/"
 
 
 def test_a_changed_email_updates_the_existing_account():

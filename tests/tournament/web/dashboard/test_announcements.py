@@ -67,10 +67,10 @@ def test_an_archived_course_gets_no_announcement(staff):
     assert post(staff) is None
 
 
-def test_older_announcements_are_on_the_list(staff):
+def test_older_announcements_are_on_the_list(staff, client_of, bob):
     for number in range(7):
         post(staff, title=f"Week {number}")
-    assert "Week 0" not in staff.get("/").text
+    assert "Week 0" not in client_of(bob).get("/").text
     assert "Week 0" in staff.get("/announcements/?page=2").text
 
 

@@ -27,9 +27,7 @@ def uploads(number):
     return [Check.objects.create(agent=team.agents.get()) for team in make_teams(number)]
 
 
-def test_an_idle_worker_is_reported_by_overview_front_page_and_doctor(
-    stalls, clock, client_of, ada, eve
-):
+def test_an_idle_worker_is_reported_by_the_dashboard_and_doctor(stalls, clock, client_of, ada, eve):
     appoint(course=FIRST, user=eve, role="assistant")
     uploads(2)
     assert stalls() == []
@@ -37,7 +35,7 @@ def test_an_idle_worker_is_reported_by_overview_front_page_and_doctor(
     record_sweep()
     [stall] = stalls()
     assert "broker" in stall.advice
-    for user, page in ((ada, "/instructor/"), (ada, "/"), (eve, "/instructor/")):
+    for user, page in ((ada, "/instructor/"), (eve, "/instructor/")):
         assert stall.sentence in client_of(user).get(page).text
     with pytest.raises(SystemExit) as exited:
         call_command("doctor", stdout=(out := StringIO()))
@@ -123,7 +121,7 @@ def test_an_email_that_is_backing_off_is_not_reported(stalls, clock, course, bob
         assert stalls() == []
 
 
-def test_the_front_page_does_not_hide_failed_work(client_of, ada):
-    before = client_of(ada).get("/").context["needs"]
+def test_the_dashboard_does_not_hide_failed_work(client_of, ada):
+    before = client_of(ada).get("/instructor/").context["backlogs"]
     work.fail(work.claim(Check, uploads(1)[0].pk), "A bug.", permanent=True)
-    assert len(client_of(ada).get("/").context["needs"]) == len(before) + 1
+    assert len(client_of(ada).get("/instructor/").context["backlogs"]) == len(before) + 1

@@ -175,7 +175,6 @@ def test_instructors_see_a_hosts_owner_and_controls(project_data, teacher, text_
 def test_the_overview_shows_volunteers_waiting_for_approval(
     project_data, teacher, text_of, settings
 ):
-    for path in ("/instructor/", "/"):
-        assert "volunteers are waiting for approval" in text_of(teacher, path)
+    assert "volunteers are waiting for approval" in text_of(teacher, "/instructor/")
     settings.PYMW_INTERFACE = "multicore"
     assert "waiting for approval" not in text_of(teacher, "/instructor/")

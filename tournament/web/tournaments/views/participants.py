@@ -19,22 +19,21 @@ from tournament.web.courses.views.participation import report
 
 
 class ParticipantsForm(forms.Form):
-    add = forms.ModelChoiceField(
-        None,
-        required=False,
-        error_messages={"invalid_choice": "Only a student of this course can be added."},
-    )
-    remove = forms.TypedMultipleChoiceField(
-        coerce=int,
-        required=False,
-        error_messages={"invalid_choice": "Only a participant of this team can be removed."},
-    )
     in_later_runs = forms.BooleanField(required=False)
 
     def __init__(self, *args: Any, entry: Entry) -> None:
         super().__init__(*args)
-        self.fields["add"].queryset = participants.students(entry.tournament.course_id)
-        self.fields["remove"].choices = entry.participants.values_list("user", "user")
+        self.fields["add"] = forms.ModelChoiceField(
+            participants.students(entry.tournament.course_id),
+            required=False,
+            error_messages={"invalid_choice": "Only a student of this course can be added."},
+        )
+        self.fields["remove"] = forms.TypedMultipleChoiceField(
+            choices=[(pk, pk) for pk in entry.participants.values_list("user", flat=True)],
+            coerce=int,
+            required=False,
+            error_messages={"invalid_choice": "Only a participant of this team can be removed."},
+        )
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
