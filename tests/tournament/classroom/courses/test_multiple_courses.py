@@ -51,6 +51,7 @@ def owner(course, ada, client_of):
 
 
 def test_a_site_with_one_course_has_no_course_prefix_in_its_urls(owner):
+    make_tournament()  # ends the checklist, which shows the course link
     assert "/courses/" not in text_of(owner.get("/", follow=True))
 
 
