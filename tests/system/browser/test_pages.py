@@ -342,7 +342,7 @@ def test_signing_out_ends_the_session(open_page: OpenPage):
     [
         ("/guide/agents/#limits", "#limits"),
         ("/guide/agents/#spellings", "#naming-styles"),
-        ("/guide/term/#grades", "#create-a-grading-scheme"),
+        ("/guide/term/#grades", "#set-the-marks"),
     ],
 )
 def test_an_old_link_to_the_guide_redirects_to_the_moved_section(

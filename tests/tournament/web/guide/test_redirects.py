@@ -11,6 +11,8 @@ RELEASED_PAGES = (
     *("students", "recipes", "api", "agents", "ratings", "instructors", "term", "operators"),
     *("machines", "volunteers", "pymw", "sandbox", "figures", "developers"),
     *("internals", "testing", "releasing", "formats", "pymw-migration"),
+    *("privacy", "dashboard", "series", "extensions", "validation", "gradebook", "downloads"),
+    "reports",
 )
 
 

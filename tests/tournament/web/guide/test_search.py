@@ -122,7 +122,7 @@ def test_pages_for_the_visitors_role_come_first(anonymous, client_of, ada, bob):
         return re.search(r'<h2><a href="/guide/([\w-]+)/', page)[1]
 
     assert first_page(anonymous) == first_page(client_of(bob)) == "submitting"
-    assert first_page(client_of(ada)) == "extensions"
+    assert first_page(client_of(ada)) == "tournaments"
 
 
 def test_example_questions_belong_to_sections_that_exist():

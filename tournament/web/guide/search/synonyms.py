@@ -20,7 +20,7 @@ forgot, forget, forgotten, reset, recover
 email, mail, e mail
 notification, notice, reminder, notify, alert
 deadline, due, due date, cutoff, cut off
-extension, extend, extra time, more time
+extension, extend, extra time, more time, accommodation
 grade, marks, gradebook
 rating, elo, strength
 rank, ranking, place
@@ -144,6 +144,8 @@ six, 6
 spawn, spawn point, start position, start cell
 database, postgres, postgresql, mysql, mariadb, sqlite
 publish, release
+series, repeating, recurring
+grading scheme, set the marks
 collide, collision, bump into
 people, person, ppl
 forum, discord, piazza, slack, edstem
