@@ -8,11 +8,13 @@ from __future__ import annotations
 from decimal import Decimal
 
 from django.db import transaction
+from django.db.models import F
 from django.utils import timezone
 
 from benchmarks.load import tournament_history
 from tests.tournament.simulated_term import make_baselines
 from tournament.classroom.grades import calculated
+from tournament.classroom.grades.calculation import graded_tournaments
 from tournament.classroom.grades.models import Grade, Grading, Override
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership, Team
@@ -64,7 +66,7 @@ def _copy_participants() -> None:
 
 
 def _add_schemes(baselines: list[Team]) -> None:
-    """Create milestones, the best runs of each period, a ranking and an unplayed final."""
+    """Create milestones, the best runs of each period, the whole league and an unplayed final."""
     course = Course.objects.get()
     runs = list(Tournament.objects.exclude(finished_at=None).order_by("night"))
     Grading.objects.all().delete()
@@ -89,14 +91,24 @@ def _add_schemes(baselines: list[Team]) -> None:
             weight=5,
         )
         _grade(scheme, is_published=number < PERIODS - 1)
-    ranking = course.gradings.create(name="Ranking", tournament=runs[-1], for_place=50, weight=10)
-    _grade(ranking, is_published=False)
+    league = course.gradings.create(
+        name="League", series=runs[0].series, best_runs=5, for_place=50, for_playing=10, weight=10
+    )
+    _grade(league, is_published=True)
+    league.grades.update(value=F("value") - 1)  # as if later runs had raised every grade
     calculated.refresh(course.gradings.create(name="Final", for_points=100, weight=30))
 
 
 def _grade(scheme: Grading, *, is_published: bool) -> None:
     grades = calculated.refresh(scheme)
     if is_published:
+        runs = [run.pk for run in graded_tournaments(scheme)]
+        for one in grades:
+            one.team, one.runs, one.published_at = (
+                one.entry and one.entry.team,
+                runs,
+                timezone.now(),
+            )
         Grade.objects.bulk_create(grades)
         Grading.objects.filter(pk=scheme.pk).update(published_at=timezone.now())
     people = Enrolment.objects.filter(role=CourseRole.STUDENT)[scheme.pk :][:OVERRIDES_PER_SCHEME]

@@ -94,7 +94,7 @@ def staff_pages() -> dict[str, str]:
     from tournament.classroom.grades.models import Grading
     from tournament.domain.courses.models import Enrolment
 
-    single, runs = (Grading.objects.get(name=name) for name in ("Milestone 1", "Best runs 4"))
+    single, runs = (Grading.objects.get(name=name) for name in ("Milestone 1", "League"))
     student = Enrolment.objects.filter(role="student").latest("user__memberships__pk")
     tournament, series = single.tournament.get_absolute_url(), runs.series.get_absolute_url()
     tabs = ("teams/", "settings/", "release/")
@@ -116,6 +116,7 @@ def staff_pages() -> dict[str, str]:
         "tournament: grades": single.get_absolute_url(),
         "league: overview": series,
         **{f"league: {tab[:-1]}": series + tab for tab in (*tabs, "results/")},
+        "league: release of all runs": f"{runs.get_absolute_url()}publish/",
         "league: grades": runs.get_absolute_url(),
         "league: marks": f"{runs.get_absolute_url()}edit/",
     }

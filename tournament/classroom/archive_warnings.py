@@ -33,7 +33,7 @@ def archive_warnings(course: Course) -> list[TodoItem]:
         source = f" for {grading.source_name}" if grading.source_name else ""
         grades, url = f"The “{grading}” grades{source}", grading.get_absolute_url()
         if not grading.published_at:
-            warnings.append(TodoItem(f"{grades} have not been published.", url))
+            warnings.append(TodoItem(f"{grades} have not been released.", url))
         elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
     return warnings + disputes.todo_items(course)

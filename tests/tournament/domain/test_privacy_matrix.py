@@ -119,7 +119,10 @@ def working_method(clients, path):
     """Return the HTTP method with which `path` answers one of `clients`, or None."""
     works = {302} if resolve(path).view_name in IMPORT_STEPS else {200}
     for client in clients:
-        status = fetch(client, path)[0].status_code
+        response = fetch(client, path)[0]
+        if response.status_code in {301, 302} - works and "sign-in" not in response["Location"]:
+            response = fetch(client, response["Location"])[0]  # a page that has moved
+        status = response.status_code
         if status in works:
             return "get"
         # An action redirects, or shows its form again. One action needs a kind of background work.

@@ -72,9 +72,8 @@ def test_a_course_that_the_user_takes_is_not_affected(projector, ada, robotics):
     assert Membership.objects.get(user=ada).course == robotics
 
 
-def test_a_cached_table_with_names_is_not_reused(job, ada, client_of):
-    Course.objects.update(hides_names=True)
-    Tournament.objects.update(state="finished", finished_at=timezone.now())
+def test_a_cached_table_with_frozen_results_is_not_reused(job, ada, client_of):
+    Tournament.objects.update(shown_until=job.finished_at - timedelta(microseconds=1))
     client, path = client_of(ada), f"/tournaments/{job.tournament.slug}/live/standings/"
     etag = client.get(path)["ETag"]
     client.post("/view-as-student/")

@@ -41,13 +41,13 @@ def obstacles(tournament: Tournament) -> list[TodoItem]:
     for scheme in tournament.course.gradings.select_related("tournament"):
         if tournament in source_tournaments(scheme):
             message = (
-                f"The grading scheme “{scheme}” uses this tournament. Edit the scheme so that it"
-                " uses other results, or delete the scheme."
+                f"The gradebook's column “{scheme}” uses this tournament. Delete the column first,"
+                " or let it grade another tournament."
             )
         elif scheme.pk in with_grades:
             message = (
-                f"Published grades of “{scheme}” come from this tournament. Publish the grades"
-                " again, or delete the scheme."
+                f"Released grades of “{scheme}” come from this tournament. Release the grades"
+                " again, or delete the column."
             )
         else:
             continue

@@ -18,6 +18,8 @@ def blocker(grading: Grading, sources: list[Tournament]) -> str:
     tournament = grading.tournament
     if not (graded := [tournament] if tournament else sources):
         return ""
+    if not (tournament or grading.compares_with_baselines):
+        return ""
     playing = {team for teams in _playing(graded).values() for team in teams}
     if tournament and tournament.system == System.BASELINES and not playing:
         return "All baselines were removed from the tournament, so no result counts. Reinstate one."

@@ -79,7 +79,7 @@ class Grading(models.Model):
     released_runs: frozenset[int] = frozenset()
     """The IDs of tournaments with hidden results that count as public, to preview a release."""
     loaded_sources: list[Any] | None = None
-    """The result of `source_tournaments`, on a read-only copy whose selectors would repeat it."""
+    """The result of `source_tournaments`, kept by a page whose selectors would repeat it."""
 
     class Meta:
         ordering = ["pk"]

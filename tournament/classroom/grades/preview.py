@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
-from copy import copy
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
@@ -22,11 +21,12 @@ from tournament.domain.tournaments.states import EntryState
 
 from .models import Grade, Grading
 from .overrides import Mark, SchemeOverrides, apply, apply_to_student
-from .stored_grades import Result, attach
+from .stored_grades import Result, new_grade
 from .team_marks import DISQUALIFIED, LATE, Sanctions, format_score, rounded
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
 NO_TEAM = "none"
+_UNSAVED = dict.fromkeys(("id", "base_value", "base_reason", "published_at", "runs"))
 
 
 @dataclass(frozen=True)
@@ -155,13 +155,21 @@ def compare(
     before = {one.person_id: one for one in published}
     results = {one.person_id: one for one in calculated}
     bases = {one.person_id: Mark(one.value, _team_of(one), one.reason) for one in calculated}
-    marks, blank = apply(overrides, bases, maximum), Grade(grading=grading, most=maximum)
+    marks = apply(overrides, bases, maximum)
 
     def build(person: int, result: Grade | Result | None, base: Mark | None, mark: Mark) -> Grade:
-        grade = copy(blank)  # several times faster than the constructor
-        attach(grade, people[person], result.entry if result else None, teams.get(mark.team or 0))
-        grade.value, grade.reason, grade.is_excused = mark.value, mark.reason, mark.is_excused
-        grade.sanctions = result.sanctions if result else {}
+        grade = new_grade(
+            grading,
+            people[person],
+            result.entry if result else None,
+            teams.get(mark.team or 0),
+            value=mark.value,
+            most=maximum,
+            reason=mark.reason,
+            is_excused=mark.is_excused,
+            sanctions=result.sanctions if result else {},
+            **_UNSAVED,
+        )
         if not base or base.reason != mark.reason:
             grade.base_value, grade.base_reason = (base.value, base.reason) if base else (None, "")
         return grade
@@ -195,8 +203,8 @@ def kept_mark(
     if _new_sanctions(old, sanctions):
         return None
     old_base = _base_of(old, maximum)
-    if base and mark and old_base and (old_base.value, old_base.team) == (base.value, mark.team):
-        return None  # the usual case: the same result, to which the same overrides apply
+    if base and mark and old_base and old_base.value <= base.value and old_base.team == mark.team:
+        return None  # the usual case: no lower result, to which the same overrides apply
     noted = old_base._replace(reason=f"{old_base.reason}\n{KEPT}") if old_base else None
     kept = apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
     return kept if _order(kept, old_base) > _order(mark, base) else None

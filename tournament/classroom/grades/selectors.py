@@ -82,12 +82,17 @@ def published(grading: Grading) -> list[Grade]:
     return list(grades.order_by("pk"))
 
 
-def preview_of(grading: Grading, grades: list[Grade] | None = None) -> Preview:
-    """Compare the published grades with `grades`, which default to the stored calculation."""
+def preview_of(
+    grading: Grading, grades: list[Grade] | None = None, *, with_users: bool = True
+) -> Preview:
+    """Compare the published grades with `grades`, which default to the stored calculation.
+
+    A page that names only a few of the students turns off `with_users`, and loads those itself.
+    """
     current = None if grades is None else calculated.Calculation(grades, False)
     if current is None and not calculated.is_current(grading):
         current = calculated.load(grading)
-    stored = stored_grades.load(grading, with_results=current is None)
+    stored = stored_grades.load(grading, with_results=current is None, with_users=with_users)
     rows = compare(
         grading,
         stored.published,
@@ -157,8 +162,8 @@ def hidden_runs_note(grading: Grading) -> str:
 
 def team_issues(grading: Grading) -> list[TeamIssue]:
     """Return the teams' undecided pairings, open extensions and open disputes."""
-    sources = graded_tournaments(grading)
-    graded = [grading.tournament] if grading.tournament else sources
+    sources = [one.pk for one in graded_tournaments(grading)]
+    graded = [grading.tournament_id] if grading.tournament_id else sources
     undecided = Job.objects.filter(tournament__in=sources, state=JobState.UNDECIDED)
     extended = Extension.objects.filter(tournament__in=graded, outcome="").select_related("team")
     disputes = open_disputes().filter(job__tournament__in=graded).select_related("team")

@@ -87,9 +87,10 @@ def publish(
     key = _log(grading, actor, f"Released the “{grading}” grades ({outcome}).")
     now, grades = timezone.now(), [row.new for row in rows if row.new]
     runs = [run.pk for run in graded_tournaments(grading)]
+    earlier = grading.grades.in_bulk([row.old.pk for row in rows if row.old and row.is_kept])
     for row in rows:
         if row.new:
-            kept = row.old if row.is_kept else None
+            kept = earlier.get(row.old.pk) if row.old else None
             row.new.published_at = now
             row.new.runs = runs_revealed_by(kept, grading) if kept else runs
     grading.grades.filter(person__in=selected).delete()

@@ -7,7 +7,9 @@ in a large course. Here each is created once, and shared.
 from __future__ import annotations
 
 from decimal import Decimal
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+from django.db.models.base import ModelState
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
@@ -16,6 +18,13 @@ from tournament.domain.tournaments.models import Entry
 from .hundredths import from_hundredths, hundredths
 from .models import Grade, Grading
 from .team_marks import Sanctions
+
+_OTHER_FIELDS = ("reason", "base_reason", "is_excused", "sanctions")
+_RELEASED = (
+    *("person", "entry", "team", "pk"),
+    *map(hundredths, ("value", "most", "base_value")),
+    *_OTHER_FIELDS,
+)
 
 
 class Result(NamedTuple):
@@ -36,22 +45,27 @@ class StoredGrades(NamedTuple):
     teams: dict[int, Team]
 
 
-def load(grading: Grading, *, with_results: bool) -> StoredGrades:
+def load(grading: Grading, *, with_results: bool, with_users: bool) -> StoredGrades:
     # The grades are read first, so that everyone whom they refer to is found.
-    published = list(grading.grades.order_by("pk"))
+    released = list(grading.grades.order_by("pk").values_list(*_RELEASED))
     fields = ("person", "entry", hundredths("value"), "reason", "sanctions")
     rows = list(grading.calculated.order_by("pk").values_list(*fields)) if with_results else []
-    used = {one.entry_id for one in published} | {row[1] for row in rows}
+    used = {row[1] for row in (*released, *rows)}
     entries = Entry.objects.in_bulk(used - {None})
-    enrolled = Enrolment.objects.filter(course=grading.course_id).select_related("user")
-    people = {one.pk: one for one in enrolled.defer("user__last_login", "user__date_joined")}
+    enrolled = Enrolment.objects.filter(course=grading.course_id)
+    people = {one.pk: one for one in (enrolled.select_related("user") if with_users else enrolled)}
     teams = {one.pk: one for one in Team.objects.filter(course=grading.course_id)}
     for entry in entries.values():
         if team := teams.get(entry.team_id):
             entry.team = team
-    published = [one for one in published if one.person_id in people]
-    for one in published:
-        attach(one, people[one.person_id], entries.get(one.entry_id), teams.get(one.team_id or 0))
+    published = []
+    for person, entry, team, pk, value, most, base, *others in released:
+        if person in people:
+            fields = dict(zip(_OTHER_FIELDS, others, strict=True))
+            fields |= {"value": from_hundredths(value), "most": from_hundredths(most)}
+            fields["base_value"] = None if base is None else from_hundredths(base)
+            related = (people[person], entries.get(entry), teams.get(team))
+            published.append(new_grade(grading, *related, id=pk, **fields))
     results = [
         Result(person, entries.get(entry), from_hundredths(value), reason, sanctions)
         for person, entry, value, reason, sanctions in rows
@@ -60,8 +74,17 @@ def load(grading: Grading, *, with_results: bool) -> StoredGrades:
     return StoredGrades(published, results, people, teams)
 
 
-def attach(grade: Grade, person: Enrolment, entry: Entry | None, team: Team | None) -> None:
-    """Set a grade's related objects, without the checks that make an assignment slow."""
-    grade.person_id = person.pk
-    grade.entry_id, grade.team_id = entry.pk if entry else None, team.pk if team else None
-    grade._state.fields_cache.update(person=person, entry=entry, team=team)
+def new_grade(
+    grading: Grading, person: Enrolment, entry: Entry | None, team: Team | None, **fields: Any
+) -> Grade:
+    """Return a grade with these fields, in a fraction of the time that its constructor takes.
+
+    As in a query with `only`, a field that is left out is loaded when it is first read.
+    """
+    grade = Grade.__new__(Grade)
+    grade._state = ModelState()
+    related = {"grading": grading, "person": person, "entry": entry, "team": team}
+    grade._state.fields_cache = related
+    keys = {f"{name}_id": one.pk if one else None for name, one in related.items()}
+    vars(grade).update(keys, **fields)
+    return grade

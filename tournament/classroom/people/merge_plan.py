@@ -171,7 +171,7 @@ def _grades(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
     found = Grade.objects.filter(person__in=[kept, duplicate]).select_related("grading")
     for pair in _by_scheme(list(found)):
         rows = tuple(pair.values())
-        key, label = f"grade-{rows[0].grading_id}", f"Published grade: {rows[0].grading}"
+        key, label = f"grade-{rows[0].grading_id}", f"Released grade: {rows[0].grading}"
         ours, theirs = (str(pair.get(one.pk, "")) for one in (kept, duplicate))
         earned = [row for row in rows if row.entry_id or row.value or row.base_reason is not None]
         if len(earned) == 1:

@@ -83,7 +83,7 @@ def publish_due_runs(series: Series) -> None:
                 return
             run = current.nights.select_for_update().get(pk=key)
             if _waiting_runs(current, until).filter(pk=key).exists():  # check again, now locked
-                sentence = "Published by the series' weekly rule."
+                sentence = "Released by the weekly rule."
                 record(tournament=run, action=Action.WEEKLY_PUBLICATION, sentence=sentence)
                 controls.set_visibility(tournament=run, actor=None)
 

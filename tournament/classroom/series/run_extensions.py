@@ -84,7 +84,7 @@ def _plan(
         deadline = format_moment(run.deadline, zone)
         raise Refusal(f"Choose a time after the tournament's deadline ({deadline}).")
     if series.teams and team.pk not in series.teams:
-        raise Refusal(f"{team} is not in this series. Edit the series to add the team first.")
+        raise Refusal(f"{team} is not in this tournament. Add the team in its settings first.")
     fields = {"until": until, "reason": reason, "is_penalised": False, "counts_for_all": False}
     series.planned_extensions.update_or_create(day=run.day, team=team, defaults=fields | options)
     message = extensions.granted_message(

@@ -116,7 +116,9 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
         row.delete()
     # The common deadline may apply to the team again, so a reminder may be due.
     Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
-    _announce(row, Action.EXTEND, "The extra time for " + mention(row.team) + " was revoked.", actor)
+    _announce(
+        row, Action.EXTEND, "The extra time for " + mention(row.team) + " was revoked.", actor
+    )
 
 
 @transaction.atomic

@@ -49,7 +49,7 @@ def enter(
     if existing and not existing.is_active:
         raise Refusal("the team was removed from the tournament.")
     if not existing and removals_from_series(tournament).filter(team=agent.team_id).exists():
-        raise Refusal("the team was removed from all runs of the series.")
+        raise Refusal("the team was removed from all runs.")
     entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
     before = {"agent_id": entry.agent_id, "secret": entry.secret, "image": entry.image}
     entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image

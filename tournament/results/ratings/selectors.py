@@ -23,7 +23,7 @@ from .rank_ranges import matches_to_decide
 
 MAX_RECENT = 12
 NO_VERSION = "No submission has passed its check"
-NOT_PLAYED = "Waiting for their first published results from a rated tournament"
+NOT_PLAYED = "Waiting for their first released results from a rated tournament"
 REMOVED = "Removed from the tournaments that they entered"
 
 

@@ -112,7 +112,7 @@ def _planned_row(planned: PlannedExtension, scheduled: set[FutureRun]) -> ExtraT
     if run not in scheduled:
         status = "No effect: this run is not scheduled."
     elif series.teams and planned.team_id not in series.teams:
-        status = "No effect: the team is not in this series."
+        status = "No effect: the team is not in this tournament."
     elif planned.until <= run.deadline:
         status = NO_EFFECT
     revoke_url = reverse("extensions:revoke_planned", args=[planned.pk])

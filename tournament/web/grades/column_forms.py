@@ -16,7 +16,7 @@ from tournament.classroom.rosters.table_reader import MAX_BYTES
 from tournament.core.errors import Refusal
 from tournament.web.common.number_fields import DecimalField
 
-_EXAMPLE = "ada@uni.example   17.5\nbob@uni.example   EX"
+_EXAMPLE = "kim@uni.example   17.5\nlee@uni.example   EX"
 
 
 class ColumnForm(forms.Form):

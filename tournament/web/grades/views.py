@@ -13,6 +13,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from tournament.classroom.grades import calculated, description, selectors
+from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.overview import Overview
 from tournament.domain.permissions import Resource
@@ -28,6 +29,7 @@ MAX_NAMED = 30
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
     """Show the grades that a release would give now."""
     grading = get_grading(pk)
+    grading.loaded_sources = source_tournaments(grading)
     is_current, overview = calculated.catch_up(grading), Overview(grading)
     is_live = bool(grading.tournament and grading.tournament.is_live)
     context: dict[str, Any] = {"lines": description.describe(grading), "is_live": is_live}
@@ -45,7 +47,6 @@ def _table(overview: Overview, number: str | None) -> dict[str, Any]:
         prefetch_related_objects(entries, "tournament")
     named = grading.course.enrolments.filter(pk__in=ungraded[:MAX_NAMED]).select_related("user")
     brief = partial(description.in_brief, is_series=bool(grading.series_id))
-    withheld = grading.course.tournaments.exclude(shown_until=None).exclude(started_at=None)
     return {
         "overview": overview,
         "page": page,
@@ -53,7 +54,7 @@ def _table(overview: Overview, number: str | None) -> dict[str, Any]:
         "ungraded": len(ungraded) if rows or grading.is_manual else 0,
         "named": named,
         "causes": selectors.causes_of_changes(grading),
-        "hidden_runs": selectors.hidden_runs_note(grading) if withheld.exists() else "",
+        "hidden_runs": selectors.hidden_runs_note(grading),
     }
 
 

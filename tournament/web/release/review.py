@@ -6,6 +6,7 @@ from enum import StrEnum
 from typing import Any
 
 from django.core.paginator import Paginator
+from django.db.models import prefetch_related_objects
 from django.http import QueryDict
 
 from tournament.classroom import release
@@ -69,7 +70,7 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
     if obstacle := selectors.publication_blocker(grading):
         return {"grading": grading, "obstacle": obstacle}
     grades = calculated.for_release(grading) if grading.released_runs else None
-    preview = selectors.preview_of(grading, grades)
+    preview = selectors.preview_of(grading, grades, with_users=False)
     groups = selectors.groups_of(preview, selectors.team_issues(grading))
     if "only" in posted:
         only = set(posted.getlist("only"))
@@ -78,6 +79,9 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
     # After a refusal the grades may differ from those that the user chose to lower.
     is_current = bool(posted) and posted.get("seen") == preview.digest
     rows = sorted(preview.rows, key=lambda row: (not row.is_lowered, not row.changes_value))
+    page = Paginator(rows, PER_PAGE).get_page(query.get("page"))
+    kept_page = Paginator(preview.kept, PER_PAGE).get_page(query.get("kept"))
+    prefetch_related_objects([row.person for row in (*page, *kept_page)], "user")
     return {
         "grading": grading,
         "preview": preview,
@@ -86,7 +90,8 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
         "with_issues": [one for one in groups if one.issues],
         "ready": [one for one in groups if not one.issues],
         "only": only,
+        "chooses_teams": "select" in query or "only" in posted,
         "lower": set(posted.getlist("lower") if is_current else ()),
-        "page": Paginator(rows, PER_PAGE).get_page(query.get("page")),
-        "kept_page": Paginator(preview.kept, PER_PAGE).get_page(query.get("kept")),
+        "page": page,
+        "kept_page": kept_page,
     }

@@ -53,7 +53,7 @@ def _scheduled(course: Course) -> Iterator[MasterTask]:
     now = timezone.now()
     hidden = course.tournaments.filter(public_at__lte=now)
     for name, at in hidden.values_list("name", "public_at"):
-        yield MasterTask(f"publishing the results of {name}", at or now, START_TIMEOUT)
+        yield MasterTask(f"releasing the results of {name}", at or now, START_TIMEOUT)
     for name, at in course.series.filter(next_at__lte=now).values_list("name", "next_at"):
         yield MasterTask(f"scheduling the next run of {name}", at or now, START_TIMEOUT)
     ended = extensions.unsettled_extensions().filter(tournament__course=course)

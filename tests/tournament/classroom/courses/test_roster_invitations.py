@@ -109,8 +109,8 @@ def test_the_people_export_includes_members_who_joined_late_or_left(staff, clien
     assert "zoe,Zoë Größe,zoe@uni.example,student,Foxes" in grades
     assert ",,Yan Li,yan@uni.example,student,Foxes" in grades
     assert "yl2,0012346" in grades
-    assert "Yan Li" in text_of(staff.get(f"{tournament.get_absolute_url()}settings/"))
-    assert "<bdi>zoe</bdi>" in text_of(staff.get(tournament.get_absolute_url()))
+    assert "Yan Li" in text_of(staff.get(f"{tournament.get_absolute_url()}teams/"))
+    assert "<bdi>zoe</bdi>" in text_of(client.get(tournament.get_absolute_url()))
     assert client.get(roster_entry("yan").link).status_code == 404
 
 

@@ -230,7 +230,7 @@ def test_a_series_does_not_create_a_deleted_run_again(nightly, staff, clock, is_
     events = Calendar.from_ical(staff.get("/calendar.ics").content).walk("VEVENT")
     assert min(event["dtstart"].dt for event in events) == nightly.submissions_close_at + DAY
     later = FORM | {"last_day": "2026-11-30", "at": "23:00", "first_day": nightly.night}
-    form = staff.get(f"{series.get_absolute_url()}edit/").context["form"]
+    form = staff.get(f"{series.get_absolute_url()}settings/").context["form"]
     later["without"] = form["without"].value()
     assert staff.post(f"{series.get_absolute_url()}edit/", later).status_code == 302
     tick()

@@ -15,9 +15,9 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to_completion
 from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated
-from tournament.classroom.grades.gradebook.exports import table_rows
 from tournament.classroom.grades.gradebook.cells import KEPT as KEPT_LABEL
 from tournament.classroom.grades.gradebook.cells import OUTDATED
+from tournament.classroom.grades.gradebook.exports import table_rows
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.preview import KEPT
 from tournament.classroom.grades.selectors import (

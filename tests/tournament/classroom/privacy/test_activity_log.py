@@ -8,6 +8,8 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.db.models import Value
+from django.db.models.functions import Replace
 from django.utils import timezone
 
 from tests.tournament.factories import enter_teams, finish_job, make_tournament, store_totals
@@ -46,12 +48,13 @@ def logged(action: str) -> list[str]:
 
 @pytest.fixture(params=["this release", "an earlier release"])
 def delete(request):
-    """Deletes an account. An earlier release stored only the text of each sentence."""
+    """Deletes an account. An earlier release stored only each sentence, in its own words."""
 
     def run(user):
         if request.param == "an earlier release":
             for model in (AuditEvent, Notice):
-                model.objects.update(parts=None)
+                old = Replace("sentence", Value("has extra time"), Value("has an extension"))
+                model.objects.update(parts=None, sentence=old)
         delete_person(user=user)
 
     return run
@@ -132,12 +135,15 @@ def test_every_earlier_name_and_the_reason_for_a_removal_are_erased(job, ada, bo
     assert "illness" not in everything_said() + job.tournament.entries.get(team=bobs_team).reason
 
 
-def test_entries_about_a_team_with_a_similar_name_stay(job, ada, bob, bobs_team, eves_team, delete):
+def test_entries_about_a_team_with_a_similar_name_stay(
+    job, ada, bob, bobs_team, eves_team, delete, make_user
+):
     rename(team=bobs_team, name="Night")
     rename(team=eves_team, name="Night Larks")
     job, until = Job.objects.get(), timezone.now() + timedelta(days=1)
     extend(tournament=job.tournament, team=job.second.team, until=until, reason="flu", actor=ada)
     revoke(extension=Extension.objects.get(), actor=ada)
+    delete(make_user("ivy"))  # gives the sentences the wording of the release under test
     before = logged("extend"), notifications_of(job.second.team.members.get())
     assert all("Night Larks" in sentence for sentence in (*before[0], *before[1]))
     delete(bob)

@@ -61,7 +61,11 @@ class HtmlChecker(HTMLParser):
             self.headings.append(int(tag[1]))
         if tag == "label" and values.get("for"):
             self.labels.add(str(values["for"]))
-        if tag in LABELLED and "label" not in self.open and values.get("type") not in ("hidden", "submit"):
+        if (
+            tag in LABELLED
+            and "label" not in self.open
+            and values.get("type") not in ("hidden", "submit")
+        ):
             self.fields.append(values)
 
     def handle_endtag(self, tag: str) -> None:

@@ -84,7 +84,7 @@ def load_cells(columns: Columns) -> Cells:
     differing = []
     for row in _published_rows(columns):
         key, pk, person = row[:3]
-        if cell := readers[pk].unchanged(person, row[3:]):
+        if cell := readers[pk].not_lowered(person, row[3:]):
             cells[person][pk] = cell
         else:
             differing.append(key)
@@ -114,23 +114,25 @@ class _ColumnReader:
             self._known[mark] = cell
         return cell
 
-    def unchanged(self, person: int, stored: tuple[Any, ...]) -> Cell | None:
-        """Return the cell of a row of `_published_rows`, or None if it needs a closer look."""
+    def not_lowered(self, person: int, stored: tuple[Any, ...]) -> Cell | None:
+        """Return the cell of a row of `_published_rows`, or None if the grade may be kept."""
         base, now = self.bases.get(person), self.current.get(person)
         if cell := self._known.get((base, now, stored)):
             return cell
-        value, most, result, is_excused = stored
+        value, most, result, is_excused, team = stored
+        if not now or from_hundredths(most) != self.most:
+            return None
         # An override can hide a changed result, so the values before overrides are compared too.
         result = None if result == _NO_RESULT else from_hundredths(result)
-        before = (result, from_hundredths(value), from_hundredths(most), is_excused)
-        if not now or before != (
-            base.value if base else None,
-            now.value,
-            self.most,
-            now.is_excused,
-        ):
-            return None
-        cell = self._known[base, now, stored] = self.unpublished(now)._replace(is_published=True)
+        latest, before = self.unpublished(now), (from_hundredths(value), is_excused)
+        cell = latest._replace(is_published=True)
+        if (result, *before) != (base.value if base else None, now.value, now.is_excused):
+            if not (base and result is not None and result < base.value and team == now.team):
+                return None
+            if before != (now.value, now.is_excused):
+                cell = Cell(before[0], self.most, True, cell.is_overridden, True, False, is_excused)
+                cell = cell._replace(upcoming=latest)
+        self._known[base, now, stored] = cell
         return cell
 
     def changed(self, grade: Grade, sanctions: Sanctions | None) -> Cell:
@@ -170,7 +172,7 @@ def _published_rows(columns: Columns) -> Iterable[tuple[Any, ...]]:
         output_field=Field(),
     )
     numbers = (hundredths("value"), hundredths("most"), result)
-    return grades.values_list("pk", "grading", "person", *numbers, "is_excused")
+    return grades.values_list("pk", "grading", "person", *numbers, "is_excused", "team")
 
 
 def _with_current_sanctions(keys: list[int]) -> list[tuple[Grade, Sanctions | None]]:

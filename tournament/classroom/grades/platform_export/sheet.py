@@ -268,7 +268,7 @@ class Sheet(ABC):
         if column == NEW and (found := re.search(self.misread_title_pattern, title)):
             return (
                 f"{self.platform} would misread a column title that contains “{found[0]}”. Rename"
-                " the grading scheme."
+                " the column here."
             )
         return ""
 
