@@ -6,15 +6,23 @@ from django.db import models
 
 from tournament.domain.courses.models import Course
 
+_NAMES = {
+    "open": ("Open", "anyone can join and see results"),
+    "members": ("Members only", "anyone can join; members see results"),
+    "roster_public": ("Roster, public", "by invitation; anyone sees results"),
+    "roster": ("Roster, private", "by invitation; members see results"),
+}
+
+
+def _choice(value: str) -> tuple[str, str]:
+    return value, ": ".join(_NAMES[value])
+
 
 class Access(models.TextChoices):
-    OPEN = "open", "Open: anyone can join and see results"
-    MEMBERS = "members", "Members only: anyone can join; members see results"
-    ROSTER_PUBLIC = (
-        "roster_public",
-        "Roster, public: by invitation; anyone sees results",
-    )
-    ROSTER = "roster", "Roster, private: by invitation; members see results"
+    OPEN = _choice("open")
+    MEMBERS = _choice("members")
+    ROSTER_PUBLIC = _choice("roster_public")
+    ROSTER = _choice("roster")
 
     @classmethod
     def of(cls, course: Course) -> Access:
@@ -28,7 +36,7 @@ class Access(models.TextChoices):
 
     @property
     def short_label(self) -> str:
-        return self.label.partition(":")[0]
+        return _NAMES[self.value][0]
 
     def course_fields(self) -> dict[str, bool]:
         return {

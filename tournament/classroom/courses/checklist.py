@@ -13,7 +13,6 @@ from tournament.domain.courses.models import FIRST, Course, CourseRole
 
 INITIAL_NAME = "Pacman"
 """The name of the course that a new site has."""
-CONFIRMED = "Confirmed the course's name and access."
 
 
 @dataclass(frozen=True)
@@ -39,7 +38,7 @@ def checklist(course: Course) -> Checklist:
     baselines = course.teams.filter(is_baseline=True, retired=False).order_by("pk")
     return Checklist(
         access=access,
-        is_named=not is_untouched or course.events.filter(sentence=CONFIRMED).exists(),
+        is_named=course.is_confirmed or not is_untouched,
         students=course.enrolments.filter(role=CourseRole.STUDENT, has_left=False).count(),
         baselines=list(baselines.values_list("name", flat=True)),
     )
@@ -47,7 +46,6 @@ def checklist(course: Course) -> Checklist:
 
 @transaction.atomic
 def confirm_name_and_access(*, course: Course, name: str, access: Access, by: User) -> None:
-    """Save both, and log the step, which thus counts as done even if neither has changed."""
+    """Save both. The step counts as done even if neither has changed."""
     change_course(course=course, by=by, name=name, **access.course_fields())
-    if not course.events.filter(sentence=CONFIRMED).exists():
-        course.events.create(actor=by, sentence=CONFIRMED)
+    Course.objects.filter(pk=course.pk).update(is_confirmed=True)

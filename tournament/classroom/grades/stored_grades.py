@@ -20,7 +20,7 @@ from .models import Grade, Grading
 from .team_marks import Sanctions
 
 _OTHER_FIELDS = ("reason", "base_reason", "is_excused", "sanctions")
-_RELEASED = (
+_RELEASED: tuple[Any, ...] = (
     *("person", "entry", "team", "pk"),
     *map(hundredths, ("value", "most", "base_value")),
     *_OTHER_FIELDS,
@@ -48,8 +48,8 @@ class StoredGrades(NamedTuple):
 def load(grading: Grading, *, with_results: bool, with_users: bool) -> StoredGrades:
     # The grades are read first, so that everyone whom they refer to is found.
     released = list(grading.grades.order_by("pk").values_list(*_RELEASED))
-    fields = ("person", "entry", hundredths("value"), "reason", "sanctions")
-    rows = list(grading.calculated.order_by("pk").values_list(*fields)) if with_results else []
+    columns = ("person", "entry", hundredths("value"), "reason", "sanctions")
+    rows = list(grading.calculated.order_by("pk").values_list(*columns)) if with_results else []
     used = {row[1] for row in (*released, *rows)}
     entries = Entry.objects.in_bulk(used - {None})
     enrolled = Enrolment.objects.filter(course=grading.course_id)

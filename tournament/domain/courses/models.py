@@ -66,6 +66,8 @@ class Course(models.Model):
     max_team_size = models.PositiveSmallIntegerField(default=TEAM_SIZE, db_default=TEAM_SIZE)
     teams_lock_at = models.DateTimeField(null=True, blank=True)
     rules = models.TextField(null=True, blank=True)  # noqa: DJ001 (Markdown; MySQL has no default)
+    # Set when the first step of the checklist is saved, even with its defaults.
+    is_confirmed = models.BooleanField(default=False, db_default=False, editable=False)
     archived_at = models.DateTimeField(null=True, editable=False)
     # Set from the course's deletion until the master process has removed its rows.
     deleted_at = models.DateTimeField(null=True, editable=False)

@@ -6,33 +6,17 @@ from collections.abc import Sequence
 from typing import Any, cast
 
 from django import forms
-from django.forms.utils import flatatt
 from django.http import QueryDict
-from django.utils.html import format_html, format_html_join
-from django.utils.safestring import SafeString
 
 from tournament.classroom.people.participation import Played
 from tournament.core.database.folding import Folded
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.models import MAX_TEAM_NAME, Team
 from tournament.domain.courses.models import CourseRole
+from tournament.web.common.form_fields import FastSelect
 
 Options = Sequence[tuple[int, str]]
 NO_TEAM = "none"
-
-
-class LongSelect(forms.Select):
-    """A select without option groups. Django renders a template per option, which is slow."""
-
-    def render(self, name: str, value: Any, attrs: Any = None, renderer: Any = None) -> SafeString:
-        chosen = self.format_value(value) or [""]
-        options = format_html_join(
-            "",
-            '<option value="{}"{}>{}</option>',
-            ((key, " selected" * (str(key) in chosen), label) for key, label in self.choices),
-        )
-        more = flatatt(self.build_attrs(self.attrs, attrs))
-        return format_html('<select name="{}"{}>{}</select>', name, more, options)
 
 
 def team_options(course: int) -> Options:
@@ -56,7 +40,7 @@ class AddPersonForm(RoleForm):
 
 
 class ChangeTeamForm(forms.Form):
-    team = forms.ModelChoiceField(Team.objects.all(), required=False, widget=LongSelect)
+    team = forms.ModelChoiceField(Team.objects.all(), required=False, widget=FastSelect)
     name = forms.CharField(label="Or enter a name for a new team", required=False, max_length=200)
 
     def __init__(self, *args: Any, course: int, teams: Options = (), **kwargs: Any) -> None:
@@ -76,7 +60,7 @@ class ParticipationForm(forms.Form):
     tournament = forms.TypedChoiceField(
         label="Tournament or run",
         coerce=int,
-        widget=LongSelect,
+        widget=FastSelect,
         error_messages=dict.fromkeys(
             ("required", "invalid_choice"), "Choose a tournament that has started."
         ),
@@ -84,7 +68,7 @@ class ParticipationForm(forms.Form):
     team = forms.TypedChoiceField(
         label="Counts for",
         coerce=lambda value: None if value == NO_TEAM else int(value),
-        widget=LongSelect,
+        widget=FastSelect,
         error_messages=dict.fromkeys(
             ("required", "invalid_choice"), "Choose a team, or “No team”."
         ),

@@ -69,7 +69,7 @@ def has_published_code(tournament: Tournament) -> bool:
 
 def _preview(request: SignedInRequest, form: ExtraTimeForm, back: str) -> HttpResponse:
     target = form.cleaned_data["tournament"]
-    context = {
+    context: dict[str, Any] = {
         "posted": [pair for pair in form.data.items() if pair[0] != "csrfmiddlewaretoken"],
         "given": form.cleaned_data,
         "target": str(target),

@@ -14,9 +14,7 @@ from tournament.domain.accounts.names import clean_title
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
-from .marks_form import RUN_FIELDS, MarksForm, default_baseline_marks
-
-__all__ = ["GradingForm", "MarksForm", "default_baseline_marks"]
+from .marks_form import RUN_FIELDS, MarksForm
 
 Source = Tournament | Series | None
 

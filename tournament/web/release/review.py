@@ -41,7 +41,7 @@ def review_context(
     what = next((one for one in offered if one == query.get("what")), offered[0])
     runs = [] if what == Choice.GRADES else runs
     extended = deadlines.open_extensions().filter(tournament__in=runs)
-    context = {
+    context: dict[str, Any] = {
         "source": source or grading,
         "what": what,
         "choices": [

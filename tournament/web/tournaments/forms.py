@@ -62,7 +62,7 @@ class TournamentForm(ReleaseFields):
         initial: Mapping[str, Any] | None = None,
     ) -> None:
         earlier = stored_settings(tournament) if tournament else dict(initial or {})
-        shown = {"field": _participants(earlier)}
+        shown: dict[str, Any] = {"field": _participants(earlier)}
         if not earlier.get("submissions_close_at"):  # the box matters once a deadline is entered
             shown["starts_itself"] = True
         super().__init__(data, initial=earlier | shown)

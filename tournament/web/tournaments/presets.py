@@ -36,7 +36,7 @@ class Preset:
 
         A preset that runs once has dates too, for the user who then lets it repeat.
         """
-        values = {
+        values: dict[str, Any] = {
             "name": _unused_name(course, self.label),
             "system": self.system,
             "results": "hidden" if self.is_graded else "public",

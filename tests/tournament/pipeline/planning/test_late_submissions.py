@@ -104,6 +104,12 @@ def test_the_penalty_is_named_wherever_the_submission_is_shown(cup, submit, bob,
     ] * 3
 
 
+def test_the_team_learns_the_cap_of_the_penalty(cup, submit, bob, client_of):
+    Grading.objects.update(late_penalty_cap=15)
+    page = client_of(bob).get(submit(NEW_CODE, after=DAY + HOUR).get_absolute_url()).text
+    assert "at most 15%" in page
+
+
 def test_the_rate_stays_private_while_the_scheme_does(cup, submit, bob, client_of):
     Grading.objects.update(is_shown_to_students=False)
     page = client_of(bob).get(submit(NEW_CODE, after=timedelta(hours=1)).get_absolute_url()).text

@@ -41,7 +41,7 @@ class NewRemoval(StrictBody):
     state: Literal["withdrawn", "disqualified"] = Field(
         description="A disqualified team gets 0 marks. A withdrawn team counts as absent."
     )
-    reason: Text = Field("", description="Visible to the team and the staff.")
+    reason: Text = Field("", description="Shown in the standings.")
     all_runs: bool = Field(
         False, description="Remove the team from all past and future runs of the same series."
     )
