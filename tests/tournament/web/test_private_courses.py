@@ -103,9 +103,10 @@ def test_a_later_course_does_not_name_or_publish_a_private_team(
 def test_the_team_and_the_staff_see_hidden_names(job, bobs_team, bob, eve, ada, client_of):
     Course.objects.update(hides_names=True)
     Tournament.objects.update(state="finished", finished_at=timezone.now())
-    for path in (f"/teams/{bobs_team.slug}/", job.tournament.get_absolute_url()):
-        seen_by = [user for user in (ada, bob, eve) if _names_bob(client_of(user), path)]
-        assert seen_by == [ada, bob]
+    cup = job.tournament.get_absolute_url()
+    readers = {f"/teams/{bobs_team.slug}/": [ada, bob], cup: [bob], f"{cup}teams/": [ada]}
+    for path, expected in readers.items():
+        assert [user for user in (ada, bob, eve) if _names_bob(client_of(user), path)] == expected
 
 
 def _names_bob(client, path):

@@ -88,7 +88,7 @@ def test_results_stay_with_the_people_who_were_members_at_the_start(
     found = {row["user"]: row["team"] for row in rows}
     assert found == {"bob": "Night Owls", "vic": "Night Owls", "eve": "Early Birds"}
     lines = client_of(ada).get(f"{cup.get_absolute_url()}teams/").context["lines"]
-    assert {str(one): line.team.name for line in lines for one in line.people} == found
+    assert {one.user.username: line.team.name for line in lines for one in line.people} == found
     for person, own in ((bob, owls), (eve, eves_team)):
         page = client_of(person).get(cup.get_absolute_url()).text
         assert re.findall(r'data-team="(\d+)" class="is-own"', page) == [str(own.pk)]

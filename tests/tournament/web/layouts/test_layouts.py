@@ -153,7 +153,7 @@ def test_a_layout_in_use_can_be_retired_but_not_removed(client_of, ada, anonymou
     chosen = 'value="Old yard"'
     assert chosen not in browser.get(reverse("tournaments:create")).content.decode()
     edit = reverse("tournaments:edit", args=[tournament.slug])
-    assert chosen in browser.get(edit).content.decode()
+    assert chosen in browser.get(edit, follow=True).content.decode()
     browser.post(f"/layouts/{row.pk}/offer/")
     assert chosen in browser.get(reverse("tournaments:create")).content.decode()
 

@@ -154,4 +154,5 @@ def test_the_teams_of_a_large_course_have_different_emblems():
 def test_the_home_page_has_one_main_button(rivals, anonymous, client_of, ada, bob, vic):
     play_and_rate(rivals, crashes=rivals[:1])
     clients = [anonymous, *map(client_of, (ada, bob, vic))]
-    assert [one.get("/").text.count("button-main") for one in clients] == [1, 1, 1, 1]
+    pages = [one.get("/", follow=True).text for one in clients]
+    assert [page.count("button-main") for page in pages] == [1, 1, 1, 1]

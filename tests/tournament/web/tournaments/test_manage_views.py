@@ -52,7 +52,7 @@ def test_an_instructor_makes_a_draft_sees_its_plan_and_starts_it(
     response = browser.post(reverse("tournaments:create"), form_data(rounds=2), follow=True)
     html = response.content.decode()
     assert "Ready to start" in html
-    assert "estimated time" in html
+    assert "Estimated time" in html
     tournament = Tournament.objects.get()
     assert (tournament.name_key, tournament.created_by, tournament.all_ready) == (
         "summer league",

@@ -65,12 +65,12 @@ def test_the_tournament_page_shows_who_computes_it(settings, anonymous):
     assert not any(lead in page for lead in COMPUTED_BY_PHRASES.values())
 
 
-def test_the_time_estimate_assumes_no_volunteer_hosts(settings, client_of, ada):
-    tournament = make_tournament(computed_by="volunteers")
+def test_the_time_estimate_assumes_no_volunteer_hosts(settings, client_of, ada, rivals):
+    tournament = make_tournament(computed_by="volunteers", all_ready=True)
     for interface, guesses in (("fallback", True), ("multicore", False)):
         settings.PYMW_INTERFACE = interface
         page = client_of(ada).get(tournament.get_absolute_url()).content.decode()
-        assert "estimated time" in page
+        assert "Estimated time" in page
         assert ("on this server alone" in page) is guesses
 
 
