@@ -146,7 +146,7 @@ def test_a_grading_page_is_responsive_accessible_and_small(
 ):
     page = open_page("ada", width=360)
     check_page(page, name, GRADE_PAGES[name].format(**scheme_keys))
-    expect(page.locator("main")).to_contain_text(re.compile("Night Owls|bob"))
+    expect(page.locator("main")).to_contain_text(re.compile("Night Owls|bob|Edit marks"))
 
 
 @pytest.mark.usefixtures("scheme_keys")
@@ -274,6 +274,7 @@ def test_a_dropped_roster_is_previewed_and_follows_the_column_choices(open_page:
 def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
     page = open_page("ada")
     visit(page, "/tournaments/new/")
+    page.locator("#advanced > summary").click()
     page.locator("#time-limits summary").click()
     estimate = page.locator("[data-worst-case]")
     estimate.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")

@@ -15,7 +15,7 @@ from tournament.web.tournaments.setting_fields import form_field
 AT_ONCE, MANUALLY, AT_A_TIME, WEEKLY = "now", "manual", "time", "weekly"
 _LABELS = {
     AT_ONCE: "At once, as they come in",
-    MANUALLY: "Manually, with the Release button",
+    MANUALLY: "Manually",
     AT_A_TIME: "At a set time",
     WEEKLY: "Every week",
 }

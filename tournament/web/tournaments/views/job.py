@@ -19,7 +19,7 @@ from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.labels import end_label, fault_label, format_duration
 from tournament.domain.tournaments.models import Entry, Job, Match, Ruling
-from tournament.domain.tournaments.states import JobWinner
+from tournament.domain.tournaments.states import JobWinner, TournamentState
 from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.replays.models import Gif
 from tournament.results.timeout_locations import log_with_location, timeout_location
@@ -128,6 +128,9 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "where": job_attempts(job, visitor),
         "before": _previous_result(job, visitor) if may_manage else None,
         "may_manage": may_manage,
+        "may_correct": may_manage
+        and job.is_final
+        and job.tournament.state != TournamentState.CANCELLED,
     }
 
 
