@@ -134,7 +134,10 @@ class Preview:
     def digest(self) -> str:
         """The SHA-256 hex digest of the grades, used to check that they still match the preview."""
         lower = _comparable(row.recalculated for row in self.kept)
-        return hashlib.sha256(repr(_comparable(self.grades) + lower).encode()).hexdigest()
+        digest = hashlib.sha256()
+        for person, value, reason in _comparable(self.grades) + lower:
+            digest.update(f"{person} {value} {len(reason)} {reason}".encode())
+        return digest.hexdigest()
 
 
 def compare(
@@ -212,12 +215,13 @@ def kept_mark(
 
 def _new_sanctions(old: Grade, sanctions: Sanctions | None) -> list[str]:
     """Return the keys of the sanctions that the published grade lacks, or has only in part."""
-    now = sanctions or {}
+    if not sanctions:
+        return []
     if old.sanctions is None:  # releases up to 0.2.0 recorded them only in the explanation
         wording = {LATE: "Late penalty: ", DISQUALIFIED: "The team was disqualified."}
         known = tuple(prefix for prefix, text in wording.items() if text in old.reason)
-        return [key for key in now if not key.startswith(known)]
-    return [key for key, size in now.items() if size > old.sanctions.get(key, 0)]
+        return [key for key in sanctions if not key.startswith(known)]
+    return [key for key, size in sanctions.items() if size > old.sanctions.get(key, 0)]
 
 
 def _base_of(grade: Grade, maximum: Decimal) -> Mark | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from datetime import date
+from itertools import chain
 from typing import Any
 
 from django.db.models import Exists, F, OuterRef, Q, Value
@@ -165,17 +166,19 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
     sources = [one.pk for one in graded_tournaments(grading)]
     graded = [grading.tournament_id] if grading.tournament_id else sources
     undecided = Job.objects.filter(tournament__in=sources, state=JobState.UNDECIDED)
-    extended = Extension.objects.filter(tournament__in=graded, outcome="").select_related("team")
-    disputes = open_disputes().filter(job__tournament__in=graded).select_related("team")
+    extended = Extension.objects.filter(tournament__in=graded, outcome="")
+    disputes = open_disputes().filter(job__tournament__in=graded).exclude(team=None)
+    waiting = list(chain(*undecided.values_list("first__team", "second__team")))
+    late, disputing = (list(rows.values_list("team", flat=True)) for rows in (extended, disputes))
+    teams = Team.objects.in_bulk({*waiting, *late, *disputing})
     issues = [
         *(
-            TeamIssue(entry.team, "a pairing needs a decision", blocks=True)
-            for job in undecided.select_related("first__team", "second__team")
-            for entry in (job.first, job.second)
-            if not entry.team.is_baseline
+            TeamIssue(teams[pk], "a pairing needs a decision", blocks=True)
+            for pk in waiting
+            if not teams[pk].is_baseline
         ),
-        *(TeamIssue(one.team, "extra time has not ended", postpones=True) for one in extended),
-        *(TeamIssue(one.team, "open dispute") for one in disputes if one.team),
+        *(TeamIssue(teams[pk], "extra time has not ended", postpones=True) for pk in late),
+        *(TeamIssue(teams[pk], "open dispute") for pk in disputing),
     ]
     return list(dict.fromkeys(issues))
 

@@ -83,8 +83,12 @@ def new_grade(
     """
     grade = Grade.__new__(Grade)
     grade._state = ModelState()
-    related = {"grading": grading, "person": person, "entry": entry, "team": team}
-    grade._state.fields_cache = related
-    keys = {f"{name}_id": one.pk if one else None for name, one in related.items()}
-    vars(grade).update(keys, **fields)
+    grade._state.fields_cache = {"grading": grading, "person": person, "entry": entry, "team": team}
+    vars(grade).update(
+        fields,
+        grading_id=grading.id,
+        person_id=person.id,
+        entry_id=entry.id if entry else None,
+        team_id=team.id if team else None,
+    )
     return grade

@@ -20,7 +20,7 @@ from tournament.domain.permissions import Resource
 from tournament.web.common.access import may, requires
 from tournament.web.tournaments import frame
 
-PER_PAGE = 25  # keeps the pages under 150 kB, of which shared styles and scripts take about 100
+PER_PAGE = 20  # keeps the pages under 150 kB, of which shared styles and scripts take about 100
 MAX_NAMED = 30
 
 
