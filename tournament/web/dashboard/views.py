@@ -23,10 +23,11 @@ from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.todo import todo_items
 from tournament.web.courses.forms import NameAndAccessForm
+from tournament.web.extensions.rows import rows_of_course
 from tournament.web.stalls.report import course_stalls
 
 from . import rows
-from .filters import ALL, ALONE, FILTERS
+from .filters import ALL, ALONE, EXTENDED, FILTERS
 from .progress import CourseProgress, course_progress
 
 PER_PAGE = 12
@@ -74,6 +75,9 @@ def _list_context(request: HttpRequest, progress: CourseProgress, alone: int) ->
         page = Paginator(rows.students_without_team(course, search), PER_PAGE).get_page(number)
         has_roster = course.enrolments.filter(on_roster=True).exists()
         return context | {"page": page, "lot": RandomTeamsForm(initial={"roster_only": has_roster})}
+    if shown.key == EXTENDED and may(request, Resource.MANAGE):
+        given = Paginator(rows_of_course(course), PER_PAGE)
+        context["extra_time"] = given.get_page(request.GET.get("extra"))
     teams = progress.teams_in(shown.key)
     if search:  # a search of all teams also finds the inactive ones
         found = set(teams_matching(search, course).values_list("pk", flat=True))

@@ -42,6 +42,10 @@ class ExtraTimeRow:
     is_open: bool = True
 
 
+def rows_of_course(course: Course) -> list[ExtraTimeRow]:
+    return _rows(course, Q(tournament__course=course), Q(series__course=course), Q())
+
+
 def rows_of_source(source: Tournament | Series) -> list[ExtraTimeRow]:
     """Return the extra time in a tournament or in its runs, and that for every deadline."""
     if isinstance(source, Tournament):

@@ -102,6 +102,15 @@ def test_a_team_can_have_at_most_three_open_disputes(matches, rivals, client_of,
 
 
 @pytest.mark.database
+def test_a_pairing_leads_only_instructors_to_its_corrections(matches, client_of, ada, bob):
+    url = matches[0].job.get_absolute_url()
+    pages = [client_of(user).get(url).text for user in (ada, bob)]
+    assert [('#correct"' in page, 'id="correct"' in page) for page in pages] == [
+        (True, True),
+        (False, False),
+    ]
+
+
 def test_a_ruling_is_previewed_and_then_sent_to_both_teams(matches, client_of, ada, bob, eve):
     decide(matches[0], "red")
     staff, url = client_of(ada), f"/matches/{matches[2].pk}/ruling/"

@@ -26,7 +26,7 @@ from tournament.classroom.series import services as series_services
 from tournament.classroom.series.calendar_feed import render_calendar
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
-from tournament.domain.courses.models import FIRST
+from tournament.domain.courses.models import FIRST, CourseRole
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Accommodation, PlannedExtension
 from tournament.pipeline.planning import accommodations, extensions
@@ -104,6 +104,16 @@ def test_an_accommodation_lets_a_later_submission_play_without_a_penalty(
     play_to_completion(play_quickly)
     assert cup.entries.get(team=rivals[0]).agent == agent
     assert days_late([cup]) == {}
+
+
+def test_the_dashboard_lists_extra_time_for_instructors_only(staff, vic, eve, client_of):
+    """The course has no tournament, and the student has no team."""
+    accommodate(staff, vic)
+    reason = Accommodation.objects.get().reason
+    eve.enrolments.update(role=CourseRole.ASSISTANT)
+    assert reason in staff.get(PAGE, follow=True).text
+    page = client_of(eve).get(staff.get(PAGE).url)
+    assert (page.status_code, reason in page.text) == (200, False)
 
 
 def test_an_accommodation_follows_the_student_and_the_deadline(cup, rivals, staff, bob):
