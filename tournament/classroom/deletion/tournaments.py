@@ -5,12 +5,14 @@ A tournament has at most `formats.MAX_JOBS` pairings, so one transaction deletes
 
 from __future__ import annotations
 
-from django.db.models import Q
+from django.db import transaction
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 
 from tournament.classroom.grades.calculation import source_tournaments
-from tournament.classroom.grades.models import Grade
+from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.series import services as series
+from tournament.classroom.series.models import Series
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
@@ -30,6 +32,13 @@ from . import contents, tables
 _NOTICES: tables.Tables = {"notices.NoticeMail": "notice", "notices.Notice": "pk"}
 
 
+def empty_columns(source: Tournament | Series) -> QuerySet[Grading]:
+    """Return the columns that are deleted with `source`, because they hold only its marks."""
+    if isinstance(source, Tournament) and source.started_at:
+        return source.gradings.none()
+    return source.gradings.filter(grades=None, overrides=None)
+
+
 def obstacles(tournament: Tournament) -> list[TodoItem]:
     """Return the reasons why the tournament cannot be deleted now, each with the next step."""
     found = []
@@ -38,7 +47,8 @@ def obstacles(tournament: Tournament) -> list[TodoItem]:
         found.append(TodoItem(message, reverse("tournaments:settings", args=[tournament.slug])))
     published = Grade.objects.filter(entry__tournament=tournament)
     with_grades = set(published.values_list("grading", flat=True))
-    for scheme in tournament.course.gradings.select_related("tournament"):
+    others = tournament.course.gradings.exclude(pk__in=empty_columns(tournament))
+    for scheme in others.select_related("tournament"):
         if tournament in source_tournaments(scheme):
             message = (
                 f"The gradebook's column “{scheme}” uses this tournament. Delete the column first,"
@@ -66,6 +76,23 @@ def delete_tournament(*, tournament: Tournament, actor: User) -> None:
         series.create_due_tournaments(tournament.series)
 
 
+@transaction.atomic
+def delete_repeating(*, repeating: Series, actor: User) -> None:
+    """Delete a repeating tournament with its next run. Raises Refusal if it has results."""
+    course = lock(repeating.course_id)
+    if not course.series.filter(pk=repeating.pk).exists():
+        raise Refusal(f"{repeating} has already been deleted.")
+    series.end(series=repeating)
+    if run := repeating.nights.first():
+        raise Refusal(f"Delete the run “{run}” first.")
+    empty_columns(repeating).delete()
+    if column := repeating.gradings.first():
+        raise Refusal(f"The gradebook's column “{column}” has grades. Delete the column first.")
+    message = f"Deleted the tournament “{repeating}”."
+    CourseEvent.objects.create(course=course, actor=actor, sentence=message)
+    course.series.filter(pk=repeating.pk).delete()
+
+
 def _delete(tournament: Tournament, actor: User, counts: str) -> None:
     course = lock(tournament.course_id)
     cancel_batches([tournament.slug])
@@ -77,6 +104,7 @@ def _delete(tournament: Tournament, actor: User, counts: str) -> None:
     lock_rows(row.jobs.all())
     notices = _notices_about(row)
     series.forget_run(row)
+    empty_columns(row).delete()
     tables.delete_rows(tables.RESULTS, row.pk)
     message = f"Deleted the tournament “{row}”. {counts}".rstrip()
     CourseEvent.objects.create(course=course, actor=actor, sentence=message)

@@ -7,8 +7,8 @@ from typing import Any
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect, render
-from django.views.decorators.http import require_http_methods
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.deletion import contents, courses, tournaments
 from tournament.classroom.disputes.models import Contest
@@ -17,6 +17,7 @@ from tournament.domain.courses.models import TEACHING
 from tournament.domain.permissions import Resource, course_access
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 
 from .forms import ConfirmNameForm
@@ -36,9 +37,20 @@ def delete_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
         "tournament": tournament,
         "obstacles": tournaments.obstacles(tournament),
         "contents": contents.of_tournament(tournament),
+        "columns": tournaments.empty_columns(tournament),
         "open_disputes": Contest.objects.filter(job__tournament=tournament, is_open=True).count(),
     }
     return _page(request, "deletion/tournament.html", form, context)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def delete_repeating(request: SignedInRequest, pk: int) -> HttpResponse:
+    """No name has to be typed, because a repeating tournament with results is refused."""
+    series = get_object_or_404(course_of(request).series, pk=pk)
+    with flash_result(request, f"Deleted the tournament “{series}”."):
+        tournaments.delete_repeating(repeating=series, actor=request.user)
+    return redirect("tournaments:list")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

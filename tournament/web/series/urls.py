@@ -1,5 +1,6 @@
 from django.urls import path
 
+from tournament.web.deletion.views import delete_repeating
 from tournament.web.release import views as release
 from tournament.web.tournaments.views import teams
 
@@ -15,5 +16,6 @@ urlpatterns = [
     path("series/<int:pk>/teams/", teams.of_series, name="teams"),
     path("series/<int:pk>/release/", release.of_series, name="release"),
     path("series/<int:pk>/end/", views.end, name="end"),
+    path("series/<int:pk>/delete/", delete_repeating, name="delete"),
     path("calendar.ics", views.calendar, name="calendar"),
 ]

@@ -73,6 +73,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
 def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> HttpResponse:
     context = settings_views.form_context(request, form, form_summary(form))
     context["kept"] = _removed_dates_warning(series)
+    context["has_results"] = series.nights.exclude(started_at=None).exists()
     response = render_tab(request, series, "settings", "series/settings.html", **context)
     response.status_code = 400 if form.errors and not context["is_preview"] else 200
     return response

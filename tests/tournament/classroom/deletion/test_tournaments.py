@@ -209,6 +209,42 @@ def nightly(clock, rivals, staff):
     return Tournament.objects.get()
 
 
+@pytest.mark.database
+@pytest.mark.parametrize("has_override", [False, True])
+@pytest.mark.parametrize("repeats", [False, True])
+def test_an_unplayed_tournament_takes_only_an_empty_column_with_it(
+    course, nightly, staff, bob, repeats, has_override
+):
+    source = {"series": nightly.series} if repeats else {"tournament": make_tournament()}
+    column = Grading.objects.create(course=course, name="Project", for_points=10, **source)
+    if has_override:
+        person = course.enrolments.get(user=bob)
+        staff.post(f"/gradings/{column.pk}/students/{person.pk}/", {"cell": "EX", "seen": ""})
+        assert column.overrides.exists()
+    (graded,) = source.values()
+    if repeats:
+        staff.post(f"{graded.get_absolute_url()}delete/")
+    else:
+        delete(staff, graded)
+    assert type(graded).objects.filter(pk=graded.pk).exists() == has_override
+    assert Grading.objects.exists() == has_override
+    assert Tournament.objects.filter(pk=nightly.pk).exists() == (has_override or not repeats)
+
+
+def test_a_repeating_tournament_with_results_is_kept_with_its_schedule(nightly, staff, clock):
+    url = f"{nightly.series.get_absolute_url()}delete/"
+    settings_url = f"{nightly.series.get_absolute_url()}settings/"
+    assert url in staff.get(settings_url).text
+    clock.shift(DAY)
+    play_to_completion()
+    assert url not in staff.get(settings_url).text
+    staff.post(url)
+    assert list(nightly.series.nights.order_by("night").values_list("state", flat=True)) == [
+        "finished",
+        "draft",
+    ]
+
+
 def test_runs_that_a_scheme_uses_are_refused(course, nightly, staff, clock):
     for _ in range(3):
         clock.shift(DAY)

@@ -85,6 +85,7 @@ WALK = [
         for act in ("1/revoke", "1/penalty", "planned/1/revoke", "accommodations/1/revoke")
     ),
     Endpoint("/series/{series}/end/", allow(I), "post"),
+    Endpoint("/series/{series}/delete/", allow(I), "post"),
     Endpoint(f"{TOURNAMENT}entries/1/participants/", allow(I)),
     Endpoint(f"{TOURNAMENT}entries/1/participants/", allow(I), "post"),
     Endpoint("/calendar.ics", allow(A, S, M, I)),
