@@ -275,6 +275,7 @@ def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
     page = open_page("ada")
     visit(page, "/tournaments/new/")
     page.locator("#advanced > summary").click()
+    page.locator("#format > summary").click()
     page.locator("#time-limits summary").click()
     estimate = page.locator("[data-worst-case]")
     estimate.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
