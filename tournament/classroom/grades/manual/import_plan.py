@@ -31,7 +31,7 @@ class Replacement(NamedTuple):
 
 @dataclass
 class Plan:
-    """What an import would do. A row with an empty cell leaves the student's grade as it is."""
+    """A row with an empty cell does not change the student's grade."""
 
     entries: dict[Enrolment, Entry] = field(default_factory=dict)  # the new and changed grades
     replacements: list[Replacement] = field(default_factory=list)
