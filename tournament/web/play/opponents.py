@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES
+from pacman_engine.ladder import LADDER, label
 from pacman_engine.observation import NOISE_VALUES
 from pacman_engine.practice import LENGTH
 from pacman_engine.rules import MIN_FOOD, SCARED_TIME, SIGHT_RANGE
@@ -14,21 +15,6 @@ from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.agents import public_sources
 from tournament.domain.courses.models import AnyCourse
 
-LADDER = {
-    "wanderer": "Walks at random.",
-    "baseline": "The Berkeley team: one attacker, one defender.",
-    "greedy": "Two attackers that ignore ghosts.",
-    "sentinels": "Two defenders. You have to get past them.",
-    "pathfinder": "Two attackers that plan paths around ghosts.",
-    "homebound": "Takes a little food and runs straight home.",
-    "tactician": "Plans raids and escapes, and guards its food.",
-    "capsule_hunter": "Eats a capsule and raids while you are scared.",
-}
-"""Descriptions of the built-in opponents, from the easiest to beat to the hardest.
-
-The order follows the number of built-in layouts on which the starter wins, which "Run on all
-layouts" shows. Their results against each other break ties.
-"""
 FIRST_OPPONENT = "wanderer"
 FIRST_LAYOUT = "meadow"
 """A small, open layout, on which the starter scores and eats an invader within 100 moves."""
@@ -74,7 +60,7 @@ def _ladder() -> list[Opponent]:
     return [
         Opponent(
             name,
-            name.replace("_", " ").capitalize(),
+            label(name),
             description,
             public_sources.download_url(teams[name].sha256),
         )
