@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import pairwise
 from typing import Any, NamedTuple
 
 from pacman_engine.faults import Side
@@ -90,23 +89,17 @@ def deciding_move(
 ) -> tuple[int, TeamText] | None:
     """Return the frame that decided the match and a description of it, or None if nobody won.
 
-    If a team forfeited, this is the frame of its fault. Otherwise it is the move in which the
-    winner brought the most food home. If several moves are equal, the latest is chosen.
+    If a team forfeited, this is the frame of its fault. Otherwise it is the move after which the
+    winner kept the lead.
     """
     faults = faults_of(replay)
     if replay["end"] == End.VOID or replay["score"] == 0:
         return None
     if faults:
         return faults[0].move, describe_forfeit(faults[0])
-    sign = 1 if replay["score"] > 0 else -1
-    gains = [
-        (sign * (after.score - before.score), move)
-        for move, (before, after) in enumerate(pairwise(states), start=1)
-    ]
-    dots, move = max(gains, default=(0, 0))
-    if dots <= 0:
-        return None
-    lead = sign * states[move].score
-    then = f"led by {lead}" if lead > 0 else f"trailed by {-lead}" if lead else "tied the score"
     winner = leading_side(replay["score"])
-    return move, (winner, f" brought {_food_text(dots)} home at move {move} and {then}")
+    move = 1 + max(n for n, state in enumerate(states) if leading_side(state.score) != winner)
+    if move == len(states):  # a match from another rules version can end differently here
+        return None
+    food = _food_text(abs(states[move].score - states[move - 1].score))
+    return move, (winner, f" brought {food} home at move {move} and led from then on")

@@ -55,12 +55,14 @@ def test_capsules_and_deaths_are_highlights_even_on_a_start_cell():
     ]
 
 
-def test_the_deciding_moment_is_the_winners_largest_delivery():
-    film = build_playback(match({0: RAID + "EEWW"}))
-    assert film["decided"] == {
-        "move": 33,
-        "text": ["red", " brought 2 food home at move 33 and led by 2"],
-    }
+@pytest.mark.parametrize(
+    ("walks", "move"),
+    [({0: "EEEEEEWW" + "SEEESWWW"}, 29), ({0: "EEEEEEWW" + "SEEESWWW", 3: "-WWWWWWEE"}, 61)],
+    ids=["a larger delivery follows", "the first lead is lost"],
+)
+def test_the_deciding_moment_is_the_move_after_which_the_winner_kept_the_lead(walks, move):
+    decided = build_playback(match(walks))["decided"]
+    assert (decided["move"], decided["text"][0]) == (move, "red")
 
 
 def test_a_fault_is_always_the_deciding_moment():
