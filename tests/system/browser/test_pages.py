@@ -102,7 +102,7 @@ GRADE_PAGES = {
 }
 """The instructor's pages that need a grading scheme."""
 MAX_PAGE_BYTES = 150_000
-"""Maximum bytes for a page, including its styles and scripts but not its GIFs."""
+"""Maximum bytes for a page, including its styles and scripts but not GIFs or the typeface."""
 MAX_EDITOR_PAGE_BYTES = 750_000  # includes the scripts of both Web Workers, which may have started
 
 INSPECT_PAGE = """() => ({
@@ -111,7 +111,7 @@ INSPECT_PAGE = """() => ({
         .filter(e => e.type !== 'hidden' && !e.labels?.length && !e.getAttribute('aria-label'))
         .map(e => e.outerHTML),
     sizes: performance.getEntries()
-        .filter(e => e.decodedBodySize && !e.name.endsWith('.gif'))
+        .filter(e => e.decodedBodySize && !/[.](gif|woff2)$/.test(e.name))
         .map(e => [e.name, e.decodedBodySize]),
 })"""
 OVERFLOW = """() => [document.documentElement.scrollWidth, document.documentElement.clientWidth]"""

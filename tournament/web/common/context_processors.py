@@ -53,7 +53,10 @@ def assets_without(
     A long page passes the result to `base.html` as `page_assets`, to stay small.
     """
     return {
-        "sheets": [f"css/{name}.css" for name in STYLESHEETS if name not in sheets],
+        "sheets": [
+            "fonts/inter.css",
+            *(f"css/{one}.css" for one in STYLESHEETS if one not in sheets),
+        ],
         "scripts": [f"js/{name}.js" for name in SCRIPTS if name not in scripts],
     }
 

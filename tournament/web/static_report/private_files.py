@@ -24,11 +24,12 @@ from tournament.web.agents.check_progress import steps_of
 from tournament.web.common.templatetags.components import fault_title
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
 from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
-from tournament.web.static_report.rendering import render_page, style_sheet
+from tournament.web.static_report.rendering import font_files, render_page, style_sheet
 from tournament.web.static_report.team_results import Row, match_result, side_of, team_context
 from tournament.web.tournaments.views.job import verdict_of
 
 INDEX = "teams.csv"
+_STYLE_SHEET = "assets/style.css"
 
 
 def write_private_files(
@@ -95,7 +96,8 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
 
 
 def _team_files(results: dict[str, Any], agents: list[Agent], checks: dict[int, Check]) -> Files:
-    files = {"style.css": style_sheet()}
+    files = {f"assets/{name}": file for name, file in font_files().items()}
+    files[_STYLE_SHEET] = style_sheet()
     submissions = []
     for agent in agents:
         source = _source_name(agent) if store.has(agent.sha256) else ""
@@ -105,7 +107,7 @@ def _team_files(results: dict[str, Any], agents: list[Agent], checks: dict[int, 
     context = {
         "team": agents[0].team,
         "submissions": submissions,
-        "assets": {"style": "style.css"},
+        "assets": {"style": _STYLE_SHEET},
     }
     files["index.html"] = render_page("private.html", context | results)
     return files

@@ -14,9 +14,10 @@ from django.utils.safestring import SafeString, mark_safe
 
 from pacman_engine.playback.html_export import STATIC, bundle_modules
 from tournament import __version__
-from tournament.web.static_report.folder import OutputFile
+from tournament.web.static_report.folder import Files, OutputFile
 
 _SHEETS = ("tokens", "base", "frame", "components", "tables", "reports", "tournaments", "ratings")
+_FONT_SHEET = STATIC / "fonts/inter.css"
 
 
 def render_page(template: str, context: dict[str, Any]) -> OutputFile:
@@ -30,7 +31,15 @@ def render_page(template: str, context: dict[str, Any]) -> OutputFile:
 
 @cache
 def style_sheet() -> OutputFile:
-    return _joined_sheets(*_SHEETS, "static-report")
+    rules = _joined_sheets(*_SHEETS, "static-report").build()
+    return OutputFile.of(_FONT_SHEET.read_bytes() + rules)
+
+
+@cache
+def font_files() -> Files:
+    """Return the typeface and its licence, which must be in the same folder as the style sheet."""
+    paths = sorted(set(_FONT_SHEET.parent.glob("inter*")) - {_FONT_SHEET})
+    return {path.name: OutputFile.of(path.read_bytes()) for path in paths}
 
 
 @cache

@@ -26,7 +26,7 @@ from tournament.web.static_report.folder import (
 )
 from tournament.web.static_report.match_files import match_files
 from tournament.web.static_report.pages import EXPORTED_TABLES, Pages
-from tournament.web.static_report.rendering import assets
+from tournament.web.static_report.rendering import assets, font_files
 
 
 def write_report(
@@ -64,6 +64,7 @@ def _report_files(tournament: Tournament, previous_ranks: Mapping[int, int] | No
     contents = load_contents(current)
     matches = match_files(contents)
     return {
+        **{f"assets/{name}": file for name, file in font_files().items()},
         **dict(assets().values()),
         **matches.files,
         **_exports(current),

@@ -194,7 +194,7 @@ def test_each_private_folder_has_only_its_teams_files(cup, out):
     index = list(csv.DictReader(io.StringIO((out / "teams.csv").read_text("utf-8-sig"))))
     assert {row["team"] for row in index} == {team.name for team in Team.objects.all()}
     for folder in (row["folder"] for row in index):
-        found = set(re.findall(r"PRIVATE-[\w-]+", all_bytes(out / folder).decode()))
+        found = set(re.findall(r"PRIVATE-[\w-]+", all_bytes(out / folder).decode("latin-1")))
         kinds = ("source", "check", "output", "code", "message", "hint")
         assert found == {f"PRIVATE-{folder}-{kind}" for kind in kinds}
         assert broken_links(out / folder) == []
