@@ -57,7 +57,7 @@ def test_capsules_and_deaths_are_highlights_even_on_a_start_cell():
 
 @pytest.mark.parametrize(
     ("walks", "move"),
-    [({0: "EEEEEEWW" + "SEEESWWW"}, 29), ({0: "EEEEEEWW" + "SEEESWWW", 3: "-WWWWWWEE"}, 61)],
+    [({0: "EEEEEEWW" + "SEEEWWW"}, 29), ({0: "EEEEEEWW" + "SEEEWWW", 3: "-WWWWWWEE"}, 57)],
     ids=["a larger delivery follows", "the first lead is lost"],
 )
 def test_the_deciding_moment_is_the_move_after_which_the_winner_kept_the_lead(walks, move):
