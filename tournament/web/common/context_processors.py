@@ -106,20 +106,24 @@ def frame(request: HttpRequest) -> dict[str, Any]:
 
     `frame` has the data that `base.html` shows around the content. `here` is the user's
     `CourseAccess` for the current course, and `may` maps each `Resource` to whether the user may
-    access it. `has_unread` is true if the user has unread notifications in the course.
+    access it.
     """
     return {
         "frame": SimpleLazyObject(lambda: _frame(request)),
         "here": SimpleLazyObject(lambda: current_access(request)),
         "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
-        "has_unread": SimpleLazyObject(
-            lambda: unread(request.user.pk or 0, course_of(request)).exists()
-        ),
     }
 
 
 def _home(request: HttpRequest) -> str:
     return course_of(request).get_absolute_url() if len(course_access(request.user)) > 1 else "/"
+
+
+def _unread_count(request: HttpRequest) -> int | None:
+    """Count the unread notifications, or return None if the user cannot open the course's list."""
+    if not (request.user.is_authenticated and current_access(request).is_visible):
+        return None
+    return unread(request.user.pk, course_of(request)).count()
 
 
 def _frame(request: HttpRequest) -> dict[str, Any]:
@@ -130,6 +134,7 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
             (provider["APP"]["name"], reverse(f"{kind}_login", args=["university"]))
             for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
         ],
+        "unread": _unread_count(request),
         "nav": navigation(request),
         "strip": live_strip(course_of(request)) if current_access(request).is_visible else None,
         "student_view": is_viewing_as_student(request.user),

@@ -11,7 +11,7 @@ from django.views.decorators.http import require_http_methods, require_POST
 from tournament.classroom.series.calendar_feed import feed_url
 from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
-from tournament.results.notices.selectors import notices_of
+from tournament.results.notices.selectors import notices_of, unread
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import validated_data
@@ -43,7 +43,5 @@ def index(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.ACCOUNT)
 def mark_all_read(request: SignedInRequest) -> HttpResponse:
-    notices_of(request.user.pk, course_of(request)).filter(is_read=False).update(is_read=True)
-    if "list" in request.POST:
-        return redirect("notices:list")
-    return redirect("home" if "home" in request.POST else "agents:my_team")
+    unread(request.user.pk, course_of(request)).update(is_read=True)
+    return redirect("notices:list")

@@ -1,5 +1,6 @@
 """Tests for notifications about results, errors and deadlines, and for their emails."""
 
+import re
 from smtplib import SMTPDataError
 from unittest.mock import patch
 
@@ -76,7 +77,25 @@ def test_a_team_is_notified_of_its_rank_and_the_reason(student, rivals, bob, eve
     page = student.get("/my-team/notices/").text
     assert notifications_of(bob)[1] in page
     assert page.count("Unread: ") == 1
-    assert "Unread: " not in student.post("/my-team/notices/read/", {"list": ""}, follow=True).text
+    assert "Unread: " not in student.post("/my-team/notices/read/", follow=True).text
+
+
+def bell_count(client):
+    """Return the number on the header's bell as text, or None if there is no bell."""
+    bell = re.search(r'(?s)<a class="bell" href="/my-team/notices/".*?</a>', client.get("/").text)
+    return bell and "".join(re.findall("<b>(.*)</b>", bell[0]))
+
+
+def test_the_header_counts_unread_notifications_of_public_results(student, rivals, anonymous):
+    cup = started_tournament(rivals)
+    play_to_completion()
+    assert (bell_count(student), bell_count(anonymous)) == ("1", None)
+    controls.set_visibility(tournament=cup, actor=None, shown_until=HIDDEN)
+    assert bell_count(student) == ""
+    controls.set_visibility(tournament=cup, actor=None)
+    assert bell_count(student) == "1"
+    student.post("/my-team/notices/read/")
+    assert bell_count(student) == ""
 
 
 def test_a_repeated_error_is_notified_once_per_error_and_version(rivals, bob):
