@@ -114,6 +114,7 @@ INSPECT_PAGE = """() => ({
         .filter(e => e.decodedBodySize && !/[.](gif|woff2)$/.test(e.name))
         .map(e => [e.name, e.decodedBodySize]),
 })"""
+HAS_TYPEFACE = """async () => [...await document.fonts.ready].some(f => f.status === 'loaded')"""
 OVERFLOW = """() => [document.documentElement.scrollWidth, document.documentElement.clientWidth]"""
 
 
@@ -166,6 +167,7 @@ def check_page(page: Page, name: str, url: str) -> None:
     assert all(after - before <= 1 for before, after in pairwise(headings))
     assert found["unlabelled"] == []
     assert page.title()
+    assert page.evaluate(HAS_TYPEFACE)
     max_bytes = MAX_EDITOR_PAGE_BYTES if name == "play" else MAX_PAGE_BYTES
     assert 0 < sum(size for _, size in found["sizes"]) < max_bytes, found["sizes"]
     check_appearance(page, name)
@@ -322,12 +324,34 @@ def test_the_countdown_omits_a_unit_that_is_zero(fresh_page: Page):
     expect(page.get_by_role("timer")).to_have_text(list(expected.values()))
 
 
-def test_ticking_two_teams_compares_them(open_page: OpenPage):
+def test_the_leaderboard_leads_to_the_comparison_of_two_teams(open_page: OpenPage):
     page = open_page()
     visit(page, "/leaderboard/")
-    page.get_by_label("Compare Night Owls").check()
-    page.get_by_label("Compare Late Risers").click()
+    page.get_by_role("link", name="Compare").click()
+    page.get_by_label("First team").select_option(label="Night Owls")
+    page.get_by_label("Second team").select_option(label="Late Risers")
+    page.get_by_role("button", name="Compare").click()
     expect(page.get_by_role("heading", name="Head-to-head")).to_be_visible()
+
+
+def test_notifications_are_in_the_header_on_a_phone(open_page: OpenPage):
+    page = open_page("bob", width=360)
+    visit(page, "/guide/")
+    bell = page.get_by_role("banner").get_by_role("link", name="Notifications")
+    expect(bell).to_be_in_viewport(ratio=1)
+    bell.click()
+    expect(page.locator("h1")).to_have_text("Notifications")
+
+
+def test_with_reduced_motion_the_front_pages_match_plays_only_on_request(fresh_page: Page):
+    page = fresh_page
+    page.emulate_media(reduced_motion="reduce")
+    visit(page, "/")
+    shows = "suffix => document.querySelector('.hero img').currentSrc.endsWith(suffix)"
+    page.wait_for_function(shows, arg=".png")
+    for button, suffix in (("Play", ".gif"), ("Stop", ".png")):
+        page.get_by_role("button", name=button).press("Enter")
+        page.wait_for_function(shows, arg=suffix)
 
 
 def test_signing_out_ends_the_session(open_page: OpenPage):

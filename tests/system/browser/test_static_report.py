@@ -11,7 +11,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from tests.live_site import Site
 from tests.system.browser.conftest import TIMEOUT_MS, screenshot
-from tests.system.browser.test_pages import INSPECT_PAGE, OVERFLOW
+from tests.system.browser.test_pages import HAS_TYPEFACE, INSPECT_PAGE, OVERFLOW
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
@@ -45,6 +45,7 @@ def assert_accessible_and_responsive(page: Page) -> None:
     assert found["headings"][0] == found["headings"].count(1) == 1
     assert all(after - before <= 1 for before, after in pairwise(found["headings"]))
     assert found["unlabelled"] == []
+    assert page.evaluate(HAS_TYPEFACE)
     for width in (360, 768, 1280):
         page.set_viewport_size({"width": width, "height": 800})
         screenshot(page, f"static-report-{page.title().split()[0]}-{width}")

@@ -5,16 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Q
 
 from pacman_engine.job_documents import MATCHES_PER_JOB
-from tournament.domain.agents.models import PLAYS, Agent, Team
-from tournament.domain.agents.states import AgentState
-from tournament.domain.courses.models import Course
+from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.standings.aggregates import COUNTED, COUNTS_FOR
-from tournament.results.standings.models import EntryTotals, TeamTotals
+from tournament.results.standings.models import TeamTotals
 from tournament.results.standings.points import Tally
 from tournament.results.standings.selectors import StandingsLine, entries_of
 
@@ -22,9 +20,6 @@ from .models import TeamRating, TournamentRating, VersionRating
 from .rank_ranges import matches_to_decide
 
 MAX_RECENT = 12
-NO_VERSION = "No submission has passed its check"
-NOT_PLAYED = "Waiting for their first released results from a rated tournament"
-REMOVED = "Removed from the tournaments that they entered"
 
 
 @dataclass(frozen=True)
@@ -84,18 +79,6 @@ def plausible_ranks(
         for line, ends in found.values()
         if ends and line.rank
     }
-
-
-def unlisted_teams(course: Course) -> dict[str, list[Team]]:
-    """Return the teams that are not on the leaderboard, grouped by the reason."""
-    teams = Team.objects.filter(PLAYS, course=course).exclude(totals__tournaments__gt=0).distinct()
-    ready = Agent.objects.filter(team=OuterRef("pk"), state=AgentState.READY)
-    out = EntryTotals.objects.filter(entry__team=OuterRef("pk"), rank=None)
-    found: dict[str, list[Team]] = {}
-    for team in teams.annotate(is_ready=Exists(ready), is_out=Exists(out)):
-        reason = REMOVED if team.is_out else NOT_PLAYED if team.is_ready else NO_VERSION
-        found.setdefault(reason, []).append(team)
-    return found
 
 
 def latest_versions(team: Team) -> list[VersionRating]:

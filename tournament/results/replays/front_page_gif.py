@@ -16,11 +16,13 @@ from .models import Gif
 def latest_gif(course: AnyCourse) -> Gif | None:
     """Return the course's most recently rendered public GIF, for the front page, or None.
 
-    Its match, job and teams are preloaded. Takes two queries.
+    Forfeited matches are skipped: they may have no moves, and would advertise a team's error. The
+    GIF's match, job and teams are preloaded. Takes two queries.
     """
     public = Match.objects.filter(
         public_jobs("job__"),
         pk=OuterRef("match"),
+        faults=None,
         job__tournament__state__in=STARTED_STATES,
         job__tournament__course=course,
     )
@@ -30,9 +32,7 @@ def latest_gif(course: AnyCourse) -> Gif | None:
     latest = rendered.order_by("-finished_at", "-pk").values_list("pk", flat=True).first()
     return (
         Gif.objects.filter(pk=latest)
-        .select_related(
-            "match__job__tournament", "match__job__first__team", "match__job__second__team"
-        )
+        .select_related("match__job__first__team", "match__job__second__team")
         .defer("match__job__spec")
         .first()
     )

@@ -1,13 +1,16 @@
-"""The leaderboard's rows with their small plots, for the `standings/_table.html` template."""
+"""One page of the leaderboard's rows with their small plots, for `standings/_table.html`."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from django.core.paginator import Page, Paginator
+
 from tournament.results.ratings.leaderboard import LeaderboardLine
 from tournament.web.standings.rating_plots import Axis, Interval
 
+TEAMS_PER_PAGE = 25
 TREND_WIDTH, TREND_HEIGHT = 56, 20
 _MIN_TREND_SPAN = 4  # in ranks, so that a change of one rank does not fill the plot
 
@@ -23,21 +26,37 @@ class Trend(NamedTuple):
 
 
 class Row(NamedTuple):
+    """`follows_gap` is True if teams are left out between the previous row and this one."""
+
     line: LeaderboardLine
     bar: Interval | None
     trend: Trend | None
+    follows_gap: bool
 
 
 class Table(NamedTuple):
     rows: list[Row]
     axis: Axis
+    page: Page[int]
 
     @property
     def has_trends(self) -> bool:
         return any(row.trend for row in self.rows)
 
 
-def leaderboard_table(lines: Sequence[LeaderboardLine]) -> Table:
+def leaderboard_table(
+    lines: Sequence[LeaderboardLine], page_number: str | None, own_team: int | None
+) -> Table:
+    """Return a page of `lines`, plus the line of the team with the ID `own_team`.
+
+    All pages have the same axis, so that their bars can be compared.
+    """
+    page = Paginator(range(len(lines)), TEAMS_PER_PAGE).get_page(page_number)
+    shown = {
+        index: line
+        for index, line in enumerate(lines)
+        if index in page.object_list or line.team.pk == own_team
+    }
     axis = Axis.without_outliers([line.rating for line in lines if line.rating and line.is_rated])
     longest = max((len(line.trend) for line in lines), default=0)
     rows = [
@@ -45,10 +64,11 @@ def leaderboard_table(lines: Sequence[LeaderboardLine]) -> Table:
             line,
             axis.interval(line.rating) if line.rating and line.is_rated else None,
             trend_of(line.trend, longest),
+            index > min(shown) and index - 1 not in shown,
         )
-        for line in lines
+        for index, line in shown.items()
     ]
-    return Table(rows, axis)
+    return Table(rows, axis, page)
 
 
 def trend_of(ranks: Sequence[int], longest: int) -> Trend | None:

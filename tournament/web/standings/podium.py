@@ -1,48 +1,64 @@
-"""A tournament's winner and runners-up, for the `tournaments/_podium.html` template."""
+"""The best teams of a tournament or of the leaderboard, for `components/podium.html`."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.results.ratings.leaderboard import LeaderboardLine
 from tournament.results.standings.selectors import FINAL_TITLE, StandingsLine
 
 MAX_TEAMS = 4
 LAST_RANK = 3
 
 
-class Finisher(NamedTuple):
-    line: StandingsLine
+class Step(NamedTuple):
+    """A team on the podium. `figure` is the text of the points or the rating behind its rank."""
+
+    rank: int
+    team: Team
     url: str
+    figure: str
 
 
 @dataclass(frozen=True)
 class Podium:
-    """The best teams. `unnamed` counts the teams in first place that do not fit into `winners`.
+    """`top` has every team down to third place, best first. With ties, not all of them may fit."""
 
-    `stage` says which pairings the teams' points come from. It is empty for all of them.
-    """
-
+    top: list[Step]
     title: str
-    winners: list[Finisher]
-    unnamed: int
-    runners_up: list[Finisher]
-    stage: str
-    is_decided: bool
+    note: str = ""
+    is_decided: bool = False
 
     @property
-    def is_tie_break(self) -> bool:
-        """True if second place has as many points as first place."""
-        points = self.winners[0].line.tally.points
-        return any(one.line.tally.points == points for one in self.runners_up)
+    def steps(self) -> list[Step]:
+        """The teams that are shown. A runner-up is shown only if all teams of its rank fit."""
+        cut_off = {step.rank for step in self.top[MAX_TEAMS:]} - {1}
+        return [step for step in self.top[:MAX_TEAMS] if step.rank not in cut_off]
+
+    @property
+    def unnamed(self) -> int:
+        """The number of teams in first place that are not shown."""
+        return sum(step.rank == 1 for step in self.top[MAX_TEAMS:])
 
 
-def podium(
+def leaderboard_podium(lines: Iterable[LeaderboardLine]) -> Podium | None:
+    """Return the teams with the highest ratings, or None if no ranked team has a rating."""
+    top = [
+        Step(line.rank, line.team, line.team.get_absolute_url(), f"Rating {line.rating.points}")
+        for line in lines
+        if line.rating and 0 < line.rank <= LAST_RANK
+    ]
+    return Podium(top, "Top teams") if top else None
+
+
+def tournament_podium(
     tournament: Tournament,
     tables: Mapping[str, list[StandingsLine]],
     url_of: Callable[[Team], str] = Team.get_absolute_url,
@@ -50,24 +66,24 @@ def podium(
     """Return the best teams in the standings `tables`.
 
     Returns None if the tournament was cancelled, or if no ranked team has scored in the deciding
-    stage. A runner-up is named only if all teams that share its rank fit.
+    stage.
     """
     lines, stage = _deciding_stage(tournament, tables)
-    top = [line for line in lines if line.rank and line.rank <= LAST_RANK]
-    if tournament.state == TournamentState.CANCELLED or not (top and top[0].tally.points):
+    top = [(line.rank, line) for line in lines if line.rank and line.rank <= LAST_RANK]
+    best = top[0][1].tally.points if top else 0
+    if tournament.state == TournamentState.CANCELLED or not best:
         return None
-    winners = [line for line in top if line.rank == 1]
-    cut_off = {line.rank for line in top[MAX_TEAMS:]}
-    runners_up = [line for line in top if line.rank not in {1, *cut_off} and line.tally.jobs]
+    steps = [
+        Step(rank, line.entry.team, url_of(line.entry.team), counted(line.tally.points, "point"))
+        for rank, line in top
+        if rank == 1 or line.tally.jobs
+    ]
+    notes = [f"Points {stage}."] if stage else []
+    if any(rank > 1 and line.tally.points == best for rank, line in top):
+        notes.append("A tie-break decides first place.")
     is_decided = tournament.has_ended and not tournament.cutoff
-    return Podium(
-        title=_title(tournament, len(winners), is_decided=is_decided),
-        winners=[Finisher(line, url_of(line.entry.team)) for line in winners[:MAX_TEAMS]],
-        unnamed=len(winners[MAX_TEAMS:]),
-        runners_up=[Finisher(line, url_of(line.entry.team)) for line in runners_up],
-        stage=stage,
-        is_decided=is_decided,
-    )
+    title = _title(tournament, sum(step.rank == 1 for step in steps), is_decided=is_decided)
+    return Podium(steps, title, " ".join(notes), is_decided)
 
 
 def _deciding_stage(

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime
 from itertools import pairwise
+from math import ceil
 from statistics import median
 from typing import NamedTuple
 
@@ -18,7 +18,7 @@ _TICK_STEPS = (10, 20, 50, 100, 200, 400, 500, 1000, 2000)
 _MAX_TICKS, _PADDING = 5, 0.12
 _MARGIN = 10  # the minimum padding of an axis, in rating points
 _OUTLIER_DISTANCE = 600  # outliers are this many points below the median (odds of 64 to 1)
-_LABEL_HEIGHT, _LABEL_WIDTH = 9, 7
+_LABEL_HEIGHT, _MAX_LABELS = 9, 6
 
 
 class Axis(NamedTuple):
@@ -70,15 +70,14 @@ class Interval(NamedTuple):
         return round(abs(self.end - self.start), 1)
 
 
-class Box(NamedTuple):
-    """A submission's box in the rating history plot.
+class Point(NamedTuple):
+    """A submission in the rating history plot.
 
-    `x` spans the tournaments that the submission played, and `y` is the confidence interval of its
-    rating. `show_label` is True if there is space for its name.
+    `y` is its rating's confidence interval. `show_label` is True if there is space for its name.
     """
 
     rating: VersionRating
-    x: Interval
+    x: float
     y: Interval
     show_label: bool
 
@@ -104,14 +103,10 @@ class History:
     pairs. `changes` is ordered newest first.
     """
 
-    boxes: list[Box]
+    points: list[Point]
     grid: list[tuple[float, int]]
     baselines: list[tuple[float, str]]
     changes: list[Change]
-
-    @property
-    def since(self) -> datetime:
-        return min(box.rating.first_at for box in self.boxes)
 
 
 def history(versions: Sequence[VersionRating], baselines: Sequence[TeamRating]) -> History | None:
@@ -132,17 +127,14 @@ def history(versions: Sequence[VersionRating], baselines: Sequence[TeamRating]) 
             lines.append((y_axis.at(one.points), one.team.name))
     changes = [Change(versions[0]), *(_change(*two) for two in pairwise(versions))]
     grid = [(y_axis.at(points), points) for points in axis.ticks()]
-    return History([*_boxes(versions, y_axis)], grid, lines, changes[::-1])
+    return History([*_points(versions, y_axis)], grid, lines, changes[::-1])
 
 
-def _boxes(versions: Sequence[VersionRating], y_axis: Axis) -> Iterator[Box]:
-    time = Axis(min(one.first for one in versions), versions[-1].last + 1)
-    last_label_x = 200.0
-    for one in reversed(versions):
-        x = Interval(*map(time.at, (one.first, (one.first + one.last + 1) / 2, one.last + 1)))
-        show_label = abs(last_label_x - x.middle) > _LABEL_WIDTH
-        last_label_x = x.middle if show_label else last_label_x
-        yield Box(one, x, y_axis.interval(one), show_label)
+def _points(versions: Sequence[VersionRating], y_axis: Axis) -> Iterator[Point]:
+    x_axis, step = Axis(0, len(versions)), ceil(len(versions) / _MAX_LABELS)
+    for number, one in enumerate(versions, start=1):
+        show_label = (len(versions) - number) % step == 0
+        yield Point(one, x_axis.at(number - 0.5), y_axis.interval(one), show_label)
 
 
 def _change(before: VersionRating, after: VersionRating) -> Change:

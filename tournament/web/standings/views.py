@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
+from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
@@ -18,12 +19,14 @@ from tournament.results.ratings import selectors as ratings
 from tournament.results.ratings.leaderboard import leaderboard, line_of
 from tournament.web.common.access import requires
 from tournament.web.common.context_processors import assets_without
-from tournament.web.common.current_course import course_of
+from tournament.web.common.current_course import course_of, current_access
 from tournament.web.standings.leaderboard_table import leaderboard_table
+from tournament.web.standings.podium import leaderboard_podium
 from tournament.web.standings.rating_plots import Axis
 
 from .statistics_text import statistics_context
 
+STATISTICS_PER_PAGE = 100
 _ASSETS = assets_without(
     sheets=("forms", "reports", "tournaments", "layouts", "volunteers"),
     scripts=("copy", "dialog", "gif-toggle", "crosstab", "tabs", "local-time", "upload"),
@@ -33,10 +36,12 @@ _ASSETS = assets_without(
 @require_safe
 @requires(Resource.STANDINGS)
 def leaderboard_page(request: HttpRequest) -> HttpResponse:
-    course = course_of(request)
+    lines, own_team = leaderboard(course=course_of(request)), current_access(request).team
+    table = leaderboard_table(lines, request.GET.get("page"), own_team)
     context = {
-        "table": leaderboard_table(leaderboard(course=course)),
-        "unlisted": ratings.unlisted_teams(course).items(),
+        "table": table,
+        "podium": None if table.page.has_previous() else leaderboard_podium(lines),
+        "is_own_team_unranked": own_team and all(line.team.pk != own_team for line in lines),
         "page_assets": _ASSETS,
     }
     return render(request, "standings/leaderboard.html", context)
@@ -74,8 +79,8 @@ def compare_teams(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def statistics_page(request: HttpRequest) -> HttpResponse:
-    return render(
-        request,
-        "standings/statistics.html",
-        statistics_context(page=request.GET.get("page"), course=course_of(request)),
-    )
+    course = course_of(request)
+    teams = Paginator(leaderboard(course=course), STATISTICS_PER_PAGE)
+    context = statistics_context(page=request.GET.get("page"), course=course)
+    context |= {"teams": teams.get_page(request.GET.get("teams")), "page_assets": _ASSETS}
+    return render(request, "standings/statistics.html", context)

@@ -17,7 +17,7 @@ from tournament.web.standings.cross_table import (
     format_cell,
     row_cells,
 )
-from tournament.web.standings.podium import podium
+from tournament.web.standings.podium import tournament_podium
 from tournament.web.standings.rating_plots import Axis
 from tournament.web.static_report.contents import Contents, Pairing, load_ratings
 from tournament.web.static_report.folder import Files, OutputFile
@@ -71,7 +71,7 @@ class Pages:
                 for title, lines in found.items()
             ],
             "axis": axis,
-            "podium": podium(self.contents.tournament, found, team_page),
+            "podium": tournament_podium(self.contents.tournament, found, team_page),
             "featured": self._featured(),
             "downloads": EXPORTED_TABLES.items(),
             "has_ratings": bool(self.ratings),

@@ -16,7 +16,18 @@ from pacman_engine.playback.html_export import STATIC, bundle_modules
 from tournament import __version__
 from tournament.web.static_report.folder import Files, OutputFile
 
-_SHEETS = ("tokens", "base", "frame", "components", "tables", "reports", "tournaments", "ratings")
+_SHEETS = (
+    "tokens",
+    "base",
+    "frame",
+    "components",
+    "tables",
+    "reports",
+    "tournaments",
+    "ratings",
+    "podium",
+    "team",
+)
 _FONT_SHEET = STATIC / "fonts/inter.css"
 
 

@@ -56,7 +56,7 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
         if number != 20:  # The server is down during the 20th scheduled tournament.
             play_to_completion(play_quickly)
         if number == 10:
-            page = text_of(client_of(bob).get("/"))
+            page = text_of(client_of(bob).get("/my-team/"))
             assert "too late for Nightly, 15 Nov 2026. It will play in <strong>Nightly, 17" in page
         if number == 30:
             client_of(ada).post(f"/people/{roster_entry('s2').pk}/team/", {"team": teams[59].pk})

@@ -91,8 +91,7 @@ def test_an_opened_invitation_is_kept_when_the_visitor_signs_up_separately(
     anonymous.get(path_of(invitation))
     new = {"username": "new", "email": "other@uni.example", "password": "correct horse battery"}
     anonymous.post("/accounts/sign-up/", new)
-    for page in ("/", "/my-team/"):
-        assert "bob invited you" in anonymous.get(page).text
+    assert "bob invited you" in anonymous.get("/my-team/").text
     anonymous.post(f"/invitations/{invitation.pk}/answer/", {"answer": "accept"})
     assert Membership.objects.get(user__username="new").team == bobs_team
 

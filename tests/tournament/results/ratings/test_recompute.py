@@ -19,7 +19,6 @@ from tournament.pipeline.submissions.checks import apply_verdict
 from tournament.results.ratings import queue
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.ratings.models import Refresh, TeamRating, TournamentRating, VersionRating
-from tournament.results.ratings.selectors import NO_VERSION, NOT_PLAYED, REMOVED
 
 pytestmark = pytest.mark.usefixtures("rivals")
 
@@ -65,7 +64,7 @@ def test_a_bug_fix_starts_unrated_and_recovers_in_one_tournament(rivals, bob, cl
     upload(owls)
     assert (rating(owls).points, rating(owls).version) == (broken.points, 2)
     assert rating(owls).margin > broken.margin
-    assert f"v2 Unrated {broken.points} from v1" in text(client_of(bob), "/leaderboard/")
+    assert f"{broken.points} v2 unrated" in text(client_of(bob), "/leaderboard/")
     play_and_rate(field, rounds=3)
     assert (leaderboard(course=FIRST)[0].team, rating(owls).best) == (owls, 1)
     assert leaderboard(course=FIRST)[0].tally.average < leaderboard(course=FIRST)[1].tally.average
@@ -132,16 +131,15 @@ def test_a_baseline_anchors_the_rating_scale_across_courses(rivals, robotics):
     assert rating(heir).points == rating(rivals[1]).points != 2000
 
 
-def test_the_leaderboard_explains_every_unrated_team(rivals, make_team, make_user, anonymous):
-    make_team("Idle", make_user("ida"))
-    add_agent(make_team("Late", make_user("lea")))
+def test_only_its_members_are_told_that_a_team_is_unranked(rivals, anonymous, client_of, bob, eve):
     cup = play_and_rate(rivals)
     controls.remove_entry(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
     update_ratings()
     page = text(anonymous, "/leaderboard/")
-    assert "Night Owls No rated matches Unrated" in page
-    for expected in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{REMOVED}: Early Birds"):
-        assert expected in page
+    assert "Night Owls \N{EN DASH} Unrated" in page
+    assert "Early Birds" not in page
+    pages = [one.get("/leaderboard/").text for one in (anonymous, client_of(bob), client_of(eve))]
+    assert ['id="unranked"' in html for html in pages] == [False, False, True]
     assert "once at least two" in text(anonymous, "/leaderboard/compare/")
 
 
@@ -149,7 +147,7 @@ def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkey
     cup = play_and_rate([*rivals, *make_teams(2)])
     monkeypatch.delattr("tournament.results.ratings.bradley_terry.Fit.__init__")
     assert "2 likely 1\N{EN DASH}3 Early Birds" in text(anonymous, cup.get_absolute_url())
-    assert "1 likely 1\N{EN DASH}2 Night Owls" in text(anonymous, "/")
+    assert "Night Owls 1 1\N{EN DASH}2" in text(anonymous, "/leaderboard/statistics/")
     assert "#1 of 4" in text(anonymous, "/teams/night-owls/")
     page = text(anonymous, "/leaderboard/compare/?team=early-birds&team=night-owls")
     assert re.search(r"[89]\d% chance that Night Owls is stronger .* About \d+ more matches", page)
@@ -163,7 +161,7 @@ def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkey
 def test_every_page_with_an_interval_mentions_the_layouts(rivals, bob, client_of):
     cup = play_and_rate([*rivals, *make_teams(2)])
     duel = "/leaderboard/compare/?team=early-birds&team=night-owls"
-    for url in ("/", "/leaderboard/", "/my-team/results/", "/teams/early-birds/", duel):
+    for url in ("/leaderboard/", "/my-team/results/", "/teams/early-birds/", duel):
         assert re.search(r"(the|these) layouts", text(client_of(bob), url)), url
     assert re.search(r"(the|these) layouts", text(client_of(bob), cup.get_absolute_url()))
 

@@ -8,16 +8,21 @@ from pathlib import Path
 import pytest
 from django.contrib.staticfiles.finders import find
 
-from tests.tournament.factories import make_played_tournament, make_teams
+from tests.tournament.factories import add_agent, make_played_tournament, make_teams
 from tests.tournament.results.ratings.test_recompute import play_and_rate, text, upload
 from tests.tournament.simulated_term import make_baselines, update_ratings
 from tests.tournament.web.agents.html_checker import HtmlChecker
-from tournament.domain.agents.models import Team
+from tournament.domain.agents.models import Membership, Team
 from tournament.results.ratings.models import TeamRating
 from tournament.results.ratings.rank_history import MAX_TREND
 from tournament.results.standings.models import TeamTotals
 from tournament.web.common.emblems import COLOURS, emblem
-from tournament.web.standings.leaderboard_table import TREND_HEIGHT, TREND_WIDTH, trend_of
+from tournament.web.standings.leaderboard_table import (
+    TEAMS_PER_PAGE,
+    TREND_HEIGHT,
+    TREND_WIDTH,
+    trend_of,
+)
 
 pytestmark = pytest.mark.django_db
 DASH = "\N{EN DASH}"
@@ -54,17 +59,30 @@ def test_the_totals_add_up(played, anonymous):
         assert 1 <= int(row["likely_best"]) <= int(row["rank"]) <= int(row["likely_worst"]) <= 7
 
 
-@pytest.mark.parametrize("url", ["/", "/leaderboard/"])
-def test_a_page_shows_the_exported_numbers(played, anonymous, url):
-    page = text(anonymous, url)
+def test_a_row_has_the_exported_rating_margin_and_record_and_nothing_else(played, anonymous):
+    form = "{rank} {team} {rating} ± {margin} " + DASH.join(("{won}", "{drawn}", "{lost}"))
+    assert " ".join(map(form.format_map, exported(anonymous))) in text(anonymous, "/leaderboard/")
+
+
+def test_the_statistics_page_has_the_other_exported_numbers(played, anonymous):
+    page = text(anonymous, "/leaderboard/statistics/")
     for row in exported(anonymous):
         likely = DASH.join(dict.fromkeys((row["likely_best"], row["likely_worst"])))
-        assert re.search(
-            f"{row['rank']} likely {likely} {row['team']} v1 · {row['rated_matches']} matches"
-            f" {row['rating']} ± {row['margin']} ({row['tier']} )?"
-            + DASH.join((row["won"], row["drawn"], row["lost"])),
-            page,
-        )
+        assert (
+            f"{row['team']} {row['rank']} {likely} {row['tier']} {row['rating']} ± {row['margin']}"
+            f" v1 {row['rated_matches']} {row['jobs']} {float(row['points_per_job']):.2f}"
+        ) in page
+
+
+def test_the_public_cannot_tell_that_a_submission_was_rejected(played, bobs_team, anonymous):
+    api = f"/api/v1/courses/{played.course.slug}"
+    urls = ["/", "/leaderboard/", "/leaderboard/statistics/", "/leaderboard.csv", f"{api}/ratings"]
+    teams = anonymous.get(f"{api}/teams").json()
+    add_agent(bobs_team, state="rejected")
+    assert anonymous.get(f"{api}/teams").json() == teams
+    for response in map(anonymous.get, urls):
+        assert response.status_code == 200
+        assert bobs_team.name.encode() not in response.getvalue()
 
 
 def test_the_bars_and_the_axis_share_one_scale(played, anonymous):
@@ -92,9 +110,9 @@ def test_an_unrated_submission_gets_no_estimate(rivals, anonymous):
     row = exported(anonymous)[0]
     assert (row["rank"], row["version"], row["rated_version"]) == ("1", "2", "1")
     assert row["margin"] == row["likely_best"] == row["tier"] == ""
-    for url in ("/", "/leaderboard/", "/leaderboard/compare/?team=night-owls&team=early-birds"):
+    for url in ("/leaderboard/", "/leaderboard/compare/?team=night-owls&team=early-birds"):
         page = text(anonymous, url)
-        assert "Unrated" in page
+        assert "unrated" in page.lower()
         assert f"{row['rating']} ±" not in page
         assert "% chance" not in page
 
@@ -122,8 +140,9 @@ def test_the_export_escapes_formulas_and_covers_one_course(played, robotics, ano
     assert anonymous.get("/leaderboard.xlsx").getvalue().startswith(b"PK")
 
 
-def test_a_page_of_100_teams_stays_under_150_kilobytes(anonymous):
-    teams = make_teams(100, "Pellet_Pursuers")
+def rated_teams(count):
+    """Return new teams on the leaderboard, best first."""
+    teams = make_teams(count, "Pellet_Pursuers")
     totals = {"jobs": 400, "won": 200, "drawn": 50, "tournaments": 10}
     TeamTotals.objects.bulk_create(TeamTotals(team=team, **totals) for team in teams)
     rating = {"error": 0.3, "link": 0, "drawing": 0, "matches": 300, "version": 12, "band": 2}
@@ -132,9 +151,28 @@ def test_a_page_of_100_teams_stays_under_150_kilobytes(anonymous):
         TeamRating(team=team, course_id=team.course_id, mean=n / 30, **rating)
         for n, team in enumerate(teams)
     )
-    page = anonymous.get("/leaderboard/")
-    files = set(re.findall(r'"/static/([^"#?]+)', page.text))
-    assert len(page.content) + sum(Path(find(name)).stat().st_size for name in files) < 150_000
+    return teams[::-1]
+
+
+def test_the_pages_of_100_teams_stay_under_150_kilobytes(anonymous):
+    rated_teams(100)
+    for page in map(anonymous.get, ("/leaderboard/", "/leaderboard/statistics/")):
+        files = set(re.findall(r'"/static/([^"#?]+)', page.text))
+        assert len(page.content) + sum(Path(find(name)).stat().st_size for name in files) < 150_000
+
+
+def test_every_page_has_the_visitors_team_once_and_in_order(client_of, bob):
+    size = TEAMS_PER_PAGE
+    teams = rated_teams(2 * size + 1)
+    own = teams[size + 3]
+    Membership.objects.create(team=own, user=bob)
+    first, second, last = [*teams[:size], own], teams[size:-1], [own, teams[-1]]
+    for number, expected in {"x": first, 2: second, 99: last}.items():
+        page = client_of(bob).get("/leaderboard/", {"page": number})
+        assert [row.line.team for row in page.context["table"].rows] == expected
+        assert page.text.count("is-own") == 1
+        assert page.text.count("follows-gap") == (expected != second)
+        assert ("podium-title" in page.text) == (expected == first)
 
 
 def test_a_trend_ends_at_the_right_edge_with_better_ranks_higher():

@@ -75,21 +75,14 @@ def test_the_query_count_does_not_grow_with_the_teams(
     assert counts[0] == counts[1]
 
 
-@pytest.mark.parametrize("url", ["/", "/leaderboard/"])
-def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymous):
+def test_the_rating_that_determines_the_rank_is_shown_and_labelled(anonymous):
     make_played_tournament(4)
     update_ratings()
-    html = anonymous.get(url).content.decode()
-    shown = re.findall(r"<b>(\d+)</b><small> ± \d+", html)
+    html = anonymous.get("/leaderboard/").text
+    shown = re.findall(r"<b>(\d+)</b></td>", html)
     assert shown == [str(line.rating.points) for line in leaderboard(course=FIRST)]
     assert [int(number) for number in shown] == sorted(map(int, shown), reverse=True)
     assert "Rating</th>" in html
-
-
-def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):
-    make_played_tournament(4)
-    shown = re.findall(r"avg ([\d.]+) points", anonymous.get(PAGES[0]).text)
-    assert shown == [f"{line.tally.average:.2f}" for line in leaderboard(course=FIRST)]
 
 
 def test_a_teams_tournament_history_is_paginated(anonymous):

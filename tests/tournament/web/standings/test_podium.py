@@ -12,22 +12,28 @@ from tests.tournament.factories import (
     store_totals,
 )
 from tests.tournament.pipeline.real_tournament import started_tournament
-from tests.tournament.simulated_term import HOUR, make_baselines, play_jobs, play_to_completion
+from tests.tournament.simulated_term import (
+    HOUR,
+    make_baselines,
+    play_jobs,
+    play_to_completion,
+    update_ratings,
+)
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.pipeline import controls
 from tournament.results.standings.selectors import tables
-from tournament.web.standings.podium import MAX_TEAMS, podium
+from tournament.web.standings.podium import MAX_TEAMS, Podium, Step, tournament_podium
 
 pytestmark = pytest.mark.django_db
 
 
 def podium_of(cup):
     current = Tournament.objects.get(pk=cup.pk)
-    return podium(current, tables(current))
+    return tournament_podium(current, tables(current))
 
 
-def teams_of(finishers):
-    return [one.line.entry.team for one in finishers]
+def winners_of(cup):
+    return [step.team for step in podium_of(cup).steps if step.rank == 1]
 
 
 def shown(client, cup):
@@ -53,7 +59,7 @@ def test_the_winner_comes_first_and_the_secret_is_collapsed(rivals, anonymous):
     assert shown(anonymous, cup) == [team.name for team in teams[:3]]
     assert podium_of(cup).is_decided
     html = anonymous.get(cup.get_absolute_url()).text
-    assert html.index("podium") < html.index("<table") < html.index(cup.secret)
+    assert html.index("podium-title") < html.index("<table") < html.index(cup.secret)
     assert re.search(rf'<details class="more" id="verify">.*{cup.secret}.*</details>', html, re.S)
 
 
@@ -61,14 +67,32 @@ def test_a_running_tournament_has_a_leader_once_a_team_has_scored(rivals):
     cup = started_tournament([*rivals, *make_teams(1)])
     assert podium_of(cup) is None
     play_jobs(1)
-    assert (len(podium_of(cup).winners), podium_of(cup).is_decided) == (1, False)
+    assert (len(winners_of(cup)), podium_of(cup).is_decided) == (1, False)
     controls.cancel(tournament=cup, actor=None)
     assert podium_of(cup) is None
 
 
 def test_tied_teams_share_first_place():
     found = podium_of(finished(make_teams(MAX_TEAMS + 2), "draw"))
-    assert (len(found.winners), found.unnamed, found.runners_up) == (MAX_TEAMS, 2, [])
+    assert ([step.rank for step in found.steps], found.unnamed) == ([1] * MAX_TEAMS, 2)
+
+
+@pytest.mark.parametrize(
+    ("ranks", "fitting"), [([1], 1), ([1, 1, 3], 3), ([1, 2, 3, 3], 4), ([1, 2, 3, 3, 3], 2)]
+)
+def test_tied_runners_up_are_shown_together_or_not_at_all(ranks, fitting):
+    found = Podium([Step(rank, None, "", "") for rank in ranks], "")
+    assert ([step.rank for step in found.steps], found.unnamed) == (ranks[:fitting], 0)
+
+
+def test_the_leaderboards_podium_has_only_rated_teams_and_no_baseline(runtime_image, anonymous):
+    field = [*make_baselines(1), *make_teams(2)]
+    started_tournament(field)
+    play_to_completion()
+    assert anonymous.get("/leaderboard/").context["podium"] is None
+    update_ratings()
+    for url in ("/", "/leaderboard/"):
+        assert [step.team for step in anonymous.get(url).context["podium"].steps] == field[1:]
 
 
 def test_nobody_wins_if_every_pairing_is_void():
@@ -81,7 +105,7 @@ def test_a_baseline_cannot_win(runtime_image, system):
     cup = started_tournament([strong, *teams, weak], system=system)
     play_to_completion()
     found = podium_of(cup)
-    assert teams_of([*found.winners, *found.runners_up]) == teams
+    assert [step.team for step in found.steps] == teams
 
 
 def test_the_final_decides_the_winner_of_several_groups(runtime_image):
@@ -90,15 +114,15 @@ def test_the_final_decides_the_winner_of_several_groups(runtime_image):
     assert podium_of(cup) is None
     play_to_completion(upset=True)
     found = podium_of(cup)
-    (winner,), (second,) = found.winners, found.runners_up
-    assert winner.line.entry.team_id > second.line.entry.team_id
-    assert (winner.line.tally.points, second.line.tally.points) == (3, 0)
+    winner, second = found.steps
+    assert winner.team.pk > second.team.pk
+    assert (winner.figure, second.figure) == ("3 points", "0 points")
 
 
 def test_a_single_group_needs_no_final(rivals):
     cup = started_tournament(rivals, system="groups")
     play_to_completion()
-    assert teams_of(podium_of(cup).winners) == rivals[:1]
+    assert winners_of(cup) == rivals[:1]
 
 
 def test_only_staff_see_the_winner_of_a_hidden_tournament(rivals, client_of, ada, bob):
@@ -114,4 +138,4 @@ def test_a_frozen_tournament_names_no_winner(clock, rivals, client_of, ada):
     client_of(ada).post(f"{cup.get_absolute_url()}results/", {"results": "frozen"})
     clock.shift(HOUR)
     play_to_completion(upset=True)
-    assert (teams_of(podium_of(cup).winners), podium_of(cup).is_decided) == (rivals[:1], False)
+    assert (winners_of(cup), podium_of(cup).is_decided) == (rivals[:1], False)

@@ -1,5 +1,7 @@
 """Tests for the geometry of the rating bars and the rating history plot, and for tier names."""
 
+from django.template.loader import render_to_string
+
 from tournament.domain.agents.models import Team
 from tournament.results.ratings.models import TeamRating, VersionRating
 from tournament.results.ratings.rank_ranges import tier_name
@@ -21,13 +23,23 @@ def test_an_extreme_outlier_does_not_squash_the_other_bars():
     assert crasher == (0, 0, 0)
 
 
-def test_the_history_orders_boxes_by_rating_and_time_without_label_overlap():
+def test_labels_in_a_long_history_are_spaced_out_and_name_the_latest_submission():
+    plot = history([version(0, n, n) for n in range(12)], [])
+    assert [point.show_label for point in plot.points] == [False, True] * 6
+
+
+def test_only_several_ratings_are_drawn_as_a_chart():
+    plots = (history([version(0, n, n) for n in range(count)], []) for count in (1, 2))
+    cards = [render_to_string("ratings/_history.html", {"history": plot}) for plot in plots]
+    assert ["<figure" in card for card in cards] == [False, True]
+
+
+def test_the_history_orders_points_by_rating_and_time():
     versions = [version(-1, 0, 37), version(1, 38, 38), version(1.1, 39, 39)]
     plot = history(versions, [team(0), team(0.01), team(2)])
-    latest, before, first = plot.boxes
-    assert (first.x.start, first.x.end, latest.x.end) == (0, before.x.start, 100)
+    first, before, latest = plot.points
+    assert 0 < first.x < before.x < latest.x < 100
     assert 0 < latest.y.end < latest.y.middle < first.y.middle < first.y.start < 100
-    assert [box.show_label for box in plot.boxes] == [True, False, True]
     assert [name for _, name in plot.baselines] == ["At 2", "At 0.01"]
     assert [change.is_sure for change in plot.changes] == [False, True, False]
 

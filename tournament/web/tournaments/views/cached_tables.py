@@ -21,7 +21,7 @@ from tournament.results.ratings.selectors import plausible_ranks
 from tournament.results.standings.caching import cached_while_live
 from tournament.results.standings.selectors import StandingsLine, standings, tables
 from tournament.web.standings.cross_table import Block, blocks, cross_table, format_rows
-from tournament.web.standings.podium import podium
+from tournament.web.standings.podium import tournament_podium
 
 if TYPE_CHECKING:
     from tournament.domain.permissions import Person
@@ -46,7 +46,7 @@ def standings_table(tournament: Tournament, user: Person | None) -> str:
         luck = plausible_ranks(tournament, (line for lines in found.values() for line in lines))
         context = {
             "tournament": tournament,
-            "podium": podium(tournament, found),
+            "podium": tournament_podium(tournament, found),
             "has_luck": bool(luck),
             "tables": [
                 (title, [(one, people.get(one.entry.pk), luck.get(one.entry.pk)) for one in lines])
