@@ -14,7 +14,7 @@ from pacman_engine.client.token_format import is_well_formed, new_token, redact,
 
 SITE = "https://contest.example"
 DIGITS = string.digits + string.ascii_uppercase + string.ascii_lowercase
-GUIDE = Path(__file__).parents[3] / "docs" / "tokens.md"
+GUIDE = Path(__file__).parents[3] / "docs" / "rest-api.md"
 
 
 @pytest.fixture

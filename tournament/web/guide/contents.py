@@ -25,7 +25,6 @@ PAGES = {
         "getting-started",
         "submitting",
         "terminal",
-        "tokens",
         "rules",
         "api",
         "recipes",

@@ -27,6 +27,7 @@ MOVED_PAGES = {
     "gradebook": "grading",
     "downloads": "run",
     "reports": "run",
+    "tokens": "terminal",
 }
 MOVED_SECTIONS = {
     "api": {
@@ -169,6 +170,7 @@ MOVED_SECTIONS = {
         "compatibility-tests": "developers.md#data-formats",
     },
     "getting-started": {
+        "submit-from-the-browser": "submitting.md#submit-your-agent",
         "on-the-site": "submitting.md",
         "deadlines-notices-and-grades": "submitting.md#deadlines-and-extra-time",
         "your-name-and-your-data": "submitting.md#delete-your-account",
@@ -246,6 +248,10 @@ MOVED_SECTIONS = {
         "wall-times-differ-from-the-original": "pymw.md#grid-simulator",
     },
     "ratings": {
+        "compare-in-your-browser": "ratings.md#compare-two-submissions",
+        "compare-locally": "ratings.md#compare-two-submissions",
+        "compare-on-the-server": "ratings.md#compare-two-submissions",
+        "statistical-model": "ratings.md#how-ratings-are-computed",
         "am-i-really-better": "ratings.md",
         "read-a-rating": "ratings.md#read-the-leaderboard",
         "results-depend-on-the-layouts": "ratings.md#ratings-depend-on-the-layouts",
@@ -343,6 +349,9 @@ MOVED_SECTIONS = {
         "count-the-new-results-for-all-teams": "tournaments.md#effect-on-other-teams",
     },
     "volunteers": {
+        "attach-from-the-command-line": "volunteers.md#attach-your-computer",
+        "log-messages-that-need-no-action": "volunteers.md#not-receiving-work",
+        "log-messages-that-need-action": "volunteers.md#not-receiving-work",
         "give-computing-time": "volunteers.md#volunteering-your-computer",
         "in-a-tab": "volunteers.md#volunteer-in-your-browser",
         "attach": "volunteers.md#attach-your-computer",
@@ -405,7 +414,89 @@ MOVED_SECTIONS = {
         "update-a-report": "run.md#static-reports",
     },
     "submitting": {
+        "find-your-way-around-my-team": "submitting.md#see-your-results",
+        "add-deadlines-to-your-calendar": "submitting.md#notifications-and-email-reminders",
         "deadlines-and-extensions": "submitting.md#deadlines-and-extra-time",
+    },
+    "faq": {
+        "first-steps": "faq.md#frequently-asked-questions",
+        "do-i-need-to-install-anything": "getting-started.md#play-in-your-browser",
+        "why-does-my-terminal-say-pacman-engine-command-not-found": (
+            "terminal.md#connection-and-login-errors"
+        ),
+        "does-my-code-from-the-berkeley-contest-work-here": "rules.md#naming-styles",
+        "can-i-work-alone-and-how-big-can-a-team-be": "submitting.md#create-a-team",
+        "can-i-rename-my-team": "submitting.md#create-a-team",
+        "where-is-the-starter-code": "getting-started.md#write-your-first-team",
+        "why-cant-i-sign-in": "submitting.md#reset-a-forgotten-password",
+        "why-did-i-not-get-a-confirmation-email": "submitting.md#create-an-account",
+        "how-do-i-sign-out": "submitting.md#change-your-name-email-address-or-password",
+        "can-two-people-edit-the-code-at-the-same-time": (
+            "getting-started.md#work-with-your-teams-submissions"
+        ),
+        "which-keyboard-shortcuts-does-the-editor-have": (
+            "getting-started.md#editor-shortcuts-and-autocomplete"
+        ),
+        "does-the-editor-have-autocomplete-vim-keys-or-a-font-size-setting": (
+            "getting-started.md#editor-shortcuts-and-autocomplete"
+        ),
+        "can-i-run-a-match-without-graphics": (
+            "getting-started.md#choose-the-opponent-layout-and-seed"
+        ),
+        "how-do-i-play-many-matches-to-get-a-win-rate": "ratings.md#compare-two-submissions",
+        "submissions": "faq.md#frequently-asked-questions",
+        "is-saving-a-draft-the-same-as-submitting": "getting-started.md#save-your-work",
+        "can-i-submit-from-the-terminal": "terminal.md#submit-in-four-commands",
+        "can-i-submit-more-than-once": "submitting.md#submit-your-agent",
+        "can-i-split-my-code-into-several-files": "rules.md#what-you-can-submit",
+        "why-does-my-agent-work-on-my-computer-but-fail-on-the-server": (
+            "troubleshooting.md#it-works-on-my-computer-but-fails-on-the-server"
+        ),
+        "what-happens-if-i-miss-the-deadline": "submitting.md#deadlines-and-extra-time",
+        "writing-agents": "faq.md#frequently-asked-questions",
+        "can-i-use-a-programming-language-other-than-python": "rules.md#python-version-and-modules",
+        "which-libraries-can-i-use": "rules.md#python-version-and-modules",
+        "can-my-agent-remember-anything-between-matches": "rules.md#reading-and-writing-files",
+        "how-much-time-does-my-agent-have-per-move": "rules.md#limits",
+        "what-happens-when-my-pacman-is-eaten": "rules.md#moving-eating-and-capsules",
+        "what-does-a-capsule-power-pellet-do": "rules.md#moving-eating-and-capsules",
+        "why-is-the-opponents-position-none": "rules.md#what-agents-can-see",
+        "what-causes-a-keyerror": "troubleshooting.md#keyerror",
+        "what-causes-an-indexerror": "troubleshooting.md#indexerror",
+        "what-causes-a-nameerror-or-an-unboundlocalerror": (
+            "troubleshooting.md#nameerror-and-unboundlocalerror"
+        ),
+        "what-causes-a-typeerror": "troubleshooting.md#typeerror",
+        "what-causes-a-zerodivisionerror": "troubleshooting.md#zerodivisionerror",
+        "why-does-python-say-no-module-named-captureagents": (
+            "troubleshooting.md#no-module-named-captureagents"
+        ),
+        "why-does-my-agent-stand-still-or-go-back-and-forth": (
+            "troubleshooting.md#my-agent-stands-still-or-goes-back-and-forth"
+        ),
+        "which-team-moves-first": "rules.md#moving-eating-and-capsules",
+        "will-my-team-play-red-or-blue": "rules.md#the-board",
+        "results": "faq.md#frequently-asked-questions",
+        "how-often-do-tournaments-run-and-where-is-the-schedule": (
+            "faq.md#when-will-my-matches-be-played"
+        ),
+        "what-happens-if-a-match-is-a-draw": "rules.md#scoring-and-winning",
+        "why-did-i-lose-a-match": "submitting.md#see-your-results",
+        "can-i-watch-other-teams-matches": "submitting.md#see-your-results",
+        "how-do-i-download-or-share-a-replay": "getting-started.md#save-and-watch-a-replay",
+        "why-is-my-team-not-on-the-leaderboard": "ratings.md#matches-that-count",
+        "can-i-play-against-other-teams-before-the-tournament": "ratings.md#play-practice-matches",
+        "how-is-my-grade-calculated": "submitting.md#see-your-grade",
+        "does-everyone-in-a-team-get-the-same-grade": "submitting.md#see-your-grade",
+        "why-is-my-grade-missing-or-wrong": "submitting.md#see-your-grade",
+    },
+    "terminal": {
+        "access-tokens": "terminal.md#create-a-token",
+        "rate-limit": "rest-api.md#rate-limit",
+        "secret-scanning": "rest-api.md#secret-scanning",
+    },
+    "troubleshooting": {
+        "the-console": "troubleshooting.md#print-debugging",
     },
 }
 """Maps each page name to the page's former anchors and their current locations.

@@ -12,7 +12,7 @@ RELEASED_PAGES = (
     *("machines", "volunteers", "pymw", "sandbox", "figures", "developers"),
     *("internals", "testing", "releasing", "formats", "pymw-migration"),
     *("privacy", "dashboard", "series", "extensions", "validation", "gradebook", "downloads"),
-    "reports",
+    *("reports", "tokens"),
 )
 
 

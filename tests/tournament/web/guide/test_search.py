@@ -50,13 +50,13 @@ def test_a_method_is_found_in_every_naming_style(question):
         ("memory limit", "rules.md#limits"),
         ("leaderboard", "ratings.md#read-the-leaderboard"),
         ("submit", "submitting.md#submit-your-agent"),
-        ("is saving the same as submitting", "faq.md#is-saving-a-draft-the-same-as-submitting"),
-        ("submit from the cli", "faq.md#can-i-submit-from-the-terminal"),
+        ("is saving the same as submitting", "getting-started.md#save-your-work"),
+        ("submit from the cli", "terminal.md#submit-in-four-commands"),
         ("does git push submit", "terminal.md#submit-on-push"),
-        ("where do I get an API key", "tokens.md#create-a-token"),
+        ("where do I get an API key", "terminal.md#create-a-token"),
         ("is there a REST API", "rest-api.md#first-request"),
-        ("do power pellets stack", "faq.md#what-does-a-capsule-power-pellet-do"),
-        ("KeyError: (3, 5)", "faq.md#what-causes-a-keyerror"),
+        ("do power pellets stack", "rules.md#moving-eating-and-capsules"),
+        ("KeyError: (3, 5)", "troubleshooting.md#keyerror"),
         ("illegal actoin", "troubleshooting.md#common-errors"),
         ("SITE_URL", "settings.md#web-server"),
         (
@@ -96,7 +96,7 @@ def test_one_word_finds_the_students_section_about_that_word(word):
 
 def test_question_words_tell_similar_questions_apart():
     assert links("where do we see our grades")[0] == "submitting.md#see-your-grade"
-    assert links("when do we get our grades")[0] == "faq.md#why-is-my-grade-missing-or-wrong"
+    assert links("when do we get our grades")[0] == "submitting.md#see-your-grade"
 
 
 def test_a_question_that_repeats_a_title_shows_the_first_steps_of_that_section():

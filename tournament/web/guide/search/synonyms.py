@@ -36,7 +36,7 @@ practice, practise, scrimmage, friendly match, scrim, spar
 tournament, contest, competition, tourney
 replay, recording, rewatch, playback
 watch, view, visualise, visualize, visually
-layout, map, maze, board, level, arena
+layout, map, maze, board, arena
 food, dot, pellet, pill, coin
 capsule, pellet, power pellet, power up, powerup, power pill, big dot, energizer, power capsule
 scared, frightened, vulnerable, edible, white ghost
@@ -164,6 +164,10 @@ upgrade, update
 chase, hunt, intercept, pursue
 rerun, re run, run again, reproduce
 backup, back up
+volunteer, donate
+computer, pc, machine, laptop
+safe, secure, harm, damage, dangerous, risk, malware
+leak, expose, stolen
 knockout, bracket, playoff, elimination
 rate limit, cooldown, quota
 second capsule, another capsule, two capsules
