@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
+from enum import StrEnum
 from typing import Any, NamedTuple
 
 from pacman_engine.faults import AT_ANY_TIME, Fault, FaultKind, Side
@@ -30,6 +31,29 @@ class Divergence(NamedTuple):
     move: int
     agent: int
     text: str
+
+
+class ErrorStatus(StrEnum):
+    """The outcome for a team's error when a recorded match is played again."""
+
+    NONE = "none"
+    NEW = "new"
+    REPEATED = "repeated"
+    CHANGED = "changed"
+    GONE = "gone"
+    NOT_REACHED = "not_reached"
+
+
+_VERDICTS = {
+    ErrorStatus.NONE: "Your code ran without an error.",
+    ErrorStatus.NEW: "Your code has a new error at move {after.move}.",
+    ErrorStatus.REPEATED: "Not fixed: your code repeated every move and failed again at move "
+    "{after.move}.",
+    ErrorStatus.CHANGED: "Your code still fails, now at move {after.move}.",
+    ErrorStatus.GONE: "The error at move {before.move} is gone.",
+    ErrorStatus.NOT_REACHED: "The error may still be there: your code did not fail, but it never "
+    "reached the position of move {before.move}.",
+}
 
 
 class RecordedMatch:
@@ -89,13 +113,29 @@ def find_divergence(recorded: Replay, played: Replay, side: Side) -> Divergence 
     return None
 
 
+def error_status(recorded: Replay, played: Replay, side: Side) -> ErrorStatus:
+    """Compare a team's errors in two finished matches.
+
+    A replay has no exception, so `REPEATED` means the same kind of fault in the same position.
+    """
+    before, after = (_fault_of(replay, side) for replay in (recorded, played))
+    if before is None:
+        return ErrorStatus.NEW if after else ErrorStatus.NONE
+    is_reached = played["moves"].startswith(recorded["moves"])
+    if after is None:
+        return ErrorStatus.GONE if is_reached else ErrorStatus.NOT_REACHED
+    return ErrorStatus.REPEATED if is_reached and after == before else ErrorStatus.CHANGED
+
+
 def describe_repetition(recorded: Replay, played: Replay, side: Side) -> str:
-    """Return a sentence that compares a finished match with the recorded match that it repeats."""
+    """Say whether the team's error is gone, and where the finished match left the recorded one."""
+    status = error_status(recorded, played, side)
+    before, after = (_fault_of(replay, side) for replay in (recorded, played))
+    verdict = _VERDICTS[status].format(before=before, after=after)
     if found := find_divergence(recorded, played, side):
-        return f"The match differs from the recorded one at move {found.move}. {found.text}."
-    if fault := _fault_of(played, side):
-        return f"Your code repeated every move and failed again at move {fault.move}."
-    return "Your code repeated every move of the recorded match."
+        difference = f"The match differs from the recorded one at move {found.move}."
+        return f"{verdict} {difference} {found.text}."
+    return verdict if after else f"{verdict} It repeated every move of the recorded match."
 
 
 def _is_over(replay: Replay) -> bool:

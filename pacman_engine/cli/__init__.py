@@ -46,7 +46,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         sys.stdout.flush()
     except _EXPECTED as error:
         print(
-            f"pacman_engine: {error}{_CHOOSE_MAIN_HINT if _needs_main_file(error) else ''}",
+            f"Error: {error}{_CHOOSE_MAIN_HINT if _needs_main_file(error) else ''}",
             file=sys.stderr,
         )
         return BAD_INPUT
@@ -68,5 +68,5 @@ def _system_error(error: OSError) -> int:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
     name = f"{error.filename}: " if error.filename else ""
-    print(f"pacman_engine: {name}{error.strerror or error}.", file=sys.stderr)
+    print(f"Error: {name}{error.strerror or error}.", file=sys.stderr)
     return BAD_INPUT

@@ -7,6 +7,7 @@ from typing import Any
 
 from pacman_engine.check import check_agent
 from pacman_engine.cli.course_defaults import image_for_teams, load_course
+from pacman_engine.cli.failure_text import local_advice, summarise_steps
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.play import find_layout
 from pacman_engine.cli.progress import Progress
@@ -73,17 +74,12 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _print_report(report: dict[str, Any]) -> None:
-    print(escape_controls(f"Main file: {report['main']}"))
-    print(escape_controls(f"Layout: {report['board']}"))
-    for step in report["steps"]:
-        score = f", score {step['score']:+d}" if step["score"] is not None else ""
-        detail = f" ({escape_controls(step['detail'])}{score})" if step["detail"] else ""
-        seconds = "" if step["state"] == "skipped" else f"{step['seconds']:.1f} s"
-        print(f"{step['state']:8}{seconds:>7}  {_TITLES[step['name']]}{detail}")
+    if fault := report["fault"] or report["layout_fault"]:
+        team = "The team" if report["fault"] else "On the first real layout, the team"
+        print_fault(team, fault, local_advice(fault))
+        print()
+    print(summarise_steps([{**step, "title": _TITLES[step["name"]]} for step in report["steps"]]))
+    print(escape_controls(f"Main file: {report['main']}. Layout: {report['board']}."))
     for warning in report["warnings"]:
         print(f"Note: {escape_controls(warning)}")
-    if report["fault"]:
-        print_fault("The team", report["fault"])
-    if report["layout_fault"]:
-        print_fault("On the first real layout, the team", report["layout_fault"])
     print_output("The team's", report)

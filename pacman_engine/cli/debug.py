@@ -11,6 +11,7 @@ from pacman_engine.agents import BASELINE
 from pacman_engine.cli.course_defaults import image_for_teams, load_course
 from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
+from pacman_engine.cli.failure_text import local_advice
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.logs_file import write_logs
@@ -18,12 +19,18 @@ from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of, w
 from pacman_engine.cli.report import print_fault, print_output, print_summary
 from pacman_engine.cli.site_images import site_image
 from pacman_engine.client.errors import ClientError
-from pacman_engine.faults import Side
+from pacman_engine.faults import FaultKind, Side
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.match_log import log_for_display
 from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256
 from pacman_engine.playback.escape import escape_controls
-from pacman_engine.recorded_opponent import RecordedMatch, describe_repetition, find_divergence
+from pacman_engine.recorded_opponent import (
+    ErrorStatus,
+    RecordedMatch,
+    describe_repetition,
+    error_status,
+    find_divergence,
+)
 from pacman_engine.referee import MatchRecord, play_match
 from pacman_engine.replay import faults_of, resimulate
 from pacman_engine.teams.backends import opener
@@ -47,9 +54,9 @@ _NO_SANDBOX = (
 
 @with_json_errors
 def run(options: argparse.Namespace) -> int:
-    """Play the match again, and print the team's output, its error and the first difference."""
+    """Play the match again, and say first whether the team's error is gone."""
     check_writable(options.save)
-    recorded = load_match(options.replay)
+    recorded = load_match(options.replay, with_logs=True)
     replay = recorded.replay
     resimulate(replay)  # raises ReplayError for impossible moves, which would be blamed on a team
     team = find_team(options.team, options.main)
@@ -66,29 +73,54 @@ def run(options: argparse.Namespace) -> int:
     if options.json:
         write_json("-", _document(recorded, record, side, image))
     else:
-        name, log = f"{replay[side]} ({side})", record.logs[side]
-        print_summary(record.replay)
-        print_output(name, log)
-        if log["fault"]:
-            print_fault(name, log["fault"])
-        print(f"\n{describe_repetition(replay, record.replay, side)}")
+        _print_result(recorded, record, side)
     if options.save:
         write_json(options.save, record.replay)
         write_logs(options.save, record.replay, record.logs)
     return 0
 
 
+def _print_result(recorded: LoadedMatch, record: MatchRecord, side: Side) -> None:
+    name, log = f"{recorded.replay[side]} ({side})", record.logs[side]
+    _, summary = _verdict(recorded, record, side)
+    print(summary)
+    if log["fault"]:
+        print_fault(name, log["fault"], local_advice(log["fault"]))
+    elif find_divergence(recorded.replay, record.replay, side) is None:
+        # After a divergence, the result says nothing about the recorded opponent.
+        print_summary(record.replay)
+    print_output(name, log)
+
+
+def _verdict(recorded: LoadedMatch, record: MatchRecord, side: Side) -> tuple[ErrorStatus, str]:
+    """Compare the two matches. The recorded log, if there is one, tells two exceptions apart."""
+    status = error_status(recorded.replay, record.replay, side)
+    before, after = recorded.logs.get(side, {}).get("fault"), record.logs[side]["fault"]
+    is_comparable = before and status is ErrorStatus.REPEATED and after["kind"] == FaultKind.CRASH
+    if is_comparable and _origin(before) != _origin(after):
+        return ErrorStatus.CHANGED, f"Your code now fails differently at move {after['move']}."
+    return status, describe_repetition(recorded.replay, record.replay, side)
+
+
+def _origin(fault: Mapping[str, Any]) -> tuple[str, list[str]]:
+    """Identify an exception by its type and function, because edits change its line number."""
+    functions = [frame["function"] for frame in fault["traceback"] if frame["own"]]
+    return fault["message"].partition(":")[0], functions[-1:]
+
+
 def _document(
     recorded: LoadedMatch, record: MatchRecord, side: Side, image: Image | None
 ) -> dict[str, Any]:
     divergence = find_divergence(recorded.replay, record.replay, side)
+    status, summary = _verdict(recorded, record, side)
     return {
         "side": str(side),
         "image": image and image.sha256,
         "recorded": recorded.document(),
         "played": result_of(record.replay),
         "divergence": divergence and divergence._asdict(),
-        "summary": describe_repetition(recorded.replay, record.replay, side),
+        "error_status": str(status),
+        "summary": summary,
         "log": log_for_display(record.logs[side]),
     }
 

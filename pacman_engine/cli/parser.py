@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import textwrap
 from collections.abc import Callable
 from importlib import import_module
 from typing import TypeAlias
@@ -38,6 +39,18 @@ _NUMPY = (
     "build the image that includes numpy, from PyPI packages. This takes several minutes at low "
     "priority. Later matches use this image automatically"
 )
+_GROUPS = {
+    "Write and test a team": ("new", "play", "check", "compare", "debug"),
+    "Use your course's site": ("login", "submit", "status", "standings", "matches", "logout"),
+    "Watch and verify matches": ("view", "watch", "gif", "verify"),
+    "Inspect the engine": ("layouts", "teams", "image", "conform"),
+}
+_EXIT_CODES = (
+    "Exit codes: 0 success; 1 a team was rejected or verification failed; 2 invalid input, or "
+    "something required is missing; 3 submit could not get the result of the check."
+)
+_MISMATCH = "Exits with 1 on a mismatch."
+_HELP_WIDTH = 79
 Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 Run = Callable[[argparse.Namespace], int]
 
@@ -49,14 +62,17 @@ def build_parser() -> argparse.ArgumentParser:
     """
     parser = argparse.ArgumentParser(
         prog=command(),
-        description="Play, check and replay matches of Pacman capture the flag.",
-        epilog="Exit codes: 0 success; 1 a team was rejected or verification failed; 2 invalid "
-        "input, or something required is missing; 3 submit could not get the result of the "
-        "check.",
+        usage="%(prog)s COMMAND [--help] ...",
+        epilog=textwrap.fill(_EXIT_CODES, _HELP_WIDTH),
+        formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument("--version", action="version", version=f"engine {ENGINE_VERSION}")
     commands: Commands = parser.add_subparsers(
-        metavar="COMMAND", required=True, parser_class=CommandParser
+        prog=parser.prog,
+        help=argparse.SUPPRESS,
+        metavar="COMMAND",
+        required=True,
+        parser_class=CommandParser,
     )
     _add_new(commands)
     _add_play(commands)
@@ -67,7 +83,19 @@ def build_parser() -> argparse.ArgumentParser:
     _add_replays(commands)
     _add_lists(commands)
     _add_image(commands)
+    parser.description = _overview(commands)
     return parser
+
+
+def _overview(commands: Commands) -> str:
+    """List the commands by task, because argparse can only list them in one group."""
+    lines = ["Play, check and replay matches of Pacman capture the flag."]
+    for title, names in _GROUPS.items():
+        lines += ["", f"{title}:"]
+        for name in names:
+            row = f"  {name:11}{commands.choices[name].description}"
+            lines += textwrap.wrap(row, _HELP_WIDTH, subsequent_indent=" " * 13)
+    return "\n".join(lines)
 
 
 def _lazy(module: str, function: str = "run") -> Run:
@@ -80,8 +108,10 @@ def _lazy(module: str, function: str = "run") -> Run:
     return run
 
 
-def _command(commands: Commands, name: str, text: str, run: Run) -> argparse.ArgumentParser:
-    parser: argparse.ArgumentParser = commands.add_parser(name, help=text, description=text)
+def _command(
+    commands: Commands, name: str, text: str, run: Run, epilog: str | None = None
+) -> argparse.ArgumentParser:
+    parser: argparse.ArgumentParser = commands.add_parser(name, description=text, epilog=epilog)
     parser.set_defaults(run=run)
     return parser
 
@@ -157,7 +187,7 @@ def _add_play(commands: Commands) -> None:
 
 
 def _add_debug(commands: Commands) -> None:
-    text = "Play your team again in a recorded match, against the opponent's recorded moves."
+    text = "Play your code against a match's recorded opponent."
     parser = _command(commands, "debug", text, _lazy("debug"))
     parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
     parser.add_argument("team", metavar="TEAM", help=f"your team: {_TEAM}")
@@ -175,11 +205,10 @@ def _add_debug(commands: Commands) -> None:
 
 
 def _add_check(commands: Commands) -> None:
-    text = (
-        "Run the same check that the site runs on a submission. Exits with 1 if the team is "
-        "rejected."
+    text = "Run the site's check and trial matches on your computer."
+    parser = _command(
+        commands, "check", text, _lazy("check"), "Exits with 1 if the team is rejected."
     )
-    parser = _command(commands, "check", text, _lazy("check"))
     parser.add_argument("team", metavar="TEAM", help=_TEAM)
     add_main(parser, "--main")
     parser.add_argument(
@@ -201,7 +230,7 @@ def _add_check(commands: Commands) -> None:
 
 
 def _add_compare(commands: Commands) -> None:
-    text = "Compare two versions of your team by playing matches until the result is clear."
+    text = "Play until it is clear which of two versions is stronger."
     parser = _command(commands, "compare", text, _lazy("compare"))
     parser.add_argument("old", metavar="OLD", help=f"the old version: {_TEAM}")
     parser.add_argument("new", metavar="NEW", help=f"the new version: {_TEAM}")
@@ -259,16 +288,13 @@ def _add_replays(commands: Commands) -> None:
         help="skip this many moves (default: 0)",
     )
     _add_view(commands)
-    text = (
-        "Check that this engine reproduces matches recorded with the original Pacman engines. "
-        "Exits with 1 on a mismatch."
-    )
-    parser = _command(commands, "conform", text, _lazy("replays", "conform"))
+    text = "Compare this engine with recordings of the original engines."
+    parser = _command(commands, "conform", text, _lazy("replays", "conform"), _MISMATCH)
     parser.add_argument("files", nargs="+", metavar="FILE", help="a recording")
 
 
 def _add_view(commands: Commands) -> None:
-    text = "Open a replay in your browser, with the teams' output and debug drawings."
+    text = "Open a replay in your browser, with output and debug drawings."
     parser = _command(commands, "view", text, _lazy("view"))
     parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
     parser.add_argument(
@@ -294,8 +320,8 @@ def _add_view(commands: Commands) -> None:
 
 
 def _add_verify(commands: Commands) -> None:
-    text = "Verify replays by re-simulating their moves. Exits with 1 on a mismatch."
-    parser = _command(commands, "verify", text, _lazy("verify"))
+    text = "Verify replays by re-simulating their moves."
+    parser = _command(commands, "verify", text, _lazy("verify"), _MISMATCH)
     parser.add_argument("replays", nargs="+", metavar="REPLAY", help=_MATCH)
     parser.add_argument(
         "--replay-agents",
@@ -322,11 +348,9 @@ def _add_verify(commands: Commands) -> None:
 
 
 def _add_lists(commands: Commands) -> None:
-    text = (
-        "List your course's layouts and the built-in ones, or check layout files. Exits with 1 if "
-        "a layout is unplayable."
-    )
-    parser = _command(commands, "layouts", text, _lazy("list_commands", "layouts"))
+    text = "List the available layouts, or check layout files."
+    epilog = "Exits with 1 if a layout is unplayable."
+    parser = _command(commands, "layouts", text, _lazy("list_commands", "layouts"), epilog)
     parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
     add_no_course(parser)
     parser = _command(

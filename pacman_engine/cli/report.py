@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from pacman_engine.cli.failure_text import failure_lines
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import fuel_to_seconds
 from pacman_engine.playback.escape import escape_controls
 from pacman_engine.replay import Replay, Winner
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
-from pacman_engine.trial_text import format_count, traceback_entries
+from pacman_engine.trial_text import format_count
 
 _MAX_OUTPUT_LENGTH = 2_000
 _FAULT_DESCRIPTIONS = {
@@ -31,16 +32,12 @@ _BEFORE_PLAY = {
 }
 
 
-def print_fault(team: str, fault: Mapping[str, Any]) -> None:
-    """Print why a team forfeited, with the traceback and a hint on how to fix it."""
-    print(f"\n{escape_controls(team)} forfeits: {_describe_fault(fault)}.")
-    for location, code in traceback_entries(fault["traceback"]):
-        print(escape_controls(f"  {location}"))
-        if code:
-            print(escape_controls(f"    {code}"))
-    print(escape_controls(f"  {readable_message(fault['message'])}"))
-    if fault["hint"]:
-        print(f"Hint: {fault['hint']}")
+def print_fault(team: str, fault: Mapping[str, Any], debug: str = "") -> None:
+    """Print why a team forfeited. `debug` is a command that reproduces the error."""
+    error = {**fault, "message": readable_message(fault["message"])}
+    print()
+    for line in failure_lines(error, f"{team} forfeits: {_describe_fault(fault)}.", debug):
+        print(escape_controls(line))
 
 
 def _describe_fault(fault: Mapping[str, Any]) -> str:

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from pacman_engine.cli.failure_text import command_line, failure_lines, summarise_steps
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.site_command import say
-from pacman_engine.cli.site_text import format_time
+from pacman_engine.cli.site_text import describe_level, format_time
 from pacman_engine.playback.escape import escape_controls
-from pacman_engine.trial_text import traceback_entries
 
 _MAX_OUTPUT_LENGTH = 2_000
 _UNFINISHED = ("waiting", "running")
 
 
 class CheckPrinter:
-    """Prints each step once, when it finishes. A terminal also shows the step that is running."""
+    """Prints why a check is waiting. A terminal also shows the step that is running."""
 
     def __init__(self) -> None:
         self._progress = Progress("Checking", delay=0.0)
@@ -26,7 +26,7 @@ class CheckPrinter:
         self.clear()
         steps = check["steps"]
         finished = [step for step in steps if step["state"] not in _UNFINISHED]
-        for line in (*_waiting_lines(check), *map(_step_line, finished)):
+        for line in _waiting_lines(check):
             if line not in self._printed:
                 self._printed.add(line)
                 say(line)
@@ -47,45 +47,55 @@ def _waiting_lines(check: Mapping[str, Any]) -> list[str]:
     return [f"Waiting for the check{f': number {position} in the queue' if position else ''}."]
 
 
-def _step_line(step: Mapping[str, Any]) -> str:
-    is_timed = step["seconds"] is not None and step["state"] != "skipped"
-    seconds = f"{step['seconds']:.1f} s" if is_timed else ""
-    detail = f" ({step['detail']})" if step["detail"] else ""
-    return f"{step['state']:8}{seconds:>7}  {step['title']}{detail}"
-
-
 def result_lines(
     submission: Mapping[str, Any],
     check: Mapping[str, Any],
     packing_notes: Sequence[str],
     course: Mapping[str, Any],
+    team: Sequence[str],
 ) -> list[str]:
-    """Return the report of a finished check: notes, the error, the verdict and the report's URL."""
-    notes = dict.fromkeys([*packing_notes, *(one["message"] for one in check["warnings"])])
-    lines = [f"Note: {note}" for note in notes]
-    if check["error"]:
-        lines += _error_lines(check["error"])
+    """Return the report of a finished check. `team` has the arguments that name the local code."""
+    lines = [""]
+    if error := check["error"]:
+        lines += [*error_lines(error, f"{_title(error)}.", team), ""]
         for name in ("stdout", "stderr"):
             if check[name]:
-                lines += ["", f"The team's {name}:", check[name][-_MAX_OUTPUT_LENGTH:].rstrip()]
-    lines += ["", _verdict(submission, check)]
+                lines += [f"The team's {name}:", check[name][-_MAX_OUTPUT_LENGTH:].rstrip(), ""]
+    notes = dict.fromkeys([*packing_notes, *(one["message"] for one in check["warnings"])])
+    lines += [summarise_steps(check["steps"]), *(f"Note: {note}" for note in notes)]
+    lines.append(_verdict(submission, check))
     if submission["status"] == "accepted":
         lines += _deadline_lines(submission, course)
-    if check["trial"] and not check["trial"]["is_finished"]:
-        lines.append("The site now plays trial matches. The report will show their results.")
     return [*lines, f"Report: {submission['url']}"]
 
 
-def _error_lines(error: Mapping[str, Any]) -> list[str]:
-    lines = ["", error["title"]]
-    for location, code in traceback_entries(error["traceback"]):
-        lines += [f"  {location}", *([f"    {code}"] if code else [])]
-    lines.append(f"  {error['message']}")
-    if error["hint"]:
-        lines.append(f"Hint: {error['hint']}")
-    if error["guide_url"]:
-        lines.append(f"See {error['guide_url']}")
+def trial_lines(version: int, trial: Mapping[str, Any], team: Sequence[str]) -> list[str]:
+    """Return the most frequent error of the trial matches so far, and the level."""
+    lines = [""]
+    for error in trial["errors"][:1]:
+        context = f"v{version} forfeited a trial match. {_title(error)}."
+        lines += [*error_lines(error, context, team), ""]
+    if level := trial.get("level"):
+        lines.append(f"Level: {describe_level(version, level)}")
+    if not trial["is_finished"]:
+        results = f"`{command_line('status')}`" if "level" in trial else "The report"
+        lines.append(f"The trial matches continue on the site. {results} will show the result.")
+    elif not level:
+        lines.append("The trial matches have ended. See the report for their results.")
     return lines
+
+
+def error_lines(error: Mapping[str, Any], context: str, team: Sequence[str]) -> list[str]:
+    """Return an error from the API, with the command that reproduces it on the local `team`."""
+    if url := error.get("match_url"):
+        debug = command_line("debug", url, *team)
+    else:
+        debug = error.get("command") or command_line("check", *team)
+    return failure_lines({**error, "message": error["message"] or error["title"]}, context, debug)
+
+
+def _title(error: Mapping[str, Any]) -> str:
+    return f"{error['title']} at move {error['move']}" if error["move"] else str(error["title"])
 
 
 def _verdict(submission: Mapping[str, Any], check: Mapping[str, Any]) -> str:

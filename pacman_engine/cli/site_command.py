@@ -57,7 +57,7 @@ def site_command(
         for line in () if prints_json else outcome.lines:
             say(line)
         if outcome.error:
-            print(f"pacman_engine: {escape_controls(outcome.error)}", file=sys.stderr)
+            print(f"Error: {escape_controls(outcome.error)}", file=sys.stderr)
         if options.json:
             try:
                 write_json(options.json, outcome.document)

@@ -57,7 +57,7 @@ def _logout(add: AddCommand) -> argparse.ArgumentParser:
 
 
 def _submit(add: AddCommand) -> argparse.ArgumentParser:
-    parser = add("submit", "Submit your team to the site, and show its check.", "submit")
+    parser = add("submit", "Submit your team to the site, and show its error or level.", "submit")
     parser.epilog = (
         "Exit codes: 0 accepted; 1 rejected; 2 not sent; 3 the result is unknown, for example "
         "because the connection was lost. It is safe to run the command again: unchanged code is "
@@ -87,13 +87,16 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
         type=at_least(0),
         default=_TIMEOUT,
         metavar="SECONDS",
-        help=f"the longest time to wait for checks (default: {_TIMEOUT})",
+        help=f"the longest time to wait for checks and trial matches (default: {_TIMEOUT})",
+    )
+    parser.add_argument(
+        "--quick", action="store_true", help="do not wait for the trial matches after the check"
     )
     return parser
 
 
 def _status(add: AddCommand) -> argparse.ArgumentParser:
-    return add("status", "Show your team's submissions, rank and next deadlines.", "status")
+    return add("status", "Show your team's latest error, level, rank and deadlines.", "status")
 
 
 def _standings(add: AddCommand) -> argparse.ArgumentParser:
@@ -106,7 +109,7 @@ def _standings(add: AddCommand) -> argparse.ArgumentParser:
 
 
 def _matches(add: AddCommand) -> argparse.ArgumentParser:
-    text = "List your team's latest matches, with the IDs that view and debug take."
+    text = "List your team's latest matches, with IDs for view and debug."
     parser = add("matches", text, "matches")
     parser.add_argument(
         "--tournament", metavar="TOURNAMENT", help="only this tournament: its slug, name or URL"

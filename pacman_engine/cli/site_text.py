@@ -62,6 +62,11 @@ def describe_submission(submission: Mapping[str, Any], course: Mapping[str, Any]
     return f"v{submission['version']}, {status}, submitted {when}{author}{note}"
 
 
+def describe_level(version: int, level: Mapping[str, Any]) -> str:
+    opponent = level["next_opponent"]
+    return f"v{version} {level['text']}" + (f" (next to beat: {opponent})" if opponent else "")
+
+
 def format_rating(rating: int | None, margin: int | None) -> str:
     if rating is None:
         return "-"

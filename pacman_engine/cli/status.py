@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
+from pacman_engine.cli.site_check import error_lines
 from pacman_engine.cli.site_command import Outcome, open_session, site_command, warn
 from pacman_engine.cli.site_text import (
+    describe_level,
     describe_submission,
     expiry_warning,
     format_rating,
@@ -28,6 +31,7 @@ def run(options: argparse.Namespace) -> Outcome:
         account = connection.get("/me")
         own = connection.get(session.path("my-team")) if course["team"] else None
         deadlines = connection.items(session.path("deadlines"))
+        error = own and own.get("error")  # older sites send neither an error nor a level
         rows = [
             ("Site", connection.site_url),
             ("User", account["username"]),
@@ -40,26 +44,38 @@ def run(options: argparse.Namespace) -> Outcome:
             "user": account,
             "course": course,
             **{key: own[key] if own else None for key in (*_TEAM_KEYS, *_RANK_KEYS)},
+            "agent_error": error,  # "error" would mean that the command failed
             "deadlines": deadlines,
         }
         session.refresh_settings()
         if warning := expiry_warning(account, connection.site_url):
             warn(warning)
-    return Outcome(document, [f"{label and f'{label}:':11}{text}" for label, text in rows])
+    lines = [f"{label and f'{label}:':11}{text}" for label, text in rows]
+    return Outcome(document, [*_failure(error), *lines] if error else lines)
+
+
+def _failure(error: Document) -> list[str]:
+    is_team_folder = any(Path(name).is_file() for name in ("myTeam.py", "my_team.py"))
+    context = f"{error['context'].removesuffix('.')}. Report: {error['url']}"
+    return [*error_lines(error, context, ["." if is_team_folder else "myteam"]), ""]
 
 
 def _team_rows(own: Document | None, course: Document) -> list[tuple[str, str]]:
     if own is None:
         return [("Team", f"none; create or join one at {course['url']}")]
     active, latest = own["active_submission"], own["latest_submission"]
+    failed_version = (own.get("error") or {}).get("version")
     rows = [
         ("Team", own["team"]["name"]),
         ("Active", describe_submission(active, course) if active else "no accepted submission yet"),
     ]
-    if active and active["is_failing"]:
+    if active and active["is_failing"] and failed_version != active["version"]:
         rows.append(("", f"It often forfeits matches. See {active['url']}"))
     if latest and not (active and active["id"] == latest["id"]):
         rows += [("Latest", describe_submission(latest, course)), ("", latest["url"])]
+    levels = {one["version"]: one["level"] for one in (active, latest) if one and one.get("level")}
+    if levels:
+        rows.append(("Level", "; ".join(describe_level(*item) for item in levels.items())))
     rank = f"{own['rank']} of {own['ranked_teams']}" if own["rank"] else "not ranked yet"
     if own["rating"] is not None:
         rank += f", rating {format_rating(own['rating'], own['rating_margin'])}"

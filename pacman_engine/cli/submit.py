@@ -7,7 +7,8 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from pacman_engine.cli.site_check import CheckPrinter, result_lines
+from pacman_engine.cli.progress import Progress
+from pacman_engine.cli.site_check import CheckPrinter, result_lines, trial_lines
 from pacman_engine.cli.site_command import (
     BAD_INPUT,
     EXPECTED_ERRORS,
@@ -22,7 +23,8 @@ from pacman_engine.cli.site_command import (
 from pacman_engine.cli.site_text import expiry_warning, format_time
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.packing import Package, pack
-from pacman_engine.client.submitting import Submitter
+from pacman_engine.client.submitting import MAX_TRIAL_SECONDS, Submitter
+from pacman_engine.playback.escape import escape_controls
 from pacman_engine.trial_text import format_count
 
 UNKNOWN = 3
@@ -44,7 +46,7 @@ def run(options: argparse.Namespace) -> Outcome:
             package = pack(options.team, options.main)
             submitter = Submitter(session.connection, session.course["slug"], options.timeout, say)
             _submit(session, submitter, package, own, options.note)
-            outcome = _result(session, submitter, package)
+            outcome = _result(session, submitter, package, options)
             _after_result(session)
             return outcome
     except EXPECTED_ERRORS as error:
@@ -117,7 +119,9 @@ def _short(note: str) -> str:
     return line[: MAX_NOTE - 1] + "…"
 
 
-def _result(session: Session, submitter: Submitter, package: Package) -> Outcome:
+def _result(
+    session: Session, submitter: Submitter, package: Package, options: argparse.Namespace
+) -> Outcome:
     submission, check = submitter.submission or {}, submitter.check or {}
     status = submission["status"]
     if status not in _EXIT_CODES:
@@ -126,8 +130,30 @@ def _result(session: Session, submitter: Submitter, package: Package) -> Outcome
             "happens again, tell your instructor.",
             "check-failed",
         )
-    lines = result_lines(submission, check, package.archive.remarks, session.course)
+    team = [options.team, *(["--main", options.main] if options.main else [])]
+    for line in result_lines(submission, check, package.archive.remarks, session.course, team):
+        say(line)
+    if submitter.awaits_trial and not options.quick:
+        _wait_for_trial(submitter, submission["id"])
+    trial = None if check["error"] else (submitter.check or {}).get("trial")
+    lines = trial_lines(submission["version"], trial, team) if trial else []
     return Outcome(_document(status, submitter), lines, _EXIT_CODES[status])
+
+
+def _wait_for_trial(submitter: Submitter, submission_id: int) -> None:
+    """Follow the trial matches. Nothing that happens here changes the exit code."""
+    progress = Progress("Trial matches", delay=0.0, bar=True)
+    try:
+        say(f"\nWaiting up to {MAX_TRIAL_SECONDS} s for the trial matches. Ctrl+C skips the wait.")
+        for trial in submitter.follow_trial(submission_id):
+            if level := trial["level"]:
+                progress(level["beats"] / level["opponents"], escape_controls(level["text"]))
+    except ClientError as error:
+        progress.done()
+        warn(f"Your submission is stored, but its trial matches could not be followed. {error}")
+    except KeyboardInterrupt:
+        pass
+    progress.done()
 
 
 def _after_result(session: Session) -> None:

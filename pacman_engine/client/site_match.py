@@ -22,8 +22,11 @@ _LOGS: Shape = MATCH_SCHEMAS[RESULT_FORMAT]["logs"]
 _NUMBER = "([0-9]{1,18})"
 _ID = re.compile(f"#?{_NUMBER}")
 _PREFIX = r"(?:/api/v1)?(?:/courses/[-\w]+)?"
-_MATCH = re.compile(f"{_PREFIX}/matches/{_NUMBER}(?:/.*)?")
-_PRACTICE_MATCH = re.compile(f"{_PREFIX}/practice/{_NUMBER}(?:/matches)?/{_NUMBER}(?:/.*)?")
+_API_PATHS = {
+    f"/matches/{_NUMBER}": "/matches/{}",
+    f"/practice/{_NUMBER}(?:/matches)?/{_NUMBER}": "/practice/{}/matches/{}",
+    f"/(?:agents|submissions)/{_NUMBER}/matches/{_NUMBER}": "/submissions/{}/matches/{}",
+}
 _HOST_AND_PATH = re.compile(r"(?:localhost|[-\w]+(?:\.[-\w]+)+)(?::[0-9]+)?(/[^?#]*).*")
 
 
@@ -62,17 +65,17 @@ def parse_reference(text: str) -> MatchReference | None:
     if path := _api_path(url.path):
         return MatchReference(url.origin, path)
     raise ClientError(
-        "This is not the URL of a tournament match or a practice match. Open the match on the "
+        "This is not the URL of a tournament, practice or trial match. Open the match on the "
         f"site and copy its URL, such as {url.origin}/matches/123/.",
         "not-a-match",
     )
 
 
 def _api_path(path: str) -> str:
-    if found := _MATCH.fullmatch(path):
-        return f"/matches/{int(found[1])}"
-    found = _PRACTICE_MATCH.fullmatch(path)
-    return f"/practice/{int(found[1])}/matches/{int(found[2])}" if found else ""
+    for pattern, api_path in _API_PATHS.items():
+        if found := re.fullmatch(f"{_PREFIX}{pattern}(?:/.*)?", path):
+            return api_path.format(*map(int, found.groups()))
+    return ""
 
 
 def fetch_match(reference: MatchReference, *, with_logs: bool = False) -> SiteMatch:

@@ -13,6 +13,8 @@ from pacman_engine.client.responses import document_of
 
 MAX_ATTEMPTS = 6
 """The number of consecutive transient errors after which a request is given up."""
+MAX_TRIAL_SECONDS = 120
+_TRIAL_INTERVAL, _TRIAL_REQUEST_TIMEOUT = 2, 10
 _MAX_RETRY_AFTER = 60
 _FIRST_INTERVAL, _MAX_INTERVAL = 0.5, 4.0
 _NOT_STORED = ("quota-reached", "check-running", "invalid-archive", "too-large", "invalid")
@@ -85,6 +87,27 @@ class Submitter:
                 break
             sleep(next(intervals))
         self.submission = self._get(path)
+
+    def follow_trial(self, submission_id: int) -> Iterator[dict[str, Any]]:
+        """Yield the trial matches' report until they end, an agent fails or the wait is over.
+
+        The submission is already accepted, so a failed request is not retried.
+        """
+        path = f"/submissions/{submission_id}"
+        site_url, token = self._connection.site_url, self._connection.token
+        connection = Connection(site_url, token, timeout=_TRIAL_REQUEST_TIMEOUT)
+        give_up_at = min(self._give_up_at, monotonic() + MAX_TRIAL_SECONDS)
+        while self.check and self.awaits_trial and (left := give_up_at - monotonic()) > 0:
+            yield self.check["trial"]
+            sleep(min(_TRIAL_INTERVAL, left))
+            self.check = connection.get(f"{path}/check")
+        self.submission = connection.get(path)
+
+    @property
+    def awaits_trial(self) -> bool:
+        """True if a level is still to come and no error is known. Older sites have no level."""
+        trial = self.check and not self.check["error"] and self.check["trial"]
+        return bool(trial and "level" in trial and not (trial["is_finished"] or trial["errors"]))
 
     def check_again(self, submission: dict[str, Any]) -> None:
         """Instead of uploading, requeue an earlier submission's check after a server error."""

@@ -206,7 +206,7 @@ def test_shared_rng_matches_are_reproducible(capsys):
 def test_a_good_team_passes_the_check(capsys, tmp_path):
     assert run("check", "greedy", "--json", "report.json") == 0
     out = capsys.readouterr().out
-    assert out.count("passed") == 5
+    assert "5 of 5" in out.splitlines()[0]
     assert "Verdict: ready" in out
     assert json.loads((tmp_path / "report.json").read_text())["verdict"] == "ready"
 
@@ -232,6 +232,7 @@ def test_a_bad_team_is_rejected_with_exit_code_one(capsys, tmp_path):
     assert run("check", "bad.py") == 1
     out = capsys.readouterr().out
     assert "scipy (bad.py, line 1; used in line 2) is not available" in out
+    assert out.lstrip().startswith("ModuleNotFoundError")
     assert out.endswith("Verdict: rejected\n")
 
 
@@ -372,9 +373,13 @@ def test_a_damaged_replay_is_rejected_or_fails_verification(capsys, tmp_path, ch
 
 
 def test_help_of_every_command_is_complete(capsys):
-    for command in ("play", "check", "verify", "gif", "conform", "layouts", "teams"):
+    assert run("no-such-command") == 2
+    commands = re.findall(r"\w+", capsys.readouterr().err.partition("choose from")[2])
+    assert run("--help") == 0
+    assert sorted(re.findall(r"(?m)^  (\w+) ", capsys.readouterr().out)) == sorted(commands) != []
+    for command in commands:
         assert run(command, "--help") == 0
-        assert "usage" in capsys.readouterr().out
+        assert f"pacman_engine {command} [-h]" in capsys.readouterr().out
 
 
 def test_a_closed_pipe_is_not_an_error(request):

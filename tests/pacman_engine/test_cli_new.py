@@ -64,7 +64,7 @@ def test_nothing_is_overwritten_and_bad_names_are_refused(capsys, tmp_path, name
     (tmp_path / "link").symlink_to("folder")
     (tmp_path / "broken").symlink_to("nowhere")
     assert main(["new", name]) == 2
-    assert capsys.readouterr().err.startswith("pacman_engine: ")
+    assert capsys.readouterr().err.startswith("Error: ")
     assert (tmp_path / "file").read_text() == "mine"
     assert list((tmp_path / "folder").iterdir()) == []
     assert sorted(path.name for path in tmp_path.iterdir()) == ["broken", "file", "folder", "link"]

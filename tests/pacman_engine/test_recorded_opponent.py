@@ -13,7 +13,7 @@ from pacman_engine.agents import good_team_names
 from pacman_engine.faults import Side
 from pacman_engine.layout import layout_names, load_layout
 from pacman_engine.practice import practise_against_recording, spec_of
-from pacman_engine.recorded_opponent import RecordedMatch, find_divergence
+from pacman_engine.recorded_opponent import RecordedMatch, error_status, find_divergence
 from pacman_engine.referee import Contestant, play_match
 from pacman_engine.replay import verify
 from pacman_engine.runtime import current_image
@@ -93,6 +93,7 @@ def test_a_forfeit_by_either_team_is_repeated(kind, side):
     played = repeat(replay, side, teams[side])
     assert played["digest"] == replay["digest"]
     assert find_divergence(replay, played, side) is None
+    assert error_status(replay, played, side) == ("repeated" if side is Side.RED else "none")
 
 
 def test_a_match_in_which_neither_team_loads_is_repeated():
@@ -118,12 +119,14 @@ def test_fixed_code_plays_to_the_end(kind):
     played = repeat(replay, Side.BLUE, team())
     assert (played["faults"], len(played["moves"])) == ([], 40)
     assert find_divergence(replay, played, Side.BLUE).move == replay["faults"][0]["move"]
+    assert error_status(replay, played, Side.BLUE) == "gone"
 
 
 def test_a_new_error_is_a_divergence():
     replay = record(team(), team())
     played = repeat(replay, Side.RED, team(**FAULTS["crash"]))
     assert find_divergence(replay, played, Side.RED).move == played["faults"][0]["move"]
+    assert error_status(replay, played, Side.RED) == "new"
 
 
 def test_a_timeout_is_repeated_with_the_recorded_limits():
@@ -154,6 +157,29 @@ def test_the_command_reproduces_the_crash(lost_match, sandbox, tmp_path, capsys)
     output = capsys.readouterr().out
     assert all(text in output for text in ("here", "ZeroDivisionError", "line 15"))
     assert json.loads((tmp_path / "again.json").read_text())["digest"] == lost_match["digest"]
+
+
+def test_the_command_says_first_whether_the_error_is_gone(lost_match, tmp_path, capsys):
+    verdicts = set()
+    for status, changes in (
+        ("repeated", {"top": "\n\n", "late": "1 / 0"}),
+        ("changed", {"late": "typo"}),
+        ("changed", {"start": "1 / 0"}),
+        ("gone", {}),
+        ("not_reached", {"start": "self.chooseAction = lambda state: 'Stop'"}),
+    ):
+        folder = tmp_path / f"edit{len(verdicts)}"
+        team(**changes).extract(folder)
+        command = ("debug", "match.json", folder.name, "--sandbox", "none")
+        capsys.readouterr()
+        assert run(*command, "--json") == 0
+        document = json.loads(capsys.readouterr().out)
+        assert (document["error_status"], run(*command)) == (status, 0)
+        output = capsys.readouterr().out
+        assert output.startswith(document["summary"])
+        assert lost_match["red"] not in output
+        verdicts.add(document["summary"])
+    assert len(verdicts) == 5
 
 
 def test_the_command_stops_at_a_breakpoint_without_a_sandbox(lost_match, tmp_path, monkeypatch):

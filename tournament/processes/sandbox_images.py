@@ -94,9 +94,5 @@ def is_ready() -> bool:
 
 
 def _failure_message(lines: list[str]) -> str:
-    reason = (
-        lines[-1].removeprefix("pacman_engine: ")
-        if lines
-        else "The build printed no error message."
-    )
+    reason = lines[-1].removeprefix("Error: ") if lines else "The build printed no error message."
     return f"Could not build the sandbox's runtime image, which is needed to play matches. {reason}"

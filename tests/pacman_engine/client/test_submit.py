@@ -2,6 +2,7 @@
 
 import io
 import json
+import shlex
 import shutil
 import zipfile
 from datetime import timedelta
@@ -17,6 +18,15 @@ from pacman_engine.client.token_format import new_token
 from tests.tournament.factories import make_tournament
 from tests.tournament.web.api.clients import token_for
 from tournament.domain.agents.models import Agent, Check
+
+LATE_CRASH = """\
+from captureAgents import CaptureAgent
+def createTeam(first, second, isRed):
+    return [Mine(first), Mine(second)]
+class Mine(CaptureAgent):
+    def chooseAction(self, state):
+        return 1 / 0 if state.data.timeleft < 1050 else 'Stop'
+"""
 
 
 @pytest.fixture
@@ -66,7 +76,7 @@ def test_a_working_team_is_accepted_and_a_broken_one_rejected(
     done = cli("submit", "--note", "First try")
     agent = Agent.objects.get()
     assert (done.code, done.err, agent.state, agent.note) == (0, "", "ready", "First try")
-    assert done.out.count("passed  ") == 5
+    assert done.out.count("5 of 5") == 1
     assert "\r" not in done.out
     assert gateway.url + agent.get_absolute_url() in done.out
 
@@ -75,7 +85,78 @@ def test_a_working_team_is_accepted_and_a_broken_one_rejected(
         done = cli("submit")
         assert (done.code, Agent.objects.count()) == (1, 2)
         assert "myTeam.py, line 3" in done.out
-        assert "NameError" in done.out
+        assert done.out.index("NameError") < done.out.index("myTeam.py, line 3")
+
+
+@pytest.mark.slow
+def test_the_command_under_a_trial_error_reproduces_it(
+    cli, gateway, folder, on_wait, finish_work, runtime_image, settings
+):
+    settings.WHOLE_MATCHES = True
+    on_wait(finish_work)
+    (folder / "myTeam.py").write_text(LATE_CRASH)
+    submitted, status = cli("submit"), cli("status")
+    assert (submitted.code, status.code) == (0, 0)
+    assert status.out.startswith("ZeroDivisionError")
+    assert cli("status", "--json").json["agent_error"]["line"] == 6
+    (line,) = {one for one in (submitted.out + status.out).splitlines() if " debug " in one}
+    _, url, team = shlex.split(line[line.index(" debug ") :])
+
+    assert cli("debug", url, team, "--json").json["error_status"] == "repeated"
+    assert len(cli("view", url, "--json").json["matches"][0]["logs"]) == 1
+    assert cli("verify", url).code == 0
+    (folder / "myTeam.py").write_text(LATE_CRASH.replace("1 / 0", "'Stop'"))
+    assert cli("debug", url, team, "--json").json["error_status"] == "gone"
+
+
+@pytest.fixture
+def trial(gateway, site_url, folder, cli):
+    """Submit the folder, and return the unfinished trial that its check report then contains."""
+    assert cli("submit").code == 0
+    level = {"beats": 2, "opponents": 8, "next_opponent": None, "text": "beats 2 of 8 so far"}
+    trial = {"is_finished": False, "errors": [], "level": level}
+
+    def intercept(exchange):
+        if is_check := exchange.path.endswith("/check"):
+            exchange.reply(200, json.loads(exchange.ask(site_url)[1]) | {"trial": trial})
+        return is_check
+
+    gateway.intercept = intercept
+    return trial
+
+
+def test_the_verdict_is_printed_before_the_wait_for_the_level(cli, trial, on_wait, capsys):
+    def finish():
+        assert Agent.objects.get().get_absolute_url() in capsys.readouterr().out
+        trial["is_finished"], trial["level"]["text"] = True, "beats 5 of 8"
+
+    on_wait(finish)
+    assert "v1 beats 5 of 8" in cli("submit").out
+
+
+def test_a_wait_for_the_level_that_ends_early_is_still_a_success(
+    cli, gateway, trial, on_wait, monkeypatch
+):
+    def interrupt():
+        raise KeyboardInterrupt
+
+    def disconnect():
+        gateway.intercept = lambda exchange: True
+
+    clock = []
+    monkeypatch.setattr("pacman_engine.client.submitting.monotonic", lambda: sum(clock))
+    for action in (lambda: clock.append(60), interrupt, disconnect):
+        on_wait(action)
+        done = cli("submit")
+        assert (done.code, trial["level"]["text"] in done.out) == (0, True)
+    assert sum(clock) == 120
+
+
+def test_there_is_no_wait_on_request_or_on_a_site_without_levels(cli, trial, on_wait):
+    on_wait(pytest.fail)
+    assert (cli("submit", "--quick").code, cli("submit", "--timeout", 0).code) == (0, 0)
+    del trial["level"]
+    assert cli("submit").code == 0
 
 
 def test_a_folder_is_packed_as_the_page_packs_it(cli, gateway, folder, eve, eves_team, client_of):

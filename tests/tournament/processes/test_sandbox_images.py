@@ -33,7 +33,7 @@ def test_an_existing_image_is_not_rebuilt(monkeypatch):
 
 
 def test_builder_output_is_forwarded_and_its_last_line_is_the_error(no_image, monkeypatch):
-    message = "pacman_engine: componentize-py is missing."
+    message = "Error: componentize-py is missing."
     monkeypatch.setattr(sandbox_images, "BUILD_COMMAND", [word.format(message) for word in BROKEN])
     output: list[str] = []
     with pytest.raises(CommandError, match=r"\. componentize-py is missing\.") as error:

@@ -1,4 +1,4 @@
-"""The API's replays and logs, which tournament matches and practice matches share.
+"""The API's replays and logs, which tournament, practice and trial matches share.
 
 Both are in the formats of the engine's files, so the command line can save them unchanged.
 """

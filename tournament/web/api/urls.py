@@ -29,6 +29,7 @@ from .endpoints import (
     teams,
     tournament_management,
     tournaments,
+    trial_matches,
 )
 from .error_handlers import add_error_handlers
 from .middleware import ROOT
@@ -45,6 +46,7 @@ _MODULES = (
     rosters,
     teams,
     submissions,
+    trial_matches,
     practice,
     tournaments,
     tournament_management,

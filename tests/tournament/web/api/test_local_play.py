@@ -202,7 +202,7 @@ def test_a_match_is_named_by_its_id_or_url(text, site, path):
 def test_file_names_and_other_pages_are_not_matches():
     for text in ("12.json", "matches/12", "old.v2/game.json", "9" * 5_000, ""):
         assert parse_reference(text) is None
-    for path in ("", "jobs/5/", "practice/5/", "agents/5/matches/1/"):
+    for path in ("", "jobs/5/", "practice/5/", "agents/5/"):
         with pytest.raises(ClientError):
             parse_reference(f"https://a.edu/{path}")
 
