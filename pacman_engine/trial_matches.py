@@ -1,27 +1,20 @@
 """Trial matches: full-length matches that follow a successful upload check.
 
-Trial matches find problems that appear only late in a match or on another layout. They produce
-warnings and never reject a team. A match is stopped once the team's moves have taken
-`MAX_TEAM_SECONDS`.
-
-A JSON document (see `new_trial`) records the layout, opponent, side and seed of each match, so that
-the `play` command can reproduce the match.
+Trial matches measure a team's level, and find problems that appear only late in a match or on
+another layout. They never reject a team. `trial_plan` decides which matches are played.
 """
 
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
-from itertools import product
 from typing import TYPE_CHECKING, Any
 
-from pacman_engine.agents import BASELINE
 from pacman_engine.background_call import BackgroundCall
 from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import Side
-from pacman_engine.layout import Layout, LayoutError, load_layout
+from pacman_engine.layout import Layout, load_layout
 from pacman_engine.match_log import LogDoc
 from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
@@ -32,74 +25,28 @@ from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 from pacman_engine.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
+from pacman_engine.trial_plan import Document
 from pacman_engine.trial_text import (
     GIVEN_UP,
     STOPPED,
     describe_fault,
     idle_warnings,
+    opponent_label,
     own_move_number,
 )
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-FORMAT = "pacman-trial/1"
-DEFAULT_LAYOUTS = ("citadel", "glowworm")
-"""The largest and smallest built-in layouts, used when the caller specifies none."""
-OPPONENTS = ("baseline", "self")
 LENGTH = 1200
 MAX_TEAM_SECONDS = 60.0
-"""Maximum total seconds for a team's moves in one trial match, as measured by the backend."""
+"""Maximum total seconds for either team's moves in one trial match, as the backend measures."""
 MAX_MATCH_SECONDS = 900.0
 """Safety limit for one trial match, as counted by `safety_timer`."""
-Document = dict[str, Any]
 ProgressCallback = Callable[[float], None]
 StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
-
-
-def new_trial(layouts: Sequence[Layout] = ()) -> Document:
-    """Return the JSON document for a team's trial matches, all planned but not yet played.
-
-    If `layouts` is given, only its first two layouts are used.
-    """
-    layout_fields = [_layout_fields(layout) for layout in layouts[: len(DEFAULT_LAYOUTS)]] or [
-        {"board": b} for b in DEFAULT_LAYOUTS
-    ]
-    pairs = list(product(OPPONENTS, layout_fields * (len(DEFAULT_LAYOUTS) // len(layout_fields))))
-    return {
-        "format": FORMAT,
-        "matches": [_planned(number, *pair) for number, pair in enumerate(pairs, start=1)],
-    }
-
-
-def _layout_fields(layout: Layout) -> Document:
-    """Return a dict with the layout's name and, unless it is a built-in layout, its text."""
-    with suppress(LayoutError):
-        if load_layout(layout.name) == layout:
-            return {"board": layout.name}
-    return {"board": layout.name, "layout": layout.text}
-
-
-def _planned(number: int, opponent: str, layout_fields: Document) -> Document:
-    return {
-        **layout_fields,
-        "opponent": opponent,
-        "side": str(Side.RED if number % 2 or opponent == "self" else Side.BLUE),
-        "seed": str(number),
-        "state": "waiting",
-        "end": "",
-        "moves": 0,
-        "score": None,
-        "seconds": 0.0,
-        "fault": None,
-        "warnings": [],
-    }
-
-
-def unplayed_indices(trial: Mapping[str, Any]) -> list[int]:
-    return [n for n, match in enumerate(trial["matches"]) if match["state"] == "waiting"]
 
 
 def distinct_forfeits(trial: Mapping[str, Any]) -> list[Document]:
@@ -107,7 +54,7 @@ def distinct_forfeits(trial: Mapping[str, Any]) -> list[Document]:
     found: dict[str, Document] = {}
     for match in trial["matches"]:
         if match["fault"]:
-            found.setdefault(match["warnings"][0], match)
+            found.setdefault(describe_fault({**match["fault"], "own_move": None}), match)
     return list(found.values())
 
 
@@ -116,6 +63,7 @@ def play(
     archive: TeamArchive,
     *,
     backend: str,
+    opponent: TeamArchive | None = None,
     image: Image | None = None,
     limits: TimeLimits | None = None,
     nice: int = 0,
@@ -124,6 +72,8 @@ def play(
 ) -> Document:
     """Play one trial match and return a copy of `match` with the results filled in.
 
+    `opponent` is needed only if the match's opponent is not a built-in team.
+
     `keep` receives the replay and the team's own logs, and the dict that it returns is merged into
     the result. `watch` is called in the caller's thread about twice a second with the completed
     fraction. An exception from `watch` aborts the match. `nice` lowers the match's CPU priority on
@@ -131,7 +81,9 @@ def play(
 
     Raises `BackendUnavailable` or `HostFault` if this machine cannot play the match.
     """
-    game = _Game(match, archive, backend, image, limits or TimeLimits())
+    if opponent is None:
+        opponent = archive if match["opponent"] == "self" else builtin_team(match["opponent"])
+    game = _Game(match, archive, opponent, backend, image, limits or TimeLimits())
     record = game.play(nice, watch or (lambda share: None))
     if record is None:
         return {**match, "state": "played", "end": GIVEN_UP}
@@ -146,6 +98,7 @@ class _Game:
         self,
         match: Mapping[str, Any],
         archive: TeamArchive,
+        opponent: TeamArchive,
         backend: str,
         image: Image | None,
         limits: TimeLimits,
@@ -158,18 +111,17 @@ class _Game:
         team = opener(backend, archive, image)
         self._search = TeamTimeouts(archive, resolve_image(backend, image))
         self._own = {side: RecordingOpener(team)}
-        opponent = archive if match["opponent"] == "self" else find_team(BASELINE)
+        self._opponent = RecordingOpener(opener(backend, opponent, image))
         self._archives = [archive if one is side else opponent for one in Side]
         if match["opponent"] == "self":
-            self._own[side.other] = RecordingOpener(team)
+            self._own[side.other] = self._opponent
             self._contestants = {
                 one: Contestant(str(one), seat, {}) for one, seat in self._own.items()
             }
         else:
-            baseline = Contestant(BASELINE, opener(backend, opponent, image), {})
             self._contestants = {
-                side: Contestant("your agent", self._own[side], {}),
-                side.other: baseline,
+                side: Contestant("Your team", self._own[side], {}),
+                side.other: Contestant(opponent_label(match), self._opponent, {}),
             }
         self._moves = 0
         self._abandoned = threading.Event()
@@ -204,7 +156,8 @@ class _Game:
 
     def _should_stop(self, moves: int) -> bool:
         self._moves = moves
-        used = sum(team.account.calls.get("act", 0.0) for team in self._own.values())
+        teams = (*self._own.values(), self._opponent)
+        used = max(team.account.calls.get("act", 0.0) for team in teams)
         return self._abandoned.is_set() or used > MAX_TEAM_SECONDS
 
     def _seconds_used(self) -> float:
@@ -257,7 +210,7 @@ class _Game:
         yield from time_limit_warnings(summarise_times(account, self._limits, LENGTH), self._limits)
         slow = sorted(move["move"] for log in logs.values() for move in log["warnings"])
         if slow:
-            yield slow_moves_warning(slow, "self" if len(logs) > 1 else "baseline", self._limits)
+            yield slow_moves_warning(slow, "practice", self._limits)
         yield from idle_warnings(replay, next(iter(logs)))
 
 

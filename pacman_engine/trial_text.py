@@ -34,10 +34,13 @@ _FAULT_DESCRIPTIONS = {
 }
 
 
+def opponent_label(match: Mapping[str, Any]) -> str:
+    """Return the opponent's display name. The matches of earlier releases have no `label`."""
+    return match.get("label") or ("itself" if match["opponent"] == "self" else "Baseline")
+
+
 def match_title(match: Mapping[str, Any]) -> str:
-    """Return a title for a trial match, such as "Against the baseline on citadel"."""
-    opponent = "itself" if match["opponent"] == "self" else f"the {match['opponent']}"
-    return f"Against {opponent} on {match['board']}"
+    return f"Against {opponent_label(match)} on {match['board']}"
 
 
 def describe_outcome(match: Mapping[str, Any]) -> str:
@@ -46,11 +49,9 @@ def describe_outcome(match: Mapping[str, Any]) -> str:
     if match["end"] == GIVEN_UP:
         return "not finished because it took too long on this computer"
     if match["fault"]:
-        return f"forfeited {moves}"
+        return f"forfeited at move {match['fault']['move']}"
     if match["end"] == STOPPED:
-        return (
-            f"stopped {moves} because the team had used {match['seconds']:.0f} s of thinking time"
-        )
+        return f"stopped {moves} to save time, with a score of {match['score']}"
     if not match["score"]:
         return f"drew {moves}"
     if match["opponent"] == "self":
@@ -62,7 +63,7 @@ def describe_fault(fault: Mapping[str, Any]) -> str:
     """Describe an agent's error in one line."""
     what = _FAULT_DESCRIPTIONS[FaultKind(fault["kind"])]
     if fault["own_move"]:
-        what += f" on its {ordinal(fault['own_move'])} move"
+        what += f" at move {fault['move']}"
     own = [frame for frame in fault["traceback"] if frame["own"]]
     if own:
         what += f" ({own[-1]['file']}, line {own[-1]['line']})"

@@ -81,7 +81,7 @@ function prepare(form) {
   input.multiple = true;
   zone.querySelector("[data-drop-more]").hidden = false;
   input.addEventListener("change", () => pick(Promise.resolve(pickFiles(input.files))));
-  handleDrops(zone, uploadLimits(form), (found, files) => { input.files = files; pick(found); });
+  handleDrops(zone, uploadLimits(form), (found, files) => { input.files = files; pick(found); form.scrollIntoView({ block: "center" }); });
   form.addEventListener("submit", (event) => { event.preventDefault(); submit(); });
   // After back navigation or a reload, the browser may restore the whole page or only the selected file.
   window.addEventListener("pageshow", (event) => {

@@ -16,6 +16,8 @@ from pacman_engine.runtime import current_image
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import find_team
 from pacman_engine.timeout_search import TeamTimeouts
+from pacman_engine.trial_plan import new_trial
+from tests.pacman_engine.trial_results import released_trial
 
 from .cli_runner import run
 from .timeout_teams import assert_names_line, marked_line, team
@@ -91,7 +93,7 @@ def test_a_check_on_a_busy_machine_names_the_line(busy_machine):
 
 
 def test_a_trial_match_on_a_busy_machine_names_the_line(busy_machine):
-    match = trial_matches.new_trial([BOARD])["matches"][0]
+    match = new_trial([BOARD])["matches"][0]
     played = trial_matches.play(match, team(load=SLEEP), backend="wasm")
     assert_names_line(played["fault"], team(load=SLEEP))
 
@@ -117,7 +119,7 @@ def test_a_trial_match_names_the_line_and_keeps_its_result():
     def keep(replay, logs):
         return {"replay": replay, "logs": logs}
 
-    match = trial_matches.new_trial()["matches"][1]
+    match = released_trial()["matches"][1]
     play = partial(trial_matches.play, match, TEAM, backend="wasm", keep=keep)
     played, plain = play(), without_search(play)
     assert_names_line(played["fault"], TEAM)

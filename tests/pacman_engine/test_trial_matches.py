@@ -16,7 +16,8 @@ from pacman_engine.cli import main
 from pacman_engine.faults import FaultKind, Side
 from pacman_engine.rerun import rerun_match
 from pacman_engine.teams.upload.archive import find_team
-from pacman_engine.trial_matches import distinct_forfeits, new_trial, play, unplayed_indices
+from pacman_engine.trial_matches import distinct_forfeits, play
+from pacman_engine.trial_plan import next_match
 from pacman_engine.trial_text import (
     describe_fault,
     describe_outcome,
@@ -25,6 +26,7 @@ from pacman_engine.trial_text import (
     rerun_arguments,
 )
 from tests.pacman_engine.teams.conftest import archive_of, attacker
+from tests.pacman_engine.trial_results import released_trial
 from tests.timeouts import GENEROUS_LIMITS
 
 # Agent code that raises KeyError on the agent's 60th move.
@@ -38,7 +40,7 @@ RANDOM_MOVES = "import random; return random.choice(state.getLegalActions(agent.
 def match(opponent="baseline", board="glowworm"):
     return next(
         one
-        for one in new_trial()["matches"]
+        for one in released_trial()["matches"]
         if (one["opponent"], one["board"]) == (opponent, board)
     )
 
@@ -48,28 +50,20 @@ def play_trial(body, opponent="baseline", board="glowworm", **options):
     return play(match(opponent, board), team, backend="none", limits=GENEROUS_LIMITS, **options)
 
 
-def test_a_trial_plays_the_baseline_and_itself_on_several_layouts():
-    planned = new_trial()["matches"]
-    assert {one["opponent"] for one in planned} == {"baseline", "self"}
-    assert len({one["board"] for one in planned}) >= 2
-    assert {one["side"] for one in planned if one["opponent"] == "baseline"} == {"red", "blue"}
-    assert unplayed_indices({"matches": planned}) == list(range(len(planned)))
-
-
 def test_a_late_crash_is_reported_with_move_line_and_error():
     found = play_trial(LATE_CRASH, "self")
     assert (found["state"], found["end"], found["fault"]["own_move"]) == ("played", "fault", 60)
     line = found["fault"]["traceback"][-1]["line"]
     assert found["warnings"] == [
-        f"An agent crashed on its 60th move (myTeam.py, line {line}). KeyError: 60"
+        f"An agent crashed at move 236 (myTeam.py, line {line}). KeyError: 60"
     ]
-    assert describe_outcome(found) == "forfeited after 236 moves"
+    assert describe_outcome(found) == "forfeited at move 236"
     assert distinct_forfeits({"matches": [match(), found, found]}) == [found]
 
 
-@pytest.mark.parametrize("opponent", ["baseline", "self"])
+@pytest.mark.parametrize("opponent", ["tactician", "self"])
 def test_the_suggested_command_plays_the_same_match(opponent, capsys):
-    planned = match(opponent)
+    planned = {**match(), "opponent": opponent}
     found = play(planned, find_team("greedy"), backend="none")
     arguments = [word for word in rerun_arguments(planned, "greedy") if word != "--watch"]
     assert main([*arguments, "--sandbox", "none", "--json", "-"]) == 0
@@ -93,7 +87,7 @@ def test_a_slow_team_is_stopped_when_the_time_budget_is_used_up(monkeypatch):
     monkeypatch.setattr(trial_matches, "MAX_TEAM_SECONDS", 0.0)
     found = play_trial(RANDOM_MOVES)
     assert (found["end"], found["moves"], found["fault"]) == ("stopped", 1, None)
-    assert describe_outcome(found).startswith("stopped after 1 move because")
+    assert describe_outcome(found).startswith("stopped after 1 move ")
 
 
 def test_a_match_that_reaches_the_safety_limit_is_not_blamed_on_the_team(monkeypatch):
@@ -143,15 +137,21 @@ def test_a_start_up_failure_is_reported_with_its_layout():
         "    def chooseAction(self, state): return 'Stop'\n"
     )
     found = play_trial(team, board="citadel")
-    assert match_title(found) == "Against the baseline on citadel"
+    assert match_title(found) == "Against Baseline on citadel"
     assert "in registerInitialState (myTeam.py, line 5)" in found["warnings"][0]
     assert found["fault"]["own_move"] is None
 
 
 @pytest.mark.parametrize("kind", FaultKind)
 def test_every_kind_of_fault_has_a_message(kind):
-    fault = {"kind": str(kind), "own_move": 3, "message": "Why.\nWhere.", "traceback": []}
-    assert describe_fault(fault).endswith("on its 3rd move. Why. Where.")
+    fault = {
+        "kind": str(kind),
+        "own_move": 3,
+        "move": 9,
+        "message": "Why.\nWhere.",
+        "traceback": [],
+    }
+    assert describe_fault(fault).endswith("at move 9. Why. Where.")
 
 
 def test_ordinals():
@@ -181,14 +181,15 @@ def late(tmp_path, monkeypatch):
 def test_check_reports_trial_faults_as_warnings_only(late, capsys):
     assert main(["check", "late.py", "--sandbox", "none", "--json", "report.json"]) == 0
     out = capsys.readouterr().out
-    assert "Warning: An agent crashed on its 60th move" in out
-    assert "run: python -m pacman_engine play --red late.py --blue" in out
+    assert out.count("KeyError: 60") == 1
+    assert "python -m pacman_engine play --red late.py --blue" in out
     assert out.endswith("Verdict: ready\n")
     with open("report.json") as file:
         report = json.load(file)
     assert report["format"] == "pacman-check/2"
     assert report["trial"]["format"] == "pacman-trial/1"
-    assert unplayed_indices(report["trial"]) == []
+    assert next_match(report["trial"]) is None
+    assert report["trial"]["level"]["beats"] == 0
 
 
 def test_the_command_names_the_file_that_was_chosen(late, capsys):
@@ -196,7 +197,7 @@ def test_the_command_names_the_file_that_was_chosen(late, capsys):
         for name in ("one.py", "two.py"):
             teams.write("late.py", name)
     assert main(["check", "teams.zip", "--main", "two.py", "--sandbox", "none"]) == 0
-    command = capsys.readouterr().out.partition("run: python -m pacman_engine ")[2]
+    command = capsys.readouterr().out.partition("python -m pacman_engine ")[2]
     words = command.splitlines()[0].replace("--watch", "--json -").split()
     assert main(words) == 0
     assert json.loads(capsys.readouterr().out)["faults"][0]["kind"] == "crash"

@@ -18,6 +18,7 @@ from typing import Any
 
 import pytest
 
+from pacman_engine.ladder import label
 from tests.live_site import ROOT
 from tests.migrated_db import copy_migrated_db
 from tests.subprocesses import Program, await_gone, busy_core, descendants
@@ -188,7 +189,7 @@ def assert_demo_completed(out: str) -> None:
     assert f"{3 * jobs} of {3 * jobs} matches" in out
     assert f"{jobs} of {jobs} GIFs" in out
     for name in ENTRANTS:
-        assert entrants.title(name) in out
+        assert label(name) in out
 
 
 def assert_the_same_results_on_a_busy_core(calm: Path, busy: Path) -> None:

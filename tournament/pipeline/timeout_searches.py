@@ -35,17 +35,12 @@ from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Trial
 from tournament.domain.tournaments.models import Entry, Fault, TimeoutSearch, Tournament
 from tournament.domain.tournaments.visibility import public_jobs
-from tournament.pipeline.submissions.trials import (
-    NICE,
-    SEARCH_KIND,
-    Preempted,
-    higher_priority_work,
-)
+from tournament.pipeline.submissions.trials import NICE, Preempted, is_tournament_running
 from tournament.results.fault_groups import cause_of_row, group_by_cause, source_location
 from tournament.results.notices.result_notifications import notify_ranks
 from tournament.results.standings.aggregates import OWN_FAULTS
 
-KIND = SEARCH_KIND
+KIND = "timeouts"
 MAX_SEARCHES = 3
 MAX_BLOCKING_SECONDS = 120.0
 """Wall-clock seconds after which a search gives way to other work, and starts again later."""
@@ -105,7 +100,11 @@ def run_whole_search(search: TimeoutSearch) -> None:
 
 
 def _has_other_work() -> bool:
-    return bool(higher_priority_work()) or Trial.objects.filter(state__in=_UNFINISHED).exists()
+    return (
+        is_tournament_running()
+        or Trial.objects.filter(state__in=_UNFINISHED).exists()
+        or any(work.has_due_rows(kind) for kind in work.kinds() if kind.name != KIND)
+    )
 
 
 def _running() -> list[TimeoutSearch]:

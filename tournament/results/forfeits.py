@@ -14,7 +14,7 @@ from pacman_engine.faults import Side
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.timeout_location import with_location
 from tournament.core.files import store
-from tournament.core.sanitize import plain_text
+from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Fault
 from tournament.domain.tournaments.visibility import public_jobs
@@ -34,7 +34,6 @@ from .fault_groups import (
 MAX_FAULTS_INSPECTED = 100
 """The number of a team's latest forfeits to inspect. Any frequent error will be among them."""
 MAX_ERRORS_SHOWN = 3
-MAX_MESSAGE_LENGTH = 140  # In characters.
 
 
 @dataclass(frozen=True)
@@ -43,17 +42,13 @@ class ErrorSummary:
 
     `place` is the source location. `url` opens one of the matches at the move where the error
     occurred, and `debug_url` opens that match in the editor. Both are empty if there is no replay.
-    `hint` is the stored hint, with its code.
     """
 
-    kind: str
-    message: str
+    fault: LoggedFault
     place: str
     matches: int
     url: str
-    frames: list[LoggedFault]
     debug_url: str
-    hint: str
 
 
 class _Forfeit(NamedTuple):
@@ -116,6 +111,16 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
     )
 
 
+def in_check(fault: LoggedFault) -> ErrorSummary:
+    """Summarise the error of a submission's check, which has no replay."""
+    return _error([_Forfeit({"kind": "", "message": "", "traceback": [], **fault})])
+
+
+def trial_match_url(agent: int, number: int, match: Mapping[str, Any]) -> str:
+    """Return the URL of a trial match's page, or "" if the match has no replay."""
+    return reverse("agents:match", args=[agent, number]) if "replay" in match else ""
+
+
 def trial_debug_url(agent: int, number: int, match: Mapping[str, Any]) -> str:
     """Return the URL that opens a trial match in the editor, or "" if it has no replay.
 
@@ -133,7 +138,7 @@ def _trial_forfeit(agent: Agent, number: int, match: Mapping[str, Any]) -> _Forf
         return _Forfeit(fault)
     return _Forfeit(
         fault,
-        f"{reverse('agents:match', args=[agent.pk, number])}#move={fault['move']}",
+        f"{trial_match_url(agent.pk, number, match)}#move={fault['move']}",
         trial_debug_url(agent.pk, number, match),
     )
 
@@ -187,17 +192,6 @@ def _summarise(
 
 def _error(group: list[_Forfeit]) -> ErrorSummary:
     shown = next((one for one in group if one.url), group[0])
-    fault = shown.fault
-    message = plain_text(" ".join(readable_message(fault["message"]).split()))
-    if len(message) > MAX_MESSAGE_LENGTH:
-        message = f"{message[: MAX_MESSAGE_LENGTH - 1]}…"
-    return ErrorSummary(
-        kind=fault["kind"],
-        message=message,
-        place=source_location(fault) or shown.cause.location,
-        matches=len(group),
-        url=shown.url,
-        frames=fault["traceback"],
-        debug_url=shown.debug_url,
-        hint=fault.get("hint") or "",
-    )
+    fault = plain_document({**shown.fault, "message": readable_message(shown.fault["message"])})
+    place = source_location(fault) or shown.cause.location
+    return ErrorSummary(fault, place, len(group), shown.url, shown.debug_url)

@@ -12,7 +12,7 @@ from django.utils import timezone
 from pacman_engine.faults import Side
 from pacman_engine.match_log import TeamLog
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial_matches import new_trial
+from pacman_engine.trial_plan import new_trial
 from tests.pacman_engine.playback import scripted_replays
 from tests.tournament.factories import enter_teams, make_teams, make_tournament, store_totals
 from tests.tournament.volunteers.boinc_factories import (

@@ -16,7 +16,6 @@ from tournament.domain.agents.models import Membership, Trial
 from tournament.domain.tournaments.models import Fault, Job, Match, TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import timeout_searches
-from tournament.pipeline.submissions import trials
 from tournament.results.forfeits import _logged_fault
 from tournament.results.notices.models import Notice
 from tournament.results.notices.result_notifications import RANK_PREFIX
@@ -149,7 +148,7 @@ def test_a_public_match_never_refers_to_a_hidden_one(tournament, monkeypatch, fi
 def test_other_work_has_priority(tournament, searched, finish_work):
     finish_work()
     search, count = TimeoutSearch.objects.get(), len(searched)
-    assert not trials.higher_priority_work()
+    assert timeout_searches.startable_searches(TimeoutSearch.objects.all())
 
     def is_waiting():
         work.run(timeout_searches.KIND, search.pk)

@@ -7,6 +7,7 @@ from itertools import count
 from django.db import transaction
 from django.db.models import Exists, OuterRef
 
+from pacman_engine.ladder import label
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, read_archive
 from tournament.core.errors import Refusal
 from tournament.core.files import store
@@ -38,10 +39,6 @@ def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Ag
     return uploads.add_version(team=team, user=None, filename=filename, archive=archive)
 
 
-def sample_name(sample: str) -> str:
-    return sample.replace("_", " ").capitalize()
-
-
 @transaction.atomic
 def add_ladder(*, course: Course) -> list[str]:
     """Add the teams of `LADDER` that the course lacks, reinstate retired ones, and name them all.
@@ -50,7 +47,7 @@ def add_ladder(*, course: Course) -> list[str]:
     """
     teams = lock(course).teams
     for sample in LADDER:
-        name = sample_name(sample)
+        name = label(sample)
         team = teams.filter(name_key=same_name_key(name)).first()
         if team is None:
             add(course=course, name=name, archive=builtin_team(sample), filename=sample)
@@ -61,7 +58,7 @@ def add_ladder(*, course: Course) -> list[str]:
                 f"Nothing was added, because a student team is called {team}. Rename that team, or"
                 " add baselines with other names under Settings."
             )
-    return [sample_name(sample) for sample in LADDER]
+    return [label(sample) for sample in LADDER]
 
 
 def retire(*, team: Team, retired: bool = True) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
@@ -12,6 +13,7 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
+from pacman_engine.trial_plan import Level
 from tournament.core.background.mail import Mail
 from tournament.core.background.work import Work
 from tournament.core.database.fields import ExactField
@@ -210,6 +212,16 @@ class Agent(models.Model):
     def get_absolute_url(self) -> str:
         return reverse("agents:agent", args=[self.pk])
 
+    @property
+    def level(self) -> Level | None:
+        """The result of the trial matches so far. Only the team and the staff may see it."""
+        trial: Trial | None = getattr(self, "trial", None)
+        if trial is None or not trial.level:
+            return None
+        level = Level(**trial.level)
+        was_cut_short = trial.is_over and not level.is_final
+        return replace(level, is_final=True, is_minimum=True) if was_cut_short else level
+
 
 class UploadKey(models.Model):
     """A client's idempotency key, with the submission that its upload created or repeated.
@@ -256,10 +268,14 @@ class Check(Work):
 
 
 class Trial(Work):
-    """Full-length trial matches for a submission that passed its check, run by idle workers."""
+    """Full-length trial matches for a submission that passed its check."""
 
     agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="trial")
-    report = models.JSONField(default=dict)  # in the format of `pacman_engine.trial_matches`
+    report = models.JSONField(default=dict)  # in the format of `pacman_engine.trial_plan`
+    # A copy of the report's `level`, so that lists of submissions need not load the reports.
+    level = models.JSONField(null=True, default=None)
+    # The wall-clock time that workers have spent on the trial, which decides whose turn it is.
+    worker_seconds = models.FloatField(default=0.0, db_default=0.0)
 
     def __str__(self) -> str:
         return f"trial matches of {self.agent}"

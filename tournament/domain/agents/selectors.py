@@ -44,7 +44,7 @@ def latest_agent(team: Team) -> AgentWithPriority | None:
 
 def playing_agent(team: Team) -> AgentWithPriority | None:
     """Return the team's active submission, which is the version that would play now."""
-    return by_priority(team.agents.filter(state=AgentState.READY)).first()
+    return by_priority(team.agents.filter(state=AgentState.READY).select_related("trial")).first()
 
 
 def playing_agents_of(teams: Iterable[int]) -> QuerySet[AgentWithPriority]:
@@ -74,9 +74,9 @@ def newest_versions(teams: Iterable[Team]) -> QuerySet[Agent]:
 
 
 def with_details(agents: QuerySet[Agent]) -> QuerySet[Agent]:
-    """Load each submission's team, uploader and check with it, but not the check's report."""
-    related = ("check_row", "uploaded_by", "added_by", "team")
-    return agents.select_related(*related).defer("check_row__report")
+    """Load each submission's team, uploader, check and level with it, but not the reports."""
+    related = ("check_row", "trial", "uploaded_by", "added_by", "team")
+    return agents.select_related(*related).defer("check_row__report", "trial__report")
 
 
 def authored_by(user: User) -> QuerySet[Agent]:

@@ -27,6 +27,7 @@ from tournament.domain.tournaments.progress import Progress
 from tournament.domain.tournaments.states import (
     LIVE_STATES,
     OPEN_JOB_STATES,
+    STARTED_STATES,
     JobState,
     TournamentState,
 )
@@ -98,8 +99,8 @@ def events_of(tournament: Tournament) -> QuerySet[AuditEvent]:
 
 
 def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
-    """Return the team's latest finished jobs from its most recent tournaments. Four queries."""
-    entries = Entry.objects.filter(not_hidden(), team=team, tournament__started_at__isnull=False)
+    """Return the team's latest finished jobs from its most recent tournaments, unless cancelled."""
+    entries = Entry.objects.filter(not_hidden(), team=team, tournament__state__in=STARTED_STATES)
     last = F("tournament__finished_at").desc(nulls_first=True)
     latest = list(entries.order_by(last, "-pk").values_list("pk", flat=True)[:RECENT_TOURNAMENTS])
     sides = [Job.objects.filter(**{f"{side}__in": latest}) for side in ("first", "second")]

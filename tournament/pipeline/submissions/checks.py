@@ -114,6 +114,7 @@ def run_check(
         )
         if agent.state == AgentState.READY and settings.WHOLE_MATCHES:
             trials.queue(agent=agent)
+        transaction.on_commit(trials.wake_next, robust=True)
 
 
 def conditions_digest(layouts: Sequence[Layout]) -> str:

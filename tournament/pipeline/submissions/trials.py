@@ -1,38 +1,45 @@
-"""Full-length trial matches for a new submission, run as low-priority background work.
+"""The scheduling of trial matches, which give each accepted submission a level.
 
-A worker plays one match at a time, stores the result in the `Trial` row, and then checks again for
-higher-priority work, such as checking an upload. Only one trial runs at a time across the site, so
-trials never keep more than one worker from that work.
+Only one trial match runs at a time across the site, so trials never keep more than one worker from
+other work. They yield to checks, but not to tournaments. After each match, the trial that has used
+the least time is next, so neither a long queue nor a slow team delays a first result for long.
 """
 
 from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from contextlib import suppress
+from datetime import timedelta
 from typing import Any
 
 from django.conf import settings
-from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.utils import timezone
 
 from pacman_engine.faults import Side
 from pacman_engine.match_log import LogDoc
 from pacman_engine.replay import Replay
-from pacman_engine.teams.upload.archive import read_archive
+from pacman_engine.teams.diagnosis.native_only import may_use
+from pacman_engine.teams.upload.archive import TeamArchive, read_archive
+from pacman_engine.trial_plan import Document, new_trial, next_match, with_result
+from pymw_bridge.interpreter.timers import wall_timer
 from tournament.core.background import work
 from tournament.core.files import store
-from tournament.core.sandbox_backends import disallowed_reason, image_for_team
+from tournament.core.sandbox_backends import current_image_or_none, disallowed_reason
 from tournament.core.sanitize import plain_document
-from tournament.domain.agents.models import Agent, Trial
+from tournament.domain.agents.models import Agent, Check, Trial
 from tournament.domain.agents.states import AgentState
 from tournament.domain.layouts.selectors import upcoming_layouts
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
+from .trial_ladder import course_ladder
+
 KIND = "trials"
-SEARCH_KIND = "timeouts"
-"""The only kind of work with a lower priority (see `pipeline.timeout_searches`)."""
 NICE = 10
+MAX_CHECK_WAIT = timedelta(seconds=2)
+"""The time after which a queued check has clearly found no free worker, and interrupts a match."""
 
 
 class Preempted(Exception):
@@ -40,84 +47,108 @@ class Preempted(Exception):
 
 
 def queue(*, agent: Agent) -> None:
-    """Queue the trial matches. Call this in the transaction that marks the submission ready."""
-    from pacman_engine.trial_matches import new_trial
-
-    trial = Trial.objects.create(
-        agent=agent, report=new_trial(upcoming_layouts(agent.team.course_id))
-    )
-    transaction.on_commit(lambda: work.wake(KIND, trial.pk))
+    """Queue the trial matches. Call `wake_next` after the transaction has committed."""
+    report = new_trial(upcoming_layouts(agent.team.course_id), course_ladder(agent.team))
+    Trial.objects.create(agent=agent, report=report)
 
 
 def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
-    """Return the `waiting` trials, or none while a trial or higher-priority work is active."""
-    return waiting.none() if higher_priority_work() or _running() else waiting
+    """Return the `waiting` trials that may play now, in the order of their turns."""
+    return waiting.none() if _running() else _in_turn(waiting)
 
 
-def higher_priority_work() -> str:
-    """Return a label for any current work that has priority over trial matches, or ""."""
-    if name := running_tournament_name():
-        return f"the tournament {name}"
-    others = (kind for kind in work.kinds() if kind.name not in (KIND, SEARCH_KIND))
-    return next((kind.label for kind in others if work.has_due_rows(kind)), "")
+def wake_next() -> None:
+    """Wake a worker for the trial whose turn it is, if one can start."""
+    waiting = Trial.objects.filter(state=work.WorkState.QUEUED)
+    for pk in startable_trials(waiting).values_list("pk", flat=True)[:1]:
+        work.wake(KIND, pk)
 
 
-def running_tournament_name() -> str:
-    running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("pk")
-    return running.values_list("name", flat=True).first() or ""
+def is_tournament_running() -> bool:
+    return Tournament.objects.filter(state=TournamentState.RUNNING).exists()
 
 
 def is_superseded(agent: Agent) -> bool:
-    """Return True if the team has a newer ready submission, so that `agent` needs no trial."""
-    newer = Agent.objects.filter(team=agent.team_id, version__gt=agent.version)
-    return newer.filter(state=AgentState.READY).exists()
+    """Return True if the team has a newer accepted submission, whose trial has priority."""
+    return _newer(agent.team_id, agent.version).exists()
 
 
 def run_trial(trial: Trial) -> None:
-    """Play the next trial match, then requeue the trial or mark it as finished."""
-    # Imported late, because every process loads this module but only workers need the game engine.
-    from pacman_engine.trial_matches import unplayed_indices
-
-    remaining = unplayed_indices(trial.report)
-    if not remaining or is_superseded(trial.agent) or disallowed_reason(_backend(trial)):
+    """Play the trial's next match if it is this trial's turn, and then pass the turn on."""
+    match = next_match(trial.report)
+    if match is None or disallowed_reason(_backend(trial)):
         work.finish(trial)
-        return
-    if higher_priority_work() or any(work.started_before(other, trial) for other in _running()):
-        work.postpone(trial)
-        return
-    try:
-        report = _play_match(trial, remaining[0])
-    except Preempted:
-        work.postpone(trial)
-        return
-    if remaining[1:]:
-        work.postpone(trial, report=report)
-        work.wake(KIND, trial.pk)
+    elif _has_turn(trial):
+        _take_turn(trial, match)
     else:
-        work.finish(trial, report=report)
+        work.postpone(trial)
+    wake_next()
 
 
-def _play_match(trial: Trial, index: int) -> dict[str, object]:
-    """Play one match of the trial and return the updated report. Raise Preempted if interrupted."""
+def _newer(team: int | OuterRef, version: int | OuterRef) -> QuerySet[Agent]:
+    return Agent.objects.filter(team=team, version__gt=version, state=AgentState.READY)
+
+
+def _in_turn(trials: QuerySet[Trial]) -> QuerySet[Trial]:
+    """Order trials by priority. Those of replaced submissions are last, even after tournaments."""
+    if _is_check_waiting(timedelta(0)):
+        return trials.none()
+    is_replaced = Exists(_newer(OuterRef("agent__team"), OuterRef("agent__version")))
+    ordered = trials.order_by(is_replaced, "worker_seconds", "pk")
+    return ordered.exclude(is_replaced) if is_tournament_running() else ordered
+
+
+def _has_turn(trial: Trial) -> bool:
+    if any(work.started_before(other, trial) for other in _running()):
+        return False
+    candidates = Trial.objects.filter(Q(state=work.WorkState.QUEUED) | Q(pk=trial.pk))
+    return _in_turn(candidates).values_list("pk", flat=True).first() == trial.pk
+
+
+def _is_check_waiting(at_least: timedelta) -> bool:
+    """Return True if a check needs a worker. One that waits for numpy has been started before."""
+    waiting = Check.objects.filter(
+        state=work.WorkState.QUEUED, started_at=None, created_at__lte=timezone.now() - at_least
+    )
+    return waiting.exists() and not work.is_backing_off(Check)
+
+
+def _take_turn(trial: Trial, match: Document) -> None:
+    report, elapsed = trial.report, wall_timer()
+    with suppress(Preempted):
+        report = with_result(report, plain_document(_play(trial, match)))
+    release = work.postpone if next_match(report) else work.finish
+    seconds = trial.worker_seconds + elapsed()
+    release(trial, report=report, level=report.get("level"), worker_seconds=seconds)
+
+
+def _play(trial: Trial, match: Document) -> Document:
+    # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trial_matches import play
 
     def watch(share: float) -> None:
-        if higher_priority_work() or is_superseded(trial.agent):
+        if _is_check_waiting(MAX_CHECK_WAIT):
             raise Preempted
 
-    matches, backend = list(trial.report["matches"]), _backend(trial)
-    archive = read_archive(store.path(trial.agent.sha256))
-    played = play(
-        matches[index],
+    backend, archive = _backend(trial), _archive(trial.agent)
+    opponent = None
+    if "submission" in match:
+        opponent = _archive(Agent.objects.get(pk=match["submission"]))
+    needs_numpy = any(may_use(team, "numpy") for team in (archive, opponent) if team)
+    return play(
+        match,
         archive,
         backend=backend,
-        image=image_for_team(archive) if backend == "wasm" else None,
+        opponent=opponent,
+        image=current_image_or_none(numpy=needs_numpy) if backend == "wasm" else None,
         nice=NICE,
         watch=watch,
         keep=_store_match_files,
     )
-    matches[index] = plain_document(played)
-    return {**trial.report, "matches": matches}
+
+
+def _archive(agent: Agent) -> TeamArchive:
+    return read_archive(store.path(agent.sha256))
 
 
 def _store_match_files(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str, Any]:

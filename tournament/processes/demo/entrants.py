@@ -5,6 +5,7 @@ from __future__ import annotations
 from django.db.models import QuerySet
 
 from pacman_engine.agents import BAD_TEAMS, team_names
+from pacman_engine.ladder import label
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from tournament.classroom.teams import membership
 from tournament.domain.agents.models import Agent, Team
@@ -35,18 +36,13 @@ def entrant_names(number: int = MAX_TEAMS) -> list[str]:
     return team_names()[:number]
 
 
-def title(name: str) -> str:
-    """Return a sample team's display name, such as "Early returner" for `early_returner`."""
-    return name.replace("_", " ").capitalize()
-
-
 def ensure_entrants(names: list[str]) -> None:
     """Create the missing demo teams and upload their agents, which queues the automatic checks."""
     for number, name in enumerate(names):
         user = people.student(number)
         team = Team.objects.filter(memberships__user=user).first()
         if team is None:
-            team = membership.create_team(user=user, name=title(name), course=FIRST)
+            team = membership.create_team(user=user, name=label(name), course=FIRST)
         if not team.agents.exists():
             data = archive_of(name).to_zip()
             uploads.upload(team=team, user=user, filename=f"{name}.zip", data=data)

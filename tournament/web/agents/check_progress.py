@@ -97,16 +97,9 @@ def format_wait(seconds: float) -> str:
 STEP_TITLES = {
     "load": "Load your files",
     "create_team": "Create the team",
-    "moves": "Play eight moves",
+    "moves": "Play the first moves",
     "self": "Play against itself",
     "baseline": "Play against the baseline",
-}
-SHORT_STEP_TITLES = {
-    "load": "load files",
-    "create_team": "create team",
-    "moves": "8 moves",
-    "self": "vs itself",
-    "baseline": "vs baseline",
 }
 
 
@@ -129,7 +122,6 @@ def _step(name: str, reported: dict[str, Any], stopped: bool) -> dict[str, Any]:
     return {
         "name": name,
         "title": STEP_TITLES[name],
-        "short": SHORT_STEP_TITLES[name],
         "state": state,
         "seconds": reported.get("seconds"),
         "detail": reported.get("detail", ""),

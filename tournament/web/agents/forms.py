@@ -12,11 +12,11 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.db.models import Count, Max, Q
 
+from pacman_engine import ladder
 from pacman_engine.agents import good_team_names
 from pacman_engine.teams.upload.archive import ArchiveError, Limits, builtin_team, read_upload
 from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.upload.unzip import megabytes
-from tournament.classroom.teams.baselines import sample_name
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
@@ -89,7 +89,7 @@ class BaselineForm(TeamForm):
     shipped = forms.ChoiceField(
         label="Sample team",
         required=False,
-        choices=lambda: [("", "None"), *((name, sample_name(name)) for name in good_team_names())],
+        choices=lambda: [("", "None"), *((name, ladder.label(name)) for name in good_team_names())],
     )
     file = forms.FileField(label="Or upload a .py or .zip file", required=False, max_length=1000)
 
@@ -101,7 +101,7 @@ class BaselineForm(TeamForm):
             return super().clean_name()
         if self.cleaned_data.get("file"):
             raise ValidationError("Enter a name for the uploaded team.")
-        return sample_name(self.cleaned_data.get("shipped", ""))
+        return ladder.label(self.cleaned_data.get("shipped", ""))
 
     def clean(self) -> dict[str, Any]:
         shipped, file = self.cleaned_data.pop("shipped", ""), self.cleaned_data.pop("file", None)

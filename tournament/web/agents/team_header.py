@@ -1,4 +1,4 @@
-"""Display data for the header that all tabs of *My team* share."""
+"""Display data for the header that *My team* and a team's public page share."""
 
 from __future__ import annotations
 
@@ -11,20 +11,23 @@ from tournament.domain.tournaments.team_deadlines import TeamDeadline, open_dead
 from tournament.pipeline.submissions.uploads import has_unfinished_check
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard, line_of
 
+from .trial_progress import trial_progress
+
 
 @dataclass(frozen=True)
 class TeamHeader:
     """Template data for `agents/team_header.html`.
 
     `lines` is the course's leaderboard. `deadlines` are the team's open deadlines, earliest first.
-    `is_checking` is True while a submission's check is unfinished.
+    `is_live` makes the page poll for updates, and `is_public` leaves out the level.
     """
 
     team: Team
     lines: list[LeaderboardLine]
     active: Agent | None
-    deadlines: Sequence[TeamDeadline]
-    is_checking: bool
+    deadlines: Sequence[TeamDeadline] = ()
+    is_live: bool = False
+    is_public: bool = False
 
     @property
     def line(self) -> LeaderboardLine | None:
@@ -38,10 +41,13 @@ class TeamHeader:
 
 
 def team_header(team: Team) -> TeamHeader:
-    return TeamHeader(
-        team,
-        leaderboard(course=team.course_id),
-        selectors.playing_agent(team),
-        open_deadlines(team.course, team.pk),
-        has_unfinished_check(team),
-    )
+    """Return the header for the team's own members."""
+    active = selectors.playing_agent(team)
+    lines, deadlines = leaderboard(course=team.course_id), open_deadlines(team.course, team.pk)
+    return TeamHeader(team, lines, active, deadlines, awaits_results(team, active))
+
+
+def awaits_results(team: Team, active: Agent | None) -> bool:
+    """Return True while a check, or the trial of the `active` submission, is in progress."""
+    trial = trial_progress(active) if active else None
+    return bool(trial and trial.live) or has_unfinished_check(team)

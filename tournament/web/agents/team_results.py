@@ -1,4 +1,4 @@
-"""Display data for a team's pairings, matches and forfeits, from that team's point of view."""
+"""Display data for a team's pairings and matches, from that team's point of view."""
 
 from __future__ import annotations
 
@@ -7,14 +7,12 @@ from dataclasses import dataclass
 
 from django.db.models import Exists, OuterRef, Q
 
-from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match
 from tournament.domain.tournaments.models.matches import Ruling, Side, Winner
 from tournament.domain.tournaments.selectors import recent_jobs
 from tournament.domain.tournaments.visibility import public_jobs
-from tournament.results import forfeits
-from tournament.results.standings.aggregates import COUNTED, COUNTED_FAULTS, COUNTS_FOR
-from tournament.results.standings.selectors import entries_of, history
+from tournament.results.standings.aggregates import COUNTED, COUNTS_FOR
 
 
 @dataclass(frozen=True)
@@ -45,14 +43,6 @@ class PairingResult:
         return self.result in ("won", "lost") and self.job.first_wins == self.job.second_wins
 
 
-@dataclass(frozen=True)
-class ActiveErrors:
-    """The errors of a team's active submission. `entry` is None if they are from trial matches."""
-
-    summary: forfeits.ForfeitSummary
-    entry: Entry | None
-
-
 def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
     """Return the team's latest pairings with public results, newest first."""
     jobs = {job.pk: job for job in recent_jobs(team, limit)}
@@ -77,18 +67,6 @@ def match_counts(entry: Entry) -> Counter[str]:
         _match_result(_side(red_is_first, first == entry.pk), winner, ruling, end)
         for first, red_is_first, winner, ruling, end in rows
     )
-
-
-def active_errors(team: Team, active: Agent) -> ActiveErrors | None:
-    """Return the errors that the team still has to fix, or None if there are none.
-
-    They come from the last tournament in which the `active` submission forfeited a match, or else
-    from that submission's trial matches.
-    """
-    faults = Fault.objects.filter(COUNTED_FAULTS, public_jobs("match__job__"), entry=OuterRef("pk"))
-    found = history(entries_of(team).filter(Exists(faults), agent=active)[:1])
-    summary = forfeits.in_tournament(found[0]) if found else forfeits.in_trial(active)
-    return ActiveErrors(summary, found[0].entry if found else None) if summary else None
 
 
 def _pairing(job: Job, team: Team, matches: list[MatchResult]) -> PairingResult:

@@ -41,7 +41,8 @@ def team_rows(course: Course, teams: Sequence[TeamStatus]) -> list[TeamRow]:
     members = _member_links(course, [team.pk for team in teams])
     shown = Q(pk__in=[team.agent for team in teams if team.agent])
     shown |= Q(team__in=[team.pk for team in teams if not team.agent])
-    agents = Agent.objects.filter(shown).only("team", "version", "state", "uploaded_at")
+    fields = ("team", "version", "state", "uploaded_at", "trial__level", "trial__state")
+    agents = Agent.objects.filter(shown).select_related("trial").only(*fields)
     latest = {agent.team_id: agent for agent in agents.order_by("version")}
     return [TeamRow(team, members.get(team.pk, ""), latest.get(team.pk)) for team in teams]
 

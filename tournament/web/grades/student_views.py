@@ -7,7 +7,9 @@ from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from tournament.classroom.grades.gradebook.student import report_for
+from tournament.domain.agents.selectors import team_of
 from tournament.domain.permissions import Resource
+from tournament.web.agents.team_header import team_header
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 
@@ -15,5 +17,7 @@ from tournament.web.common.current_course import course_of
 @require_safe
 @requires(Resource.ACCOUNT)
 def own_grades(request: SignedInRequest) -> HttpResponse:
-    report = report_for(request.user.pk, course_of(request))
-    return render(request, "grades/my_grades.html", {"report": report})
+    course = course_of(request)
+    team = team_of(request.user, course)
+    context = {"report": report_for(request.user.pk, course), "header": team and team_header(team)}
+    return render(request, "grades/my_grades.html", context)

@@ -13,6 +13,7 @@ from PIL import Image
 
 import pacman_engine.check
 from pacman_engine.trial_text import rerun_arguments
+from tests.pacman_engine.trial_results import trial_after
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
@@ -162,7 +163,7 @@ def test_checks_use_the_layouts_of_upcoming_and_running_tournaments(
     patch_check(monkeypatch, check_agent)
     work.run(KIND, agent.check_row.pk)
     assert given == ["Course board", "harbour"]
-    matches = Agent.objects.get().trial.report["matches"]
+    matches = trial_after("WLW", Agent.objects.get().trial.report)["matches"]
     assert [match["board"] for match in matches] == given * 2
     assert rerun_arguments(matches[0], "mine")[5:7] == ["--layout", "Course board.lay"]
 

@@ -1,9 +1,9 @@
-"""Tests for the trial matches of a new submission: their low priority, retries and display."""
+"""Tests for the trial matches of a new submission: their order, retries and display."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -11,6 +11,7 @@ from django.utils import timezone
 
 import pacman_engine.trial_matches
 from pacman_engine.trial_text import match_title
+from tests.pacman_engine.trial_results import ended, released_trial, trial_after
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import (
     complete_check,
@@ -51,7 +52,6 @@ CRASH = {
         {"file": "myTeam.py", "line": 12, "function": "f", "code": "plan[60]", "own": True}
     ],
 }
-FAULT_HEADING = re.compile(r'<h2 id="late-\d+">An agent crashed [^<]*60th move')
 WARNING = "An agent crashed on its 60th move (myTeam.py, line 12). KeyError: 60"
 
 
@@ -80,14 +80,14 @@ def played(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     def play(match: dict[str, Any], archive: Any, **options: Any) -> dict[str, Any]:
         options["watch"](0.5)
         found.append(match_title(match))
-        return {**match, "state": "played", "end": "length", "moves": 1200, "score": 5}
+        return ended(match, "W")
 
     monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
     return found
 
 
 def run_all(trial: Trial) -> Trial:
-    for _ in trial.report["matches"]:
+    for _ in range(16):
         work.run(KIND, trial.pk)
     trial.refresh_from_db()
     return trial
@@ -110,10 +110,9 @@ def test_a_late_crash_is_reported_and_the_version_stays_ready(
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert page.count(CRASH["message"]) == 1
     assert "line 12" in page
-    assert "This submission passed its check" in page
-    assert "Trial matches run when the server is idle. 1 of 4 played" in page
-    assert FAULT_HEADING.search(page)
-    assert "pacman-engine play --red myteam --blue baseline --layout citadel --seed 1" in page
+    assert page.index(CRASH["message"]) < page.index("/debug/red/") < page.index('id="steps"')
+    assert len(set(re.findall(r"at move (\d+)", page))) == 1
+    assert "60th" not in page
     assert HtmlChecker(page).faults == []
     assert Agent.objects.get().state == "ready"
 
@@ -125,19 +124,19 @@ def test_matches_are_played_in_sequence_and_once_each(
     woken: list[Any] = []
     monkeypatch.setattr(work, "wake", lambda kind, pk: woken.append((kind, pk)))
     client = client_of(bob)
-    for number in range(4):
+    for number in range(16):
         for path in (f"/agents/{trial.agent_id}/", "/my-team/"):
             page = client.get(path).text
-            assert f"idle. {number} of 4 played" in page
+            assert (f"beats {number // 2} of 8" in page) == (number > 1)
             assert "data-live" in page
         work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert (trial.state, trial.attempt) == ("done", 1)
-    assert len(played) == len(set(played)) == 4
-    assert woken == [(KIND, trial.pk)] * 3
+    assert len(played) == len(set(played)) == 16
+    assert woken == [(KIND, trial.pk)] * 15
     for path in (f"/agents/{trial.agent_id}/", "/my-team/"):
         page = client.get(path).text
-        assert "found no problems" in page
+        assert "v1 beats 8 of 8" in page
         assert "data-live" not in page
         assert HtmlChecker(page).faults == []
 
@@ -150,59 +149,61 @@ def test_a_killed_worker_loses_only_its_current_match(trial: Trial, played: list
     assert len(played) == 1, "the match of a living worker is not played beside it"
     Trial.objects.update(lease_until=timezone.now())
     run_all(trial)
-    assert len(played) == len(set(played)) == 4
+    assert len(played) == len(set(played)) == 16
 
 
-def start_check(eves_team: Team, eve: User) -> Callable[[], object]:
-    agent = upload_agent(eves_team, eve)
-    return lambda: complete_check(agent, {"verdict": "rejected"})
+def next_turn() -> Trial | None:
+    return startable_trials(Trial.objects.filter(state="queued")).first()
 
 
-def start_tournament(eves_team: Team, eve: User) -> Callable[[], object]:
+def test_a_trial_waits_for_a_check_and_is_woken_after_it(
+    trial, played, eves_team, eve, monkeypatch, django_capture_on_commit_callbacks
+):
+    check = upload_agent(eves_team, eve).check_row
+    work.run(KIND, trial.pk)
+    assert (played, next_turn()) == ([], None)
+    woken = []
+    monkeypatch.setattr(work, "wake", lambda *message: woken.append(message))
+    monkeypatch.setattr("pacman_engine.check.check_agent", lambda *a, **b: {"verdict": "rejected"})
+    with django_capture_on_commit_callbacks(execute=True):
+        work.run(checks.KIND, check.pk)
+    assert (KIND, trial.pk) in woken
+
+
+def test_a_trial_waits_neither_for_a_tournament_nor_for_numpy(trial, played, eves_team, eve):
     make_tournament(state="running")
-    return lambda: Tournament.objects.update(state="finished")
+    check = work.claim(Check, upload_agent(eves_team, eve).check_row.pk)
+    work.postpone(check, report={checks.WAITS_FOR_NUMPY: "building"})
+    assert run_all(trial).agent.level.beats == 8
 
 
-@pytest.mark.parametrize(
-    ("begin", "words"),
-    [(start_check, "submission checks"), (start_tournament, "the tournament Spring cup")],
-)
-def test_checks_and_tournaments_have_priority_over_trials(
-    begin: Any,
-    words: str,
-    trial: Trial,
-    played: list[str],
-    eves_team: Team,
-    eve: User,
-    client_of: Any,
-    bob: User,
-) -> None:
-    end = begin(eves_team, eve)
-    assert not startable_trials(Trial.objects.all()).exists()
+@pytest.mark.database
+def test_the_trial_that_has_used_the_least_time_is_next(trial, played, eves_team, eve):
+    other = ready_agent(eves_team, eve)
+    queue(agent=other)
     work.run(KIND, trial.pk)
-    trial.refresh_from_db()
-    assert (played, trial.state, trial.attempt) == ([], "queued", 0)
-    assert (
-        f"Waiting for {words} to finish." in client_of(bob).get(f"/agents/{trial.agent_id}/").text
-    )
-    end()
-    assert startable_trials(Trial.objects.all()).exists()
     work.run(KIND, trial.pk)
-    assert len(played) == 1
+    assert (len(played), next_turn()) == (1, other.trial)
+    Trial.objects.filter(pk=trial.pk).update(worker_seconds=3600)
+    assert run_all(other.trial).state == "done"
+    assert next_turn() == trial
 
 
-def test_a_new_check_preempts_a_running_trial_match(
-    trial: Trial, eves_team: Team, eve: User, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def play(match: Any, archive: Any, *, watch: Any, **options: Any) -> None:
+def test_a_check_interrupts_a_match_only_if_it_finds_no_worker(trial, eves_team, eve, monkeypatch):
+    monkeypatch.setattr(trials, "MAX_CHECK_WAIT", timedelta(hours=1))
+    reached = []
+
+    def play(match, archive, *, watch, **options):
         upload_agent(eves_team, eve)
-        watch(0.5)
-        pytest.fail("the match went on")
+        for hours in (0, 2):
+            Check.objects.update(created_at=timezone.now() - timedelta(hours=hours))
+            watch(0.5)
+            reached.append(hours)
 
     monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
-    assert (trial.state, trial.attempt, trial.error) == ("queued", 0, "")
+    assert (reached, trial.state, trial.attempt, trial.error) == ([0], "queued", 0, "")
 
 
 def test_only_one_trial_runs_at_a_time(
@@ -216,19 +217,25 @@ def test_only_one_trial_runs_at_a_time(
     assert played == []
 
 
-def test_a_newer_ready_version_ends_the_trial_of_the_older_one(
-    trial: Trial, played: list[str], bobs_team: Team, bob: User, client_of: Any
-) -> None:
-    work.run(KIND, trial.pk)
+@pytest.mark.database
+def test_a_replaced_submission_gets_its_level_when_the_server_is_idle(
+    trial, played, bobs_team, bob
+):
+    make_tournament(state="running")
     complete_check(upload_agent(bobs_team, bob), {"verdict": "rejected"})
-    work.run(KIND, trial.pk)
-    assert len(played) == 2, "a rejected version takes nobody's place"
-    ready_agent(bobs_team, bob)
-    work.run(KIND, trial.pk)
-    trial.refresh_from_db()
-    assert (len(played), trial.state) == (2, "done")
-    page = client_of(bob).get(f"/agents/{trial.agent_id}/").text
-    assert "2 of 4 trial matches were played before a newer submission" in page
+    assert next_turn() == trial, "a rejected submission replaces nothing"
+    newer = ready_agent(bobs_team, bob)
+    assert next_turn() is None
+    Tournament.objects.update(state="finished")
+    queue(agent=newer)
+    assert next_turn() == newer.trial
+    assert run_all(newer.trial).state == run_all(trial).state == "done"
+
+
+def test_a_trial_that_an_earlier_release_queued_is_finished(trial, played, client_of, bob):
+    Trial.objects.update(report=released_trial())
+    assert (run_all(trial).state, trial.level, len(played)) == ("done", None, 4)
+    assert played[-1] in client_of(bob).get(f"/agents/{trial.agent_id}/").text
 
 
 def test_a_server_error_in_a_trial_is_not_blamed_on_the_agent(
@@ -249,21 +256,13 @@ def test_a_server_error_in_a_trial_is_not_blamed_on_the_agent(
 def test_the_team_page_shows_a_trial_warning_once(trial: Trial, client_of: Any, bob: User) -> None:
     still = "Both agents stood still for 300 moves in a row."
     matches = [
-        {**match, "state": "played", "warnings": [still]} for match in trial.report["matches"]
+        {**match, "state": "played", "warnings": [still]}
+        for match in trial_after("LL" * 3)["matches"]
     ]
     Trial.objects.update(state="done", report={**trial.report, "matches": matches})
     page = client_of(bob).get("/my-team/").text
     assert page.count(still) == 1
     assert "Ready" in page
-
-
-def test_a_crash_in_several_matches_is_explained_once(
-    trial: Trial, client_of: Any, bob: User
-) -> None:
-    matches = [crashed(match) for match in trial.report["matches"]]
-    Trial.objects.update(state="done", report={**trial.report, "matches": matches})
-    report = client_of(bob).get(f"/agents/{trial.agent_id}/").text
-    assert len(FAULT_HEADING.findall(report)) == 1
 
 
 def test_a_version_without_a_trial_shows_no_trial_section(

@@ -8,9 +8,10 @@ from typing import Any
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from pacman_engine.trial_plan import next_match
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Agent, Check, Team
+from tournament.domain.agents.models import Agent, Check, Team, Trial
 from tournament.pipeline.submissions import checks
 from tournament.pipeline.submissions.uploads import upload
 
@@ -58,3 +59,10 @@ def complete_check(agent: Agent, report: dict[str, Any]) -> Agent:
 def ready_agent(team: Team, user: User) -> Agent:
     """Upload a submission, mark its check as passed, and return the submission."""
     return complete_check(upload_agent(team, user), READY)
+
+
+def store_trial(agent: Agent, report: dict[str, Any]) -> Agent:
+    """Store a trial as a worker would leave it, and return the submission."""
+    state = "queued" if next_match(report) else "done"
+    Trial.objects.create(agent=agent, report=report, level=report.get("level"), state=state)
+    return agent

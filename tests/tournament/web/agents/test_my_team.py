@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 
 import pytest
+from django.utils.html import escape
 
+from tests.pacman_engine.trial_results import released_trial
 from tests.tournament.pipeline.submissions.test_trials import crashed
 from tests.tournament.pipeline.submissions.upload_factories import (
     complete_check,
@@ -16,18 +18,17 @@ from tests.tournament.web.agents.html_checker import HtmlChecker
 from tests.tournament.web.agents.test_pages import FAULTY
 from tests.tournament.web.agents.test_result_summary import agent, at_line, plain_text, play
 from tournament.domain.agents.models import Agent, Trial
-from tournament.domain.tournaments.models import Job, Match
+from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.pipeline.submissions.trials import queue
 from tournament.results import forfeits
 from tournament.results.notices.result_notifications import notify_ranks
-from tournament.results.notices.services import Notification, notify_users
 from tournament.results.standings.selectors import history
 
 __all__ = ["agent", "play"]
 pytestmark = pytest.mark.django_db
 TABS = [
     "/my-team/",
-    *(f"/my-team/{tab}/" for tab in ("submissions", "results", "practice", "members")),
+    *(f"/my-team/{tab}/" for tab in ("submissions", "results", "practice", "grades", "members")),
 ]
 
 
@@ -37,7 +38,8 @@ def member(client_of, bob):
 
 
 def fact(page, name):
-    return plain_text(re.search(rf'data-fact="{name}">.*?<dd>(.*?)</dd>', page, re.DOTALL)[1])
+    found = re.search(rf'data-fact="{name}">(.*?)</li>', page, re.DOTALL)
+    return found and plain_text(found[1])
 
 
 @pytest.mark.parametrize("path", TABS)
@@ -45,9 +47,9 @@ def test_every_tab_has_the_header_and_links_to_the_others(path, play, member):
     play([at_line(38), None])
     page = member.get(path).text
     assert HtmlChecker(page).faults == []
-    assert fact(page, "rank").startswith("#3 of 3")
-    assert fact(page, "active") == "v1"
-    tabs = re.search(r'<nav aria-label="My team">.*?</nav>', page, re.DOTALL)[0]
+    assert "#3 of 3" in fact(page, "rank")
+    assert fact(page, "active").startswith("v1")
+    tabs = re.search(r'aria-label="My team">.*?</nav>', page, re.DOTALL)[0]
     assert re.findall(r'href="([^"]+)"', tabs) == TABS
     assert re.findall(r'href="([^"]+)" aria-current', tabs) == [path]
 
@@ -58,12 +60,12 @@ def test_the_tabs_send_a_student_without_a_team_to_create_or_join_one(tab, clien
 
 
 def test_a_submission_is_unrated_until_it_has_played(play, member, bobs_team, bob, finish_work):
-    assert fact(member.get("/my-team/").text, "rating") == "Unrated"
+    assert fact(member.get("/my-team/").text, "rating") is None
     play([None, None])
     finish_work()
-    assert re.fullmatch(r"\d+ ± \d+", fact(member.get("/my-team/").text, "rating"))
+    assert re.search(r"\d+ ± \d+", fact(member.get("/my-team/").text, "rating"))
     ready_agent(bobs_team, bob)
-    assert fact(member.get("/my-team/").text, "rating") == "Unrated"
+    assert fact(member.get("/my-team/").text, "rating") is None
 
 
 def test_an_error_is_reported_once_although_it_was_also_notified(play, member, bob):
@@ -72,11 +74,9 @@ def test_an_error_is_reported_once_although_it_was_also_notified(play, member, b
     entry.faults.update(place="myTeam.py line 38")
     entry.participants.get_or_create(user=bob)
     notify_ranks(tournament)
-    notify_users(1, {bob.pk: Notification("event-1", "Grades", "Graded.", "my-team/", "View")})
     assert "line 38" in member.get("/my-team/notices/").text
     page = member.get("/my-team/").text
     assert (page.count("line 38"), page.count("/debug/")) == (1, 1)
-    assert "Graded." in page
 
 
 def test_an_error_needs_fixing_only_while_its_submission_is_active(
@@ -140,21 +140,22 @@ def test_each_recent_match_links_to_the_teams_own_side(play, member, bobs_team, 
     assert "/agents/" not in public
 
 
-def test_a_report_shows_message_hint_editor_link_and_traceback_in_order(member, bobs_team, bob):
-    page = member.get(complete_check(upload_agent(bobs_team, bob), FAULTY).get_absolute_url()).text
-    order = [page.index(part) for part in ("fault-message", '"hint"', "line=3", '"trace"')]
-    assert order == sorted(order)
+def test_a_rejection_leads_with_the_exception_its_line_and_the_editor(member, bobs_team, bob):
+    rejected = complete_check(upload_agent(bobs_team, bob), FAULTY)
+    for path in (rejected.get_absolute_url(), "/my-team/"):
+        card = member.get(path).text.partition("<main")[2].split("<section")[1]
+        parts = (escape(FAULTY["fault"]["message"]), "line 3", "line=3", '"hint"')
+        order = [card.index(part) for part in parts]
+        assert order == sorted(order)
 
 
 def test_each_trial_match_links_to_the_side_that_failed(agent, member):
     queue(agent=agent)
-    matches = [
-        {**crashed(one), "replay": "ab", "logs": {}} for one in agent.trial.report["matches"]
-    ]
+    matches = [{**crashed(one), "replay": "ab", "logs": {}} for one in released_trial()["matches"]]
     for match in matches:
         is_blue = match["side"] == "blue" or match["opponent"] == "self"
         match["fault"] = {**match["fault"], "agent": int(is_blue)}
-    Trial.objects.update(state="done", report={**agent.trial.report, "matches": matches})
+    Trial.objects.update(state="done", report={**released_trial(), "matches": matches})
     page = member.get(agent.get_absolute_url()).text
     for number, match in enumerate(matches, 1):
         side = ("red", "blue")[match["fault"]["agent"]]
@@ -169,3 +170,11 @@ def test_notes_and_changes_are_shown_to_the_team_only(agent, member, bobs_team, 
         assert "&lt;b&gt;faster" in page
         assert f"/agents/{second.pk}/play/?diff={agent.pk}" in page
     assert "faster" not in anonymous.get(bobs_team.get_absolute_url()).text
+
+
+def test_the_pairings_of_a_cancelled_tournament_are_not_listed(play, bobs_team, anonymous):
+    tournament = play([None], state="running")
+    pairing = tournament.jobs.get().get_absolute_url()
+    assert pairing in anonymous.get(bobs_team.get_absolute_url()).text
+    Tournament.objects.update(state="cancelled")
+    assert pairing not in anonymous.get(bobs_team.get_absolute_url()).text

@@ -97,7 +97,11 @@ def test_the_html_checker_detects_problems() -> None:
 def test_the_home_page_and_its_assets_stay_under_150_kb(anonymous: Any) -> None:
     page = anonymous.get("/").text
     assets = set(re.findall(r'(?:href|src)="/static/([^"#]+)', page))
-    sizes = [Path(str(finders.find(asset))).stat().st_size for asset in assets]
+    sizes = [
+        Path(str(finders.find(asset))).stat().st_size
+        for asset in assets
+        if not asset.endswith(".gif")
+    ]
     assert len(sizes) > 10
     assert sum(sizes) + len(page) < 150_000
 

@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from tests.pacman_engine.trial_results import released_trial
 from tests.tournament.factories import (
     enter_teams,
     finish_job,
@@ -79,35 +80,35 @@ def test_my_team_shows_the_rank_and_the_error_that_lost_matches_first(play, clie
     page = client_of(bob).get("/my-team/").text
     text = plain_text(page)
     assert "3rd of 3 in Spring cup" in text
-    assert "same error cost you 2 of 6 matches" in text
-    assert text.count("myTeam.py line 38") == 1
+    assert "2 of 6 matches" in text
+    assert text.count("myTeam.py, line 38") == 1
     last = Match.objects.filter(faults__isnull=False).latest("pk")
     assert f'href="/matches/{last.pk}/#move=236"' in page
-    assert f'href="/matches/{last.pk}/debug/red/">Debug this match' in page
+    assert f'href="/matches/{last.pk}/debug/red/">Debug' in page
     assert page.index("data-needs-fix") < page.index("Submission v1") < page.index("data-upload")
     assert HtmlChecker(page).faults == []
 
 
 def test_errors_are_listed_most_frequent_first(play, client_of, bob):
     play([at_line(9), at_line(38), at_line(38)])
-    text = plain_text(client_of(bob).get("/").text)
-    assert "2 different errors cost you 3 of 9 matches" in text
+    text = plain_text(client_of(bob).get("/my-team/").text)
+    assert text.index("2 of 9 matches") < text.index("1 of 9 matches")
     assert text.index("line 38") < text.index("line 9")
 
 
 def test_an_error_without_logs_is_described_by_its_kind(play, client_of, bob):
     play([at_line(9)])
     Job.objects.update(first_logs="", second_logs="")
-    text = plain_text(client_of(bob).get("/").text)
+    text = plain_text(client_of(bob).get("/my-team/").text)
     assert "1 of 3 matches" in text
-    assert "An agent crashed Debug this match Watch replay" in text
+    assert "An agent crashed Debug" in text
 
 
 @pytest.mark.parametrize("state", [TournamentState.FINISHED, TournamentState.RUNNING])
 def test_a_submission_that_forfeits_is_shown_as_crashing_not_ready(
     state, play, agent, client_of, bob, ada
 ):
-    pages = ["/my-team/", "/", f"/agents/{agent.pk}/", agent.team.get_absolute_url()]
+    pages = ["/my-team/", f"/agents/{agent.pk}/", agent.team.get_absolute_url()]
     for path in pages:
         assert READY.search(client_of(bob).get(path).text), path
     play([at_line(38)], state=state)
@@ -129,12 +130,12 @@ def test_a_submission_that_forfeits_is_shown_as_crashing_not_ready(
 def test_crashes_in_trial_matches_are_reported_once_with_a_replay_link(agent, client_of, bob):
     queue(agent=agent)
     matches = [
-        {**crashed(match), "replay": "ab", "logs": {}} for match in agent.trial.report["matches"]
+        {**crashed(match), "replay": "ab", "logs": {}} for match in released_trial()["matches"]
     ]
-    Trial.objects.update(state="done", report={**agent.trial.report, "matches": matches})
+    Trial.objects.update(state="done", report={**released_trial(), "matches": matches})
     page = client_of(bob).get("/my-team/").text
-    assert "same error cost you 4 of 4 trial matches" in plain_text(page)
-    assert page.count("myTeam.py line 12") == 1
+    assert "4 of 4 trial matches" in plain_text(page)
+    assert page.count("myTeam.py, line 12") == 1
     assert page.count("KeyError: 60") == 1
     assert f'href="/agents/{agent.pk}/matches/1/#move=236"' in page
     assert not READY.search(page)
@@ -145,7 +146,7 @@ def test_faults_in_annulled_jobs_are_not_counted(play, agent, client_of, bob):
     Job.objects.update(annulled="The power failed.")
     store_totals(tournament)
     text = plain_text(client_of(bob).get("/my-team/").text)
-    assert "cost you" not in text
+    assert "forfeited" not in text
     assert "The power failed." in text
     assert "Not counted" in text
     assert failing_ids([agent]) == set()
@@ -155,7 +156,7 @@ def test_different_illegal_actions_count_as_the_same_error(play, client_of, bob)
     play(
         [{**CRASH, "kind": "illegal", "message": name, "traceback": []} for name in ("Up", "Down")]
     )
-    assert "same error cost you 2 of 6 matches" in plain_text(client_of(bob).get("/").text)
+    assert "2 of 6 matches" in plain_text(client_of(bob).get("/my-team/").text)
 
 
 def test_one_forfeit_in_many_matches_does_not_mark_a_submission_as_failing(play, agent):

@@ -10,9 +10,10 @@ from django.test import Client
 
 from pacman_engine.faults import Side
 from pacman_engine.match_log import TeamLog
-from pacman_engine.trial_matches import new_trial
+from pacman_engine.trial_plan import new_trial
 from pacman_engine.trial_text import describe_fault
 from tests.pacman_engine.playback import scripted_replays
+from tests.pacman_engine.trial_results import released_trial, trial_after
 from tests.tournament.pipeline.submissions.test_trials import CRASH
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
@@ -55,7 +56,6 @@ def member(client_of: Any, bob: Any) -> Client:
 def test_the_report_links_to_each_stored_match(versions: list[Agent], member: Client):
     agent = versions[1]
     page = member.get(agent.get_absolute_url()).text
-    assert page.count("Watch replay") == 1
     assert f'href="/agents/{agent.pk}/matches/1/"' in page
     assert member.get(f"/agents/{agent.pk}/matches/2/").status_code == 404
 
@@ -93,9 +93,18 @@ def test_a_match_can_be_shown_next_to_that_of_another_submission(
         assert member.get(url, {"beside": invalid}).text.count("data-viewer=") == 1
 
 
+def test_the_same_match_is_found_under_another_number(versions: list[Agent], member: Client):
+    for agent, results in zip(versions, ("WLWW L", "WW L"), strict=True):
+        report, stored = trial_after(results), agent.trial.report["matches"][0]
+        report["matches"][-2] |= {name: stored[name] for name in ("replay", "logs")}
+        Trial.objects.filter(agent=agent).update(report=report)
+    page = member.get(f"/agents/{versions[1].pk}/matches/3/", {"beside": 1}).text
+    assert f"/agents/{versions[0].pk}/matches/5/film.json" in page
+
+
 def with_faults(agent: Agent, *faults: dict[str, Any]) -> Agent:
     """Make `agent` forfeit one trial match with each of `faults`, and return `agent`."""
-    report = new_trial()
+    report = released_trial()
     for match, fault in zip(report["matches"], faults, strict=False):
         match |= {"state": "played", "fault": fault, "warnings": [describe_fault(fault)]}
     Trial.objects.create(agent=agent, report=report, state="done")
@@ -109,7 +118,7 @@ def test_the_report_shows_each_cause_once(bobs_team: Any, bob: Any, member: Clie
     agent = with_faults(ready_agent(bobs_team, bob), CRASH, later, other, CRASH)
     page = member.get(agent.get_absolute_url()).text
     assert (page.count("KeyError"), page.count("IndexError")) == (1, 1)
-    assert "2 more trial matches" in page
+    assert "3 of 4 trial matches" in page
 
 
 @pytest.mark.parametrize(("line", "times"), [(12, 1), (99, 2)])

@@ -3,8 +3,8 @@
 import pytest
 
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
-from pacman_engine.trial_matches import new_trial
-from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE
+from tests.pacman_engine.trial_results import released_trial, trial_after
+from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE, store_trial
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.uploading import checked, submit
 from tournament.core.background import work
@@ -75,7 +75,7 @@ def test_a_report_from_an_earlier_release_is_readable(api):
 
 def test_an_accepted_submission_shows_its_warnings_and_trial_matches(api):
     agent = checked(submit(api), {**READY, "warnings": ["Slow."], "layout_fault": OLD_FAULT})
-    trial = new_trial()
+    trial = released_trial()
     fault = {**OLD_FAULT, "own_move": 3, "agent": 0, "move": 9, "traceback": []}
     trial["matches"][0].update(
         state="played", end="forfeit", moves=9, score=-1, fault=fault, warnings=["Timed out."]
@@ -89,6 +89,15 @@ def test_an_accepted_submission_shows_its_warnings_and_trial_matches(api):
     assert [match["state"] for match in report["trial"]["matches"]] == ["warned"] + ["waiting"] * 3
     assert report["trial"]["errors"][0]["command"].startswith("pacman-engine play")
     assert (report["is_finished"], report["trial"]["is_finished"]) == (True, False)
+
+
+def test_the_level_is_part_of_every_private_description(api, bobs_team, eve, eves_team):
+    agent = store_trial(checked(submit(api), READY), trial_after("WW LL LL LL"))
+    level, team = report_of(api, agent.pk)["trial"]["level"], f"{API}/teams/{bobs_team.slug}"
+    assert (level["beats"], level["opponents"], level["is_final"]) == (1, 8, True)
+    assert api.get(f"{API}/submissions/{agent.pk}").json()["level"] == level
+    assert api.get(team).json()["latest_submission"]["level"] == level
+    assert b"beats" not in api_client(eve).get(team).content
 
 
 def test_only_a_check_that_hit_a_server_error_can_run_again(api):

@@ -30,7 +30,7 @@ def test_students_see_an_announcement_and_are_notified(staff, bob, bobs_team, vi
     User.objects.filter(pk=bob.pk).update(mails_notices=True)
     post(staff)
     for student in (bob, vic):
-        for path in ("/", "/my-team/", "/announcements/", f"/{student.notices.get().path}"):
+        for path in ("/my-team/", "/announcements/", f"/{student.notices.get().path}"):
             assert "<strong>B12</strong>" in client_of(student).get(path).text, path
     assert Notice.objects.count() == 2
     assert NoticeMail.objects.get().address == bob.email
@@ -40,7 +40,7 @@ def test_people_outside_the_course_see_nothing(staff, bob, client_of, client):
     bob.enrolments.update(has_left=True)
     url = post(staff).get_absolute_url()
     for visitor in (client, client_of(bob)):
-        for path in ("/", "/my-team/", "/announcements/", url):
+        for path in ("/my-team/", "/announcements/", url):
             assert "Room change" not in visitor.get(path).text
 
 

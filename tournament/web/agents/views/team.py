@@ -22,13 +22,12 @@ from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.domain.permissions import Resource, allowed, may_see_members, require
 from tournament.domain.tournaments.team_deadlines import deadlines_for, late_submission
 from tournament.pipeline.submissions import activation
-from tournament.pipeline.submissions.uploads import has_unfinished_check
 from tournament.results.agent_status import failing_ids
-from tournament.results.notices.selectors import unread_besides_results
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard, line_of
 from tournament.results.ratings.selectors import latest_versions
 from tournament.results.standings.selectors import Participation, entries_of, head_to_head, history
 from tournament.web.agents.check_progress import queue_position, steps_of
+from tournament.web.agents.failures import open_failures
 from tournament.web.agents.forms import (
     InviteForm,
     MemberForm,
@@ -38,8 +37,8 @@ from tournament.web.agents.forms import (
     blank_upload_form,
 )
 from tournament.web.agents.offers import PastedLinkForm
-from tournament.web.agents.team_header import TeamHeader
-from tournament.web.agents.team_results import active_errors, match_counts, recent_pairings
+from tournament.web.agents.team_header import TeamHeader, awaits_results
+from tournament.web.agents.team_results import match_counts, recent_pairings
 from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of, current_access
@@ -107,7 +106,6 @@ def team_page(
         **status_context(team, leaderboard(course=team.course_id)),
         **outcome,
         "recent": recent_pairings(team, PAIRINGS_IN_OVERVIEW) if shown else [],
-        "notices": unread_besides_results(request.user.pk, course_of(request), shown),
         "upload": upload,
         "sender": sender_id(request, team),
     }
@@ -169,11 +167,11 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
     if playing and playing == latest:
         playing = latest  # already has its trial matches loaded
     was_chosen = playing is not None and playing.chosen == playing.pk
-    trial = trial_progress(latest) if latest else None
+    trial = trial_progress(playing) if playing else None
     deadlines = deadlines_for(team, latest)
     upcoming = [deadline for deadline in deadlines if deadline.is_open]
     has_penalty = any(one.extension and one.extension.is_penalised for one in deadlines)
-    header = TeamHeader(team, lines, playing, upcoming, has_unfinished_check(team))
+    header = TeamHeader(team, lines, playing, upcoming, awaits_results(team, playing))
     return {
         "team": team,
         "header": header,
@@ -181,15 +179,15 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
         "steps": steps_of(latest.check_row) if latest else [],
         "playing": playing,
         "passed_over": selectors.latest_ready_agent(team) if was_chosen else None,
-        "errors": active_errors(team, playing) if playing else None,
+        "failures": open_failures(latest, playing),
         "cups": [deadline for deadline in deadlines if not deadline.is_open],
         "late": late_submission(deadlines, latest),
         "penalties": penalties_of(latest) if latest and has_penalty else [],
         "coming_cups": upcoming,
-        "whole": trial,
-        "failing": failing_ids([latest] if latest else []),
+        "trial": trial,
+        "failing": failing_ids(filter(None, (latest, playing))),
         "queued": queue_position(latest.check_row) if latest else None,
-        "live": header.is_checking or (trial is not None and trial.live),
+        "live": header.is_live,
     }
 
 
@@ -263,11 +261,13 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
     require(request.user, Resource.STANDINGS)
     is_member_or_staff = allowed(request.user, Resource.LOGS, team)
     versions = comparable_versions(team) if is_member_or_staff else None
+    lines, playing = leaderboard(course=team.course_id), selectors.playing_agent(team)
     context = {
+        "header": TeamHeader(team, lines, playing, is_public=not is_member_or_staff),
         "team": team,
         "members": selectors.members(team),
         "shows_names": may_see_members(request.user, team),
-        "playing": selectors.playing_agent(team),
+        "playing": playing,
         "versions": versions,
         "may_debug": is_member_or_staff,
         "failing": failing_ids(versions or []),
@@ -276,6 +276,6 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
         "rename": TeamForm(initial={"name": team.name}),
         "merge": MergeForm(team=team),
         "add": MemberForm(team=team),
-        **record_context(team, leaderboard(course=team.course_id), request.GET.get("page")),
+        **record_context(team, lines, request.GET.get("page")),
     }
     return render(request, "agents/team.html", context)

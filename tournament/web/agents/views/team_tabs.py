@@ -17,6 +17,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource
 from tournament.results import forfeits
 from tournament.results.agent_status import failing_ids
+from tournament.web.agents.failures import from_forfeits
 from tournament.web.agents.forms import InviteForm
 from tournament.web.agents.team_header import TeamHeader, team_header
 from tournament.web.common.access import SignedInRequest, requires
@@ -71,7 +72,7 @@ def results(request: SignedInRequest) -> HttpResponse:
         "team": team,
         "may_debug": True,
         "latest": latest,
-        "lost": forfeits.in_tournament(latest) if latest else None,
+        "failures": from_forfeits(forfeits.in_tournament(latest), latest.entry) if latest else [],
         **record,
     }
     return render(request, "agents/results.html", context)

@@ -31,9 +31,9 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     With `?beside=VERSION`, also show the same match as played by that version of the team's code.
     """
     agent, found = _get_match_or_404(request, pk, number)
-    others = {other.version: other for other in _comparable_submissions(agent, found, number)}
+    others = {one.version: (one, n) for one, n in _same_match_of_others(agent, found)}
     beside = others.get(_beside_version(request))
-    shown = [agent] if beside is None else [beside, agent]
+    shown = [(agent, number)] if beside is None else [beside, (agent, number)]
     context = {
         "agent": agent,
         "title": match_title(found),
@@ -42,8 +42,8 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
         "debug_url": trial_debug_url(agent.pk, number, found),
         "number": number,
         "others": others,
-        "beside": beside,
-        "viewers": [(one, _viewer(request, one, number)) for one in shown],
+        "beside": beside and beside[0],
+        "viewers": [(one, _viewer(request, one, n)) for one, n in shown],
     }
     return render(request, "agents/match.html", context)
 
@@ -75,18 +75,16 @@ def _recorded_match(agent: Agent, number: int) -> dict[str, Any] | None:
     return found if "replay" in found else None
 
 
-def _comparable_submissions(agent: Agent, found: dict[str, Any], number: int) -> Iterator[Agent]:
-    """Yield the submissions that can be compared with the submission `agent`, newest first.
+def _same_match_of_others(agent: Agent, found: dict[str, Any]) -> Iterator[tuple[Agent, int]]:
+    """Yield the team's other submissions that played this match, with its number in their trial.
 
-    `found` is the report of `agent`'s trial match `number`. Another submission of the same team is
-    comparable if its trial match `number` has a replay and used the same layout, opponent, side and
-    seed.
+    The numbers differ, because an opponent takes two to five matches.
     """
-    others = agent.team.agents.exclude(pk=agent.pk).select_related("trial")
+    others = agent.team.agents.exclude(pk=agent.pk).exclude(trial=None).select_related("trial")
     for other in others.order_by("-version"):
-        other_match = _recorded_match(other, number)
-        if other_match and all(other_match[name] == found[name] for name in _COMPARISON_KEYS):
-            yield other
+        for number, one in enumerate(other.trial.report.get("matches", []), 1):
+            if "replay" in one and all(one[name] == found[name] for name in _COMPARISON_KEYS):
+                yield other, number
 
 
 def _beside_version(request: HttpRequest) -> int:

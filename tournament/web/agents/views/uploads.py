@@ -21,7 +21,8 @@ from tournament.pipeline.controls import reject_during_extension
 from tournament.pipeline.submissions.checks import retry_check
 from tournament.pipeline.submissions.uploads import NewerSubmission, upload
 from tournament.results.agent_status import failing_ids
-from tournament.web.agents.check_progress import fault_of, queue_position, steps_of
+from tournament.web.agents.check_progress import queue_position, steps_of
+from tournament.web.agents.failures import failures_of
 from tournament.web.agents.forms import UploadForm
 from tournament.web.agents.trial_progress import trial_progress
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
@@ -115,8 +116,7 @@ def report_fragment(request: SignedInRequest, pk: int) -> HttpResponse:
 def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
     agent = get_submission_for(request, pk, Resource.LOGS)
     check = agent.check_row
-    trial = trial_progress(agent)
-    fault = fault_of(check)
+    trial, playing = trial_progress(agent), selectors.playing_agent(agent.team)
     context = {
         "agent": agent,
         "previous": agent.team.agents.filter(version__lt=agent.version).first(),
@@ -124,14 +124,15 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
         "report": check.report,
         "failing": failing_ids([agent]),
         "steps": steps_of(check),
-        "fault": None if fault and trial and trial.reports(fault) else fault,
-        "whole": trial,
+        "failures": failures_of(agent),
+        "trial": trial,
         "penalties": penalties_of(agent),
         "queued": queue_position(check),
         "live": not check.is_over or (trial is not None and trial.live),
         "plot": time_plot(TimeUse.of_check(check.report.get("time"))),
         "own": current_access(request).team == agent.team_id,
-        "playing": selectors.playing_agent(agent.team),
+        "playing": playing,
+        "replaced_by": playing if playing and playing.version > agent.version else None,
         "gif_url": reverse("agents:film", args=[agent.pk]) if store.has(check.gif_sha256) else "",
     }
     return render(request, template, context)

@@ -2,21 +2,28 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ninja import Field, Schema
 
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
+from pacman_engine.trial_text import rerun_arguments
+from tournament.classroom.practice.selectors import trial_arguments
 from tournament.domain.agents.models import Agent
 from tournament.pipeline.submissions.checks import WAITS_FOR_NUMPY
+from tournament.results.fault_groups import cause_of_log, group_by_cause
 from tournament.web.agents.check_progress import fault_of, queue_position, steps_of
-from tournament.web.agents.trial_progress import TrialProgress, trial_progress
+from tournament.web.agents.failures import Failure
+from tournament.web.agents.trial_progress import TrialProgress, TrialRow, trial_progress
 from tournament.web.api.schemas import absolute_url
 from tournament.web.common.templatetags.components import fault_title, last_own
 from tournament.web.guide.hint_links import guide_link
 
-from .submission_schemas import SubmissionStatus, status_of
+from .submission_schemas import SubmissionLevel, SubmissionStatus, describe_level, status_of
+
+LOCAL_TEAM_FOLDER = "myteam"  # the name that the guide uses for a team's folder
 
 
 class CheckStep(Schema):
@@ -68,13 +75,24 @@ class TrialError(CheckError):
     """An error of the team's agents in one or more trial matches."""
 
     command: str = Field(description="A command that reproduces the first such match locally.")
+    match_url: str | None = Field(description="That match's page, which `debug` accepts.")
+
+
+class SubmissionError(CheckError):
+    """An error that rejected a submission, or that made it forfeit matches."""
+
+    version: int
+    context: str = Field(description="What the error cost the team, for display.")
+    url: str = Field(description="The submission's check report.")
+    match_url: str | None = Field(description="A match with the error, which `debug` accepts.")
 
 
 class TrialMatches(Schema):
     """The full-length matches that follow a successful check. They never reject a submission."""
 
     is_finished: bool
-    matches: list[TrialMatch]
+    level: SubmissionLevel | None
+    matches: list[TrialMatch] = Field(description="Each result decides whether another follows.")
     errors: list[TrialError]
     warnings: list[CheckWarning]
 
@@ -122,6 +140,20 @@ def describe_check(agent: Agent) -> CheckReport:
     )
 
 
+def describe_failure(failure: Failure) -> SubmissionError:
+    return SubmissionError(
+        **dict(_error(failure.error.fault)),
+        version=failure.agent.version,
+        context=failure.context,
+        url=absolute_url(failure.agent.get_absolute_url()),
+        match_url=_optional_url(failure.error.url.partition("#")[0]),
+    )
+
+
+def _optional_url(path: str) -> str | None:
+    return absolute_url(path) if path else None
+
+
 def _error(fault: Mapping[str, Any]) -> CheckError:
     frames = fault.get("traceback") or []
     own = last_own(frames) or {}
@@ -146,15 +178,36 @@ def _warnings(texts: Iterable[str]) -> list[CheckWarning]:
     ]
 
 
-def _trial(trial: TrialProgress) -> TrialMatches:
+def _trial(progress: TrialProgress) -> TrialMatches:
+    rows = progress.rows
+    forfeited = [row for row in rows if row.match["fault"]]
+    groups = group_by_cause(forfeited, lambda row: cause_of_log(row.match["fault"]))
+    options = trial_arguments(progress.trial.agent.team.course_id) if forfeited else []
     return TrialMatches(
-        is_finished=trial.over,
+        is_finished=progress.trial.is_over,
+        level=describe_level(progress.level),
         matches=[
-            TrialMatch.model_validate(
-                {**step, "url": absolute_url(step["url"]) if step["url"] else None}
+            TrialMatch(
+                title=row.title,
+                state=row.state,
+                seconds=row.match["seconds"],
+                detail=row.detail,
+                url=_optional_url(row.url),
             )
-            for step in trial.steps
+            for row in rows
         ],
-        errors=[TrialError(**dict(_error(one)), command=one["again"]) for one in trial.faults],
-        warnings=_warnings(trial.warnings),
+        errors=[_trial_error(group[0], options) for group in groups],
+        warnings=_warnings(dict.fromkeys(text for row in rows for text in row.match["warnings"])),
+    )
+
+
+def _trial_error(row: TrialRow, options: list[str]) -> TrialError:
+    if "submission" in row.match:  # the team does not have a course baseline's code
+        arguments = ["debug", absolute_url(row.url), LOCAL_TEAM_FOLDER]
+    else:
+        arguments = [*rerun_arguments(row.match, LOCAL_TEAM_FOLDER), *options]
+    return TrialError(
+        **dict(_error(row.match["fault"])),
+        command=shlex.join(["pacman-engine", *arguments]),
+        match_url=_optional_url(row.url),
     )

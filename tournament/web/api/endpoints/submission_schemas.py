@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from dataclasses import asdict
 from datetime import datetime
 from enum import StrEnum
 
 from ninja import Field, Schema
 
+from pacman_engine.trial_plan import Level
 from tournament.classroom.grades.late_penalties import penalties_of
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.selectors import playing_agents_of
@@ -34,6 +36,17 @@ _STATUSES: dict[str, SubmissionStatus] = {
 }
 
 
+class SubmissionLevel(Schema):
+    """How many opponents a submission beats in its trial matches. It affects no rating or grade."""
+
+    beats: int
+    opponents: int
+    next_opponent: str | None = Field(description="The weakest opponent that it has not beaten.")
+    is_final: bool
+    is_minimum: bool = Field(description="Whether the matches ended before the answer was clear.")
+    text: str = Field(description="The level for display, such as `beats 5 of 8`.")
+
+
 class SubmissionSummary(Schema):
     """One upload of a team's code."""
 
@@ -44,6 +57,7 @@ class SubmissionSummary(Schema):
     is_active: bool = Field(description="Whether this is the team's active submission.")
     is_failing: bool = Field(description="Whether it was accepted but often forfeits matches.")
     is_native_only: bool = Field(description="Whether it needs a module that the sandbox lacks.")
+    level: SubmissionLevel | None = Field(description="Null until the first opponent is decided.")
     sha256: str = Field(description="The digest of the zip file that the site stores.")
     size: int = Field(description="The size of that zip file, in bytes.")
     filename: str
@@ -88,6 +102,10 @@ def status_of(agent: Agent) -> SubmissionStatus:
     return _STATUSES[display_status(agent, failing=())]
 
 
+def describe_level(level: Level | None) -> SubmissionLevel | None:
+    return SubmissionLevel(**asdict(level), text=str(level)) if level else None
+
+
 def summarise(agent: Agent, active: Collection[int], failing: Collection[int]) -> SubmissionSummary:
     """Describe a submission. `active` and `failing` contain the primary keys of submissions."""
     return SubmissionSummary(
@@ -98,6 +116,7 @@ def summarise(agent: Agent, active: Collection[int], failing: Collection[int]) -
         is_active=agent.pk in active,
         is_failing=agent.pk in failing,
         is_native_only=agent.native_only,
+        level=describe_level(agent.level),
         sha256=agent.sha256,
         size=agent.size,
         filename=agent.filename,

@@ -18,6 +18,7 @@ from tournament.domain.permissions import Resource, allowed, may_see_members, re
 from tournament.pipeline.submissions import activation
 from tournament.results.agent_status import failing_for_staff, failing_ids
 from tournament.results.ratings.leaderboard import leaderboard
+from tournament.web.agents.failures import open_failures
 from tournament.web.agents.team_header import team_header
 from tournament.web.agents.views.uploads import NO_TEAM
 from tournament.web.api.access import BearerToken
@@ -28,6 +29,7 @@ from tournament.web.api.schemas import TeamReference, absolute_url
 from tournament.web.common.access import SignedInRequest, may
 from tournament.web.common.current_course import course_of
 
+from .check_reports import SubmissionError, describe_failure
 from .submission_schemas import Submission, SubmissionSummary, describe, summarise
 
 router = Router(tags=["Teams"])
@@ -61,6 +63,9 @@ class MyTeam(Schema):
     team: Team
     active_submission: Submission | None
     latest_submission: Submission | None
+    error: SubmissionError | None = Field(
+        description="The first error to fix in the latest submission, or else in the active one."
+    )
     rank: int | None = Field(description="The team's rank on the leaderboard.")
     ranked_teams: int | None = Field(description="The number of teams that have a rank.")
     rating: int | None = Field(description="Null until the active submission has been rated.")
@@ -132,10 +137,12 @@ def _describe_own_team(request: HttpRequest, team: models.Team) -> MyTeam:
     line, latest = header.line, describe(newest) if newest else None
     rating = line.rating if line and header.is_rated else None
     active = latest if header.active == newest else None
+    failures = open_failures(newest, header.active)
     return MyTeam(
         team=_describe_teams(request, [team])[0],
         active_submission=active or (describe(header.active) if header.active else None),
         latest_submission=latest,
+        error=describe_failure(failures[0]) if failures else None,
         rank=line.rank if line and line.rank else None,
         ranked_teams=line.teams if line else None,
         rating=rating.points if rating else None,

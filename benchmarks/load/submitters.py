@@ -1,0 +1,142 @@
+"""The teams of the `levels` benchmark. This script runs in the environment of a live site.
+
+python -m benchmarks.load.submitters TEAMS SECONDS
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import sys
+import time
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import django
+
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+
+if TYPE_CHECKING:
+    from tournament.domain.agents.models import Agent, Team
+
+_STUDENTS = Path(__file__).parents[1] / "students"
+_SAMPLES = ("baseline", "greedy", "pathfinder", "homebound", "tactician")
+_THINKER = b"""\
+import time
+import homebound
+
+def createTeam(firstIndex, secondIndex, isRed):
+    agents = homebound.createTeam(firstIndex, secondIndex, isRed)
+    for agent in agents:
+        def choose(state, agent=agent, plain=agent.chooseAction):
+            end = time.time() + 0.03
+            while time.time() < end:
+                for action in state.getLegalActions(agent.index):
+                    state.generateSuccessor(agent.index, action)
+            return plain(state)
+        agent.chooseAction = choose
+    return agents
+"""
+_POLL_SECONDS = 1.0
+
+
+def _archive(number: int) -> TeamArchive:
+    students = [str(_STUDENTS / name) for name in ("search.py", "tracking.py")]
+    name = [*students, *students, *_SAMPLES, ""][number % 10]
+    if name:
+        return find_team(name)
+    return TeamArchive({**find_team("homebound").files, "myTeam.py": _THINKER}, "myTeam.py")
+
+
+def _upload(team: Team, number: int) -> Agent:
+    from tournament.pipeline.submissions.uploads import upload
+
+    code = _archive(number)
+    data = TeamArchive({**code.files, "version.py": b"# %d" % time.time_ns()}, code.main).to_zip()
+    return upload(team=team, user=team.members.get(), filename="team.zip", data=data)
+
+
+def _waits(teams: list[Team], seconds: float) -> dict[str, list[float]]:
+    """Let each team submit once, and return the seconds until each stage could be seen."""
+    from tournament.domain.agents.models import Agent
+    from tournament.domain.agents.selectors import with_details
+
+    rng, start = random.Random(1), time.monotonic()
+    due = {number: start + rng.uniform(0, seconds) for number in range(len(teams))}
+    sent: dict[int, float] = {}
+    waits: dict[str, dict[int, float]] = {"check": {}, "first level": {}, "final level": {}}
+    while due or sent:
+        for number in [number for number, at in due.items() if at <= time.monotonic()]:
+            sent[_upload(teams[number], number).pk] = due.pop(number)
+        for agent in with_details(Agent.objects.filter(pk__in=list(sent))):
+            trial, is_checked = getattr(agent, "trial", None), agent.check_row.is_over
+            if is_checked and (trial is None or trial.state == "failed"):
+                raise RuntimeError(f"{agent} got no level: {agent.check_row.report}")
+            reached = (is_checked, agent.level, trial and trial.is_over)
+            for stage, is_reached in zip(waits.values(), reached, strict=True):
+                if is_reached:
+                    stage.setdefault(agent.pk, time.monotonic() - sent[agent.pk])
+            if all(reached):
+                del sent[agent.pk]
+        time.sleep(_POLL_SECONDS)
+    return {name: list(stage.values()) for name, stage in waits.items()}
+
+
+def _team(number: int) -> Team:
+    """Create a team with an accepted submission for the tournament, which has no trial."""
+    from tournament.classroom.teams.membership import create_team
+    from tournament.core.files import store
+    from tournament.domain.accounts.models import User
+    from tournament.domain.agents.models import Agent, Check
+    from tournament.domain.courses.models import FIRST
+
+    user = User.objects.create(username=f"s{number}", email=f"s{number}@example.org")
+    team = create_team(user=user, name=f"Team {number}", course=FIRST)
+    data = _archive(number).to_zip()
+    agent = Agent.objects.create(
+        team=team,
+        version=1,
+        state="ready",
+        sha256=store.put(data),
+        size=len(data),
+        consent_at=team.created_at,
+    )
+    Check.objects.create(agent=agent, state="done")
+    return team
+
+
+def _measure(count: int, seconds: float) -> dict[str, Any]:
+    from django.conf import settings
+
+    from tournament.domain.accounts.models import User
+    from tournament.domain.agents.models import Trial
+    from tournament.domain.courses.models import FIRST
+    from tournament.pipeline.planning.drafts import create_tournament
+    from tournament.pipeline.planning.start import start_tournament
+
+    def stored() -> int:
+        return sum(512 * path.stat().st_blocks for path in settings.VAR.glob("store/*/*"))
+
+    teams = [_team(number) for number in range(count)]
+    before, idle = stored(), _waits(teams[:1], 0)
+    size = stored() - before
+    staff = User.objects.create(username="staff", email="staff@example.org")
+    tournament = create_tournament(course=FIRST, name="League", actor=staff)
+    start_tournament(tournament=tournament, actor=staff)
+    busy = _waits(teams, seconds)
+    matches = [len(trial.report["matches"]) for trial in Trial.objects.all()]
+    return {
+        "idle": idle,
+        "busy": busy,
+        "bytes": size,
+        "matches": sum(matches) / len(matches),
+        "played": tournament.jobs.filter(state="done").count(),
+        "left": tournament.jobs.filter(state="waiting").count(),
+    }
+
+
+if __name__ == "__main__":
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
+    django.setup()
+    print(json.dumps(_measure(int(sys.argv[1]), float(sys.argv[2]))))

@@ -1,0 +1,87 @@
+"""The errors that the check report, *My team* and the API show before anything else."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from django.db.models import Exists, OuterRef
+from django.urls import reverse
+
+from tournament.domain.agents.models import Agent
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.models import Entry, Fault
+from tournament.domain.tournaments.visibility import public_jobs
+from tournament.results import forfeits
+from tournament.results.fault_groups import cause_of_log
+from tournament.results.standings.aggregates import COUNTED_FAULTS
+from tournament.results.standings.selectors import entries_of, history
+from tournament.web.common.templatetags.components import last_own
+
+from .check_progress import fault_of
+
+
+@dataclass(frozen=True)
+class Failure:
+    """One error in a submission. `context` says what it cost the team."""
+
+    agent: Agent
+    error: forfeits.ErrorSummary
+    context: str
+
+    @property
+    def debug_url(self) -> str:
+        """The editor with the match that had the error, or else the editor at the error's line."""
+        frame = last_own(self.error.fault["traceback"])
+        query = {"file": frame["file"], "line": frame["line"]} if frame else None
+        return self.error.debug_url or reverse("play:version", args=[self.agent.pk], query=query)
+
+
+def failures_of(agent: Agent) -> list[Failure]:
+    """Return a submission's errors, one for each cause, and the most costly first."""
+    if agent.state == AgentState.CHECKING:
+        return []
+    found = _in_matches(agent) if agent.state == AgentState.READY else []
+    fault = fault_of(agent.check_row) if hasattr(agent, "check_row") else None
+    error = forfeits.in_check(fault) if fault else None
+    if not error or any(
+        cause_of_log(one.error.fault) == cause_of_log(error.fault) for one in found
+    ):
+        return found
+    cost = (
+        "failed on every real layout in its check, and will probably forfeit its matches"
+        if agent.state == AgentState.READY
+        else "was rejected"
+    )
+    return [*found, Failure(agent, error, f"v{agent.version} {cost}")]
+
+
+def open_failures(latest: Agent | None, active: Agent | None) -> list[Failure]:
+    """Return the errors that a team still has to fix, those of its `latest` submission first."""
+    agents = dict.fromkeys(filter(None, (latest, active)))
+    return [failure for agent in agents for failure in failures_of(agent)]
+
+
+def from_forfeits(summary: forfeits.ForfeitSummary | None, entry: Entry | None) -> list[Failure]:
+    """Describe the forfeits of a tournament's `entry`, or of trial matches if that is None."""
+    if summary is None:
+        return []
+    noun = "match" if summary.played == 1 else "matches"
+    where = f"{noun} in {entry.tournament.name}" if entry else f"trial {noun}"
+    is_only_error = summary.number == 1  # only the latest forfeits are counted by their cause
+    return [
+        Failure(
+            summary.agent,
+            error,
+            f"v{summary.agent.version} forfeited "
+            f"{summary.matches if is_only_error else error.matches} of {summary.played} {where}",
+        )
+        for error in summary.errors
+    ]
+
+
+def _in_matches(agent: Agent) -> list[Failure]:
+    """Use the last tournament in which the submission forfeited, or else its trial matches."""
+    faults = Fault.objects.filter(COUNTED_FAULTS, public_jobs("match__job__"), entry=OuterRef("pk"))
+    for played in history(entries_of(agent.team).filter(Exists(faults), agent=agent)[:1]):
+        return from_forfeits(forfeits.in_tournament(played), played.entry)
+    return from_forfeits(forfeits.in_trial(agent), None)
