@@ -96,8 +96,8 @@ def _verdict(recorded: LoadedMatch, record: MatchRecord, side: Side) -> tuple[Er
     """Compare the two matches. The recorded log, if there is one, tells two exceptions apart."""
     status = error_status(recorded.replay, record.replay, side)
     before, after = recorded.logs.get(side, {}).get("fault"), record.logs[side]["fault"]
-    is_comparable = before and status is ErrorStatus.REPEATED and after["kind"] == FaultKind.CRASH
-    if is_comparable and _origin(before) != _origin(after):
+    is_comparable = status is ErrorStatus.REPEATED and after["kind"] == FaultKind.CRASH
+    if before and is_comparable and _origin(before) != _origin(after):
         return ErrorStatus.CHANGED, f"Your code now fails differently at move {after['move']}."
     return status, describe_repetition(recorded.replay, record.replay, side)
 

@@ -1,4 +1,4 @@
-"""The `check` command's trial matches, played one at a time and reported as they finish."""
+"""The `check` command's trial matches, and the level or the errors that they show."""
 
 from __future__ import annotations
 
@@ -16,8 +16,9 @@ from pacman_engine.layout import Layout
 from pacman_engine.playback.escape import escape_controls
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial_matches import distinct_forfeits, new_trial, play
-from pacman_engine.trial_text import describe_outcome, match_title, rerun_arguments
+from pacman_engine.trial_matches import distinct_forfeits, play
+from pacman_engine.trial_plan import Level, most_warned_match, new_trial, next_match, with_result
+from pacman_engine.trial_text import match_title, rerun_arguments
 
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings
@@ -35,34 +36,36 @@ def play_trial(
 ) -> dict[str, Any]:
     """Play a team's full-length trial matches, and return a JSON document with their results."""
     trial = new_trial(layouts)
-    matches = trial["matches"]
     if verbose:
-        print(f"\nPlaying {len(matches)} trial matches (use --quick to skip them):", flush=True)
+        print("\nPlaying trial matches (use --quick to skip them).", flush=True)
     progress = Progress("Playing", delay=0.0)
-    for index, match in enumerate(matches):
+    while match := next_match(trial):
 
-        def watch(share: float, match: Any = match, index: int = index) -> None:
-            progress((index + share) / len(matches), match_title(match))
+        def watch(share: float, title: str = match_title(match)) -> None:
+            progress(share, title)
 
         try:
-            matches[index] = play(match, archive, backend=options.sandbox, image=image, watch=watch)
+            watch(0.0)
+            played = play(match, archive, backend=options.sandbox, image=image, watch=watch)
         finally:
             progress.done()
-        if verbose:
-            _print_match(matches[index])
-    for match in distinct_forfeits(trial) if verbose else ():
-        print_fault("The team", match["fault"])
-        print(f"To watch this match, run: {_command(match, options, course)}")
+        trial = with_result(trial, played)
+    if verbose:
+        _print_trial(trial, options, course)
     return trial
 
 
-def _print_match(match: dict[str, Any]) -> None:
-    print(
-        f"played  {match['seconds']:5.1f} s  {match_title(match)} ({describe_outcome(match)})",
-        flush=True,
-    )
-    for warning in match["warnings"]:
-        print(f"Warning: {escape_controls(warning)}", flush=True)
+def _print_trial(
+    trial: dict[str, Any], options: argparse.Namespace, course: CourseSettings | None
+) -> None:
+    for match in distinct_forfeits(trial):
+        print_fault("The team", match["fault"], _command(match, options, course))
+    level = Level(**trial["level"])
+    upcoming = f" Next to beat: {level.next_opponent}." if level.next_opponent else ""
+    print(f"\nLevel: the team {level}.{upcoming}")
+    if warned := most_warned_match(trial):
+        for warning in warned["warnings"]:
+            print(escape_controls(f"Warning: {match_title(warned)}: {warning}"))
 
 
 def _command(
@@ -71,8 +74,7 @@ def _command(
     files = {f"{Path(text).stem}.lay": text for text in options.layout}
     arguments = [files.get(word, word) for word in rerun_arguments(match, options.team)]
     if options.main:
-        sides = ("red", "blue") if match["opponent"] == "self" else (match["side"],)
-        arguments += [word for side in sides for word in (f"--{side}-main", options.main)]
+        arguments += [f"--{match['side']}-main", options.main]
     if options.sandbox != DEFAULT:
         arguments += ["--sandbox", options.sandbox]
     if options.image:

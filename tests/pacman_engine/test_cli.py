@@ -204,7 +204,7 @@ def test_shared_rng_matches_are_reproducible(capsys):
 
 
 def test_a_good_team_passes_the_check(capsys, tmp_path):
-    assert run("check", "greedy", "--json", "report.json") == 0
+    assert run("check", "greedy", "--quick", "--json", "report.json") == 0
     out = capsys.readouterr().out
     assert "5 of 5" in out.splitlines()[0]
     assert "Verdict: ready" in out

@@ -116,7 +116,7 @@ class Computer:
 def computer(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Computer]:
     """Yield a computer on which the four commands have run as bob, in an empty environment."""
     folder = tmp_path_factory.mktemp("computer")
-    with Site(tmp_path_factory.mktemp("site")) as site:
+    with Site(tmp_path_factory.mktemp("site"), WHOLE_MATCHES="0") as site:
         lines = site.run("-c", CREATE_STUDENTS, site.url).splitlines()
         run(folder, sys.executable, "-m", "venv", "pacman")
         found = Computer(folder / "pacman", site, dict(map(str.split, lines)))

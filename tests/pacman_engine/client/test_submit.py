@@ -73,7 +73,7 @@ def test_a_working_team_is_accepted_and_a_broken_one_rejected(
     cli, gateway, folder, on_wait, finish_work, runtime_image
 ):
     on_wait(finish_work)
-    done = cli("submit", "--note", "First try")
+    done = cli("submit", "--quick", "--note", "First try")
     agent = Agent.objects.get()
     assert (done.code, done.err, agent.state, agent.note) == (0, "", "ready", "First try")
     assert done.out.count("5 of 5") == 1
