@@ -35,7 +35,7 @@ def test_the_reference_is_open_even_if_the_course_is_private(client, path):
 def test_the_reference_links_to_files_and_guide_pages_that_exist(client):
     page = client.get(REFERENCE).text
     assert all(map(finders.find, re.findall(r'"/static/([^"#]+)', page)))
-    for path in ("/guide/rest-api/", "/guide/terminal/"):
+    for path in ("/guide/rest-api/", "/guide/terminal/#create-a-token"):
         assert f'href="{path}"' in page
         assert client.get(path).status_code == 200
 

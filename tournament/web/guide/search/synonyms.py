@@ -64,7 +64,7 @@ memory, ram
 limit, maximum, max
 size, big, large
 long, length, duration
-crash, exception, traceback, stack trace
+crash, exception, traceback, stack trace, throw an error, raise an error
 error, bug, fault
 debug, debugging, debugger, breakpoint, troubleshoot
 print, output, stdout, console, logging
@@ -74,7 +74,7 @@ network, internet, socket, web request, http request
 save, store, persist, remember, unsaved
 multiple, several, more than one, lots of
 locally, local, offline, own computer, my computer, laptop, own machine, my machine, at home
-terminal, command line, cli, shell, powershell, cmd
+terminal, command line, cli, shell, powershell, cmd, bash, zsh
 token, api key, access token, personal access token
 ci, continuous integration, github actions, gitlab ci
 install, set up, setup
@@ -147,7 +147,7 @@ publish, release
 series, repeating, recurring
 grading scheme, set the marks
 collide, collision, bump into
-people, person, ppl
+people, person, ppl, student
 forum, discord, piazza, slack, edstem
 daily, per day
 return, come back, bring back, bring home
@@ -168,6 +168,9 @@ volunteer, donate
 computer, pc, machine, laptop
 safe, secure, harm, damage, dangerous, risk, malware
 leak, expose, stolen
+go down, went down, drop, decrease, fall
+stop, no longer
+step through, move by move, frame by frame, one move at a time
 knockout, bracket, playoff, elimination
 rate limit, cooldown, quota
 second capsule, another capsule, two capsules
