@@ -97,7 +97,7 @@ def _visits(page: Page, proxy: _ThrottlingProxy) -> Iterator[dict[str, Any]]:
 def _seconds_until_shown(page: Page) -> float:
     """Run a match and return the seconds from the page load until the match appeared on screen."""
     page.get_by_role("button", name="Run", exact=True).click()
-    page.locator(".play-outcome").wait_for()
+    page.get_by_role("button", name="Skip to result").wait_for()
     return page.evaluate("performance.getEntriesByName('match-shown').at(-1).startTime") / 1000
 
 

@@ -17,7 +17,12 @@ from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.job_random import JobRandom
 from pacman_engine.layout import Layout
 from pacman_engine.playback import build_debug_log, build_playback
-from pacman_engine.recorded_opponent import RecordedMatch, describe_repetition, find_divergence
+from pacman_engine.recorded_opponent import (
+    RecordedMatch,
+    describe_repetition,
+    error_status,
+    find_divergence,
+)
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.replay import Replay
 from pacman_engine.rerun import with_evidence
@@ -83,7 +88,8 @@ def practise_against_recording(
     """Like `practise`, but play `team` on `side` against the opponent's moves in `replay`.
 
     The updates and the result also have the key `divergence`, which is None or the list of a
-    `Divergence`'s fields. The result's `repetition` is a sentence that compares the two matches.
+    `Divergence`'s fields. The result's `repetition` is a sentence that compares the two matches,
+    and its `error_status` is an `ErrorStatus`.
     """
 
     def compared(update: Document) -> Document:
@@ -93,7 +99,11 @@ def practise_against_recording(
     open_substitute = opener(METERED_BACKEND, substitute, image)
     match = RecordedMatch(replay, side, run.open_team, open_substitute, version_of(image))
     played = compared(run.play(match.spec, match.red, match.blue, match.limits))
-    return {**played, "repetition": describe_repetition(replay, played["replay"], side)}
+    return {
+        **played,
+        "repetition": describe_repetition(replay, played["replay"], side),
+        "error_status": error_status(replay, played["replay"], side),
+    }
 
 
 class _LiveMatch:

@@ -10,7 +10,7 @@ import { against, outcomeOf } from "./outcome.js";
 import { byId } from "./page.js";
 import { showPanel } from "./panels.js";
 import { showProblems } from "./problems.js";
-import { button, ownFrames } from "./report.js";
+import { button, ownFrames, placeOf } from "./report.js";
 import { shrinkPane } from "./splitter.js";
 import { showStatus } from "./status.js";
 import { isRunning } from "./tasks.js";
@@ -23,7 +23,7 @@ const signed = (number) => (number < 0 ? `−${-number}` : `${number ? "+" : ""}
 
 function errorText(fault) {
   const [frame] = ownFrames(fault);
-  return frame ? `${fault.message} (${frame.file}, line ${frame.line})` : fault.message;
+  return frame ? `${fault.message} (${placeOf(frame)})` : fault.message;
 }
 
 // The table of one run. It replaces the previous table only when `show` is called.
@@ -74,20 +74,20 @@ class ResultsTable {
 
   add(played) {
     const row = this.rows[this.outcomes.length], outcome = outcomeOf(played, this.settings.side);
-    const action = button("Watch", () => this.watch(row, played, outcome));
+    const action = button("Watch", () => this.watch(row, played));
     action.setAttribute("aria-label", `Watch the match on ${row.firstChild.textContent}`);
     this.fill(row, { ...outcome, score: signed(outcome.score), moves: played.film.moves, error: played.fault ? errorText(played.fault) : "", action });
     this.outcomes.push(outcome);
     this.showTotals();
   }
 
-  watch(row, played, { text, tone }) {
+  watch(row, played) {
     const { side, opponent } = this.settings;
     this.rows.forEach((one) => (one === row ? one.setAttribute("aria-current", "true") : one.removeAttribute("aria-current")));
     viewer.clear(side);
     viewer.show(played, true);
     showProblems(this.team, played);
-    if (!isRunning()) showStatus(`${nameOf(this.team)} ${text} ${against(opponent)} on ${row.firstChild.textContent}.`, tone);
+    if (!isRunning()) showStatus(`${nameOf(this.team)} ${against(opponent)} on ${row.firstChild.textContent}.`);
   }
 }
 
@@ -108,6 +108,7 @@ export async function playAllLayouts(options, runAgain) {
     table.markUnplayed("Not played");
   }
   const lead = table.count("good") - table.count("bad"), summary = `${table.totals} ${against(settings.opponent)}`;
-  showStatus(`${summary}.`, lead > 0 ? "good" : lead < 0 ? "bad" : "warn", lead > 0 ? recordWin(settings.opponent, runAgain) : undefined);
+  const next = lead > 0 && recordWin(settings.opponent, runAgain);
+  showStatus(`${summary}.`, lead > 0 ? "good" : lead < 0 ? "bad" : "warn", next && button(next.label, next.action));
   workspace.versions.note(team, summary);
 }

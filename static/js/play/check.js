@@ -12,6 +12,11 @@ import { workspace } from "./workspace.js";
 const { versions } = workspace;
 const submitDialog = new SubmitDialog(byId("hand-in-dialog"));
 
+function passedSteps({ steps }) {
+  const passed = steps.filter(({ state }) => state === "passed").map(({ name }) => game.config.steps[name]);
+  return passed.length ? element("span", { className: "soft", id: "passed-steps", title: passed.join("\n") }, `${passed.length} of ${steps.length} steps passed`) : "";
+}
+
 // Check the open draft, then offer to submit it. The server repeats the check and makes the final decision,
 // so the user can submit even if the check fails or cannot run in this browser. `options` comes from `runTask`.
 export async function checkAndSubmit(options) {
@@ -20,7 +25,7 @@ export async function checkAndSubmit(options) {
     await versions.markSubmitted(team, submission);
     window.location.assign(url);
   };
-  const offerSubmitAnyway = (verdict) => addToProblems(element("p", {}, button("Submit anyway", () => submitDialog.open(team, verdict, onSubmitted))));
+  const offerSubmitAnyway = (verdict, note = "") => addToProblems(element("p", { className: "row row-apart" }, note, button("Submit anyway", () => submitDialog.open(team, verdict, onSubmitted))));
   const onUpdate = (update) => {
     const index = update.steps.findIndex(({ state }) => state === "running");
     if (index < 0) return;
@@ -31,7 +36,7 @@ export async function checkAndSubmit(options) {
   showProblems(team, lacksNumpy(result.fault) ? { ...result, warnings: [] } : result);
   if (result.verdict !== "ready") {
     showStatus("Your code failed the check and was not submitted.", "bad");
-    return offerSubmitAnyway("Your code failed the check in this browser.");
+    return offerSubmitAnyway("Your code failed the check in this browser.", passedSteps(result));
   }
   if (result.layout_fault) {
     showProblems(team, { ...result, fault: result.layout_fault });

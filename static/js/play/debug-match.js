@@ -5,15 +5,25 @@ import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";
 import { nameOf } from "./labels.js";
 import { viewer } from "./live-viewer.js";
-import { outcomeOf } from "./outcome.js";
+import { SUBMIT, improvementStep } from "./next-steps.js";
+import { outcomeOf, resultTitle } from "./outcome.js";
 import { byId } from "./page.js";
 import { showProblems } from "./problems.js";
-import { watchMatch } from "./run-match.js";
+import { showResultAtEnd, watchMatch } from "./run-match.js";
 import { showStatus } from "./status.js";
 import { runTask } from "./tasks.js";
 import { workspace } from "./workspace.js";
 
 const side = byId("debug").dataset.side;
+// The headline for each `ErrorStatus` of the engine.
+const VERDICTS = {
+  none: "Your code plays differently",
+  new: "This error is new",
+  repeated: "Your code still fails at the same move",
+  changed: "Your code still fails",
+  gone: "The error is gone",
+  not_reached: "The error may still be there",
+};
 
 const fetchMatch = async (signal) => JSON.parse(new TextDecoder().decode(await fetchBytes(`${window.location.pathname}?data`, signal)));
 
@@ -30,15 +40,39 @@ export const showRecordedMatch = () => runTask("Loading the match…", async ({ 
   nameMatch(recorded.film);
   viewer.showRecording(recorded, side);
   const hasPlayed = current.id === game.config.submission;
-  showProblems(hasPlayed ? current : null, { fault: recorded.fault, warnings: [limitation].filter(Boolean) });
+  showProblems(hasPlayed ? current : null, { ...recorded, warnings: [limitation].filter(Boolean) });
   const purpose = recorded.fault && hasPlayed ? "reproduce the error" : "play it again";
-  showStatus(`This is the recorded match. Press Run to ${purpose} with ${nameOf(current)}.`);
+  showStatus(`This is the recorded match: your team ${outcomeOf(recorded, side).text}. Press Run to ${purpose} with ${nameOf(current)}.`);
 });
+
+// Rename the opponent if the baseline has moved for it, so that the score is not read as a result against it.
+function nameSubstitute(update) {
+  const { divergence, film } = update;
+  if (!divergence || film.moves <= divergence[0]) return update;
+  return { ...update, film: { ...film, [side === "red" ? "blue" : "red"]: "Recording, then Baseline" } };
+}
+
+// Return the card for a match without an error that left the recording at `move`. It gives no score.
+function divergenceCard(status, move) {
+  const title = VERDICTS[status], step = { label: `Watch from move ${move}`, action: () => viewer.watchFrom(move) };
+  if (status === "gone") return { title, tone: "good", step: SUBMIT };
+  if (status === "not_reached") return { title, tone: "warn", text: "Your code did not fail, but it never reached the position in which it had failed.", step };
+  return { title, tone: "live", step };
+}
 
 export const repeatMatch = () => runTask("Playing…", async (options) => {
   const recorded = await fetchMatch(options.signal);
-  const played = await watchMatch(side, "in the recorded match", options, (team, live) => game.repeat(team, recorded, side, live));
-  const { divergence, repetition, fault } = played, { text } = outcomeOf(played, side);
-  const comparison = divergence ? `The match differs from the recorded one at move ${divergence[0]}.` : repetition;
-  showStatus(`${comparison} Your team ${text}.`, fault ? "bad" : divergence ? "warn" : "good");
+  const repeat = (draft, live) => game.repeat(draft, recorded, side, { ...live, onUpdate: (update) => live.onUpdate(nameSubstitute(update)) }).then(nameSubstitute);
+  const { team, played } = await watchMatch(side, options, repeat);
+  const { divergence, fault, error_status: status } = played, caption = `${nameOf(team)} against the recorded moves.`;
+  showProblems(team, played, VERDICTS[status]);
+  showStatus(caption);
+  if (fault) return;
+  if (divergence) {
+    const [move] = divergence;
+    viewer.player.jump(move);
+    return viewer.offerResult(() => divergenceCard(status, move), move);
+  }
+  const { score, tone } = outcomeOf(played, side);
+  showResultAtEnd(caption, () => ({ title: resultTitle(played, side), tone, text: played.repetition, step: improvementStep(score) }));
 });

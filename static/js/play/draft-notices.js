@@ -32,7 +32,7 @@ export class DraftNotices {
 
   notice(title, code, label, dismiss) {
     const { workspace } = this;
-    const action = (text, onclick) => element("button", { type: "button", className: "play-notice-action", onclick }, text);
+    const action = (text, onclick) => element("button", { type: "button", className: "link", onclick }, text);
     const thenFocus = (act) => async () => { await act(); this.render(); byId("version").focus(); };
     // For a submission, show what its author changed since the version that the open code started from.
     const base = ({ current }) => (code.id && submissions.find(originOf(current)?.id)) || current;

@@ -2,7 +2,6 @@
 // Completion, help, search and closing brackets are loaded when the editor is first used.
 import * as cm from "../../vendor/codemirror.js";
 import { element } from "../viewer/elements.js";
-import { hintParagraph } from "./report.js";
 import { INVISIBLE, cleanPaste, indentUnitOf, nextIndent } from "./whitespace.js";
 
 const COMMANDS = { less: cm.indentLess, more: cm.indentMore, undo: cm.undo };
@@ -18,12 +17,14 @@ class BlockWidget extends cm.WidgetType {
   }
 }
 
-function faultWidgets(fault) {
-  const hint = hintParagraph(fault);
-  hint?.querySelector("a").setAttribute("tabindex", "-1"); // Esc and Tab leave the editor. Problems has the same link.
-  const nodes = [element("div", { className: "play-error" }, fault.message), ...(hint ? [element("div", { className: "play-hint" }, hint)] : [])];
-  return nodes.map((node, index) => cm.Decoration.widget({ widget: new BlockWidget(node), block: true, side: 1 + index }));
-}
+const faultWidget = ({ message }) => cm.Decoration.widget({ widget: new BlockWidget(element("div", { className: "play-error" }, message)), block: true, side: 1 });
+
+// Handles requests to centre a line. CodeMirror calls it after measuring the lines, and would otherwise scroll
+// the page as well.
+const centreInEditor = cm.EditorView.scrollHandler.of((view, { head }, { y }) => {
+  if (y === "center") view.scrollDOM.scrollTo(0, view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 3);
+  return y === "center";
+});
 
 const extrasCompartment = new cm.Compartment();
 const setMarks = cm.StateEffect.define();
@@ -36,6 +37,12 @@ const marks = cm.StateField.define({
 const TAB = cm.Decoration.mark({ class: "play-tab" });
 const visibleTabs = cm.EditorView.decorations.of(({ state, viewport: { from, to } }) =>
   cm.Decoration.set([...state.sliceDoc(from, to).matchAll(/\t/g)].map(({ index }) => TAB.range(from + index, from + index + 1))));
+
+// Indents the continuation of a wrapped line, which would otherwise look like the end of its block. Lines with
+// tabs are left alone, because the indent would move their tab stops.
+const hangingIndents = cm.EditorView.decorations.compute(["doc"], ({ doc }) =>
+  cm.Decoration.set([...doc.toString().matchAll(/^( +)\S[^\t\n]*$/gm)].map(({ index, 1: spaces }) =>
+    cm.Decoration.line({ class: "play-hanging", attributes: { style: `--indent: ${spaces.length + 2}ch` } }).range(index))));
 
 // Insert a line break with the indentation of the current block, even if the rest of the file is indented
 // differently.
@@ -68,7 +75,8 @@ export class Editor {
       cm.EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
       cm.keymap.of([{ key: "Mod-Enter", run: () => true }, ...cm.defaultKeymap, ...cm.historyKeymap, cm.indentWithTab]),
       cm.history(), cm.lineNumbers(), cm.highlightActiveLineGutter(), cm.highlightSpecialChars({ addSpecialChars: INVISIBLE }), extrasCompartment.of([]),
-      cm.bracketMatching(), cm.indentOnInput(), cm.syntaxHighlighting(cm.classHighlighter), marks, visibleTabs,
+      cm.bracketMatching(), cm.indentOnInput(), cm.syntaxHighlighting(cm.classHighlighter), marks, visibleTabs, centreInEditor,
+      cm.EditorView.lineWrapping, hangingIndents,
       cm.indentUnit.compute(["doc"], ({ doc }) => indentUnitOf(doc.toString())),
     ];
     this.view = new cm.EditorView({ parent, extensions: this.baseExtensions });
@@ -112,11 +120,9 @@ export class Editor {
   mark(number, fault) {
     const { view } = this, { doc } = view.state;
     const { from, to, text } = doc.line(Math.max(1, Math.min(doc.lines, number)));
-    const below = fault ? faultWidgets(fault).map((widget) => widget.range(to)) : [];
+    const below = fault ? [faultWidget(fault).range(to)] : [];
     const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
-    view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: setMarks.of(all) });
-    const { lineHeight } = getComputedStyle(view.scrollDOM);
-    view.scrollDOM.scrollTo(0, number * parseFloat(lineHeight) - view.scrollDOM.clientHeight / 3);
+    view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: [setMarks.of(all), cm.EditorView.scrollIntoView(from, { y: "center" })] });
   }
 
   unmark() {

@@ -1,22 +1,21 @@
 // Shows a match in the viewer and its output in the console while the match is being played. Each update
 // contains every move played so far.
-import { Board } from "../viewer/board.js";
 import { element } from "../viewer/elements.js";
-import { Film } from "../viewer/playback.js";
 import { loadModule } from "./lazy-modules.js";
-import { byId, isSideBySide } from "./page.js";
+import { byId } from "./page.js";
 import { isPanelOpen } from "./panels.js";
-
-const STATUS_HEIGHT = 52; // Pixels kept free above the board on narrow screens, for the match's outcome.
-const SUMMARY_HEIGHT = 64; // Pixels kept free below the controls on wide screens.
-const PREVIEW_PADDING = 20;
+import { Preview } from "./preview.js";
+import { ResultCard } from "./result-card.js";
 
 class LiveViewer {
   speed = 4;
+  result = new ResultCard();
 
   constructor(container) {
     this.container = container;
-    new ResizeObserver(() => requestAnimationFrame(() => this.fit())).observe(container);
+    new ResizeObserver(() => requestAnimationFrame(() => this.start?.fit())).observe(container);
+    container.addEventListener("keydown", ({ key }) => key === "Escape" && this.result.dismiss());
+    window.addEventListener("pagehide", () => this.result.settle());
   }
 
   get isReady() {
@@ -27,25 +26,15 @@ class LiveViewer {
   async prepare(signal) {
     const [{ Player }, { OutputConsole }] = await Promise.all([loadModule("../viewer/player.js", signal), loadModule("./console.js", signal)]);
     this.Player = Player;
-    this.console ??= new OutputConsole((move) => this.jumpFromConsole(move));
+    this.console ??= new OutputConsole((move) => this.player.jump(move));
   }
 
-  // Show the layout without agents. Does nothing once a match has been shown.
-  preview(name, layout) {
+  // Show the start of a match with these settings. Does nothing once a match has been shown.
+  preview(settings) {
     if (this.player) return;
-    const board = this.previewBoard = new Board(Film.empty(layout));
-    board.canvas.setAttribute("aria-label", `Preview of the layout ${name}. Press Shift and an arrow key for coordinates.`);
-    board.canvas.tabIndex = 0;
-    board.canvas.addEventListener("keydown", (event) => board.cursor.handleKey(event, { x: 1, y: 1 }));
-    this.container.replaceChildren(board.element);
-    this.fit();
-  }
-
-  fit() {
-    if (this.player) return this.player.fit();
-    const { clientWidth, clientHeight } = this.container;
-    const height = isSideBySide() ? Math.min(clientWidth, clientHeight) : clientWidth;
-    if (this.previewBoard?.fit(clientWidth - PREVIEW_PADDING, height - PREVIEW_PADDING)) this.previewBoard.draw(0, 0, null);
+    this.start = new Preview(settings);
+    this.container.replaceChildren(this.start.element);
+    this.start.fit();
   }
 
   // Prepare for a new match, which starts with the next update.
@@ -53,19 +42,45 @@ class LiveViewer {
     Object.assign(this, { side, isNew: true });
     this.player?.clock.pause();
     this.console.clear();
+    this.result.clear();
   }
 
   show(update, isOver) {
     const { isNew } = this;
     this.load(update, isOver);
     const { player } = this;
-    if (isNew) player.revealBoard();
+    if (isNew) {
+      player.jump(0);
+      player.timeline.revealUntil(0);
+      player.revealBoard();
+    }
     if (isNew && !player.clock.reducedMotion) player.clock.play();
     if (update.divergence && !player.divergence) {
       player.markDivergence(update.divergence);
       player.jump(update.divergence[0]);
     }
     if (isOver && player.playback.fault) player.jump(player.playback.fault[0]);
+  }
+
+  // Show the result card when the playback reaches `frame` (see result-card.js). With reduced motion, the
+  // playback does not start by itself, so it skips to that frame.
+  offerResult(reveal, frame = this.update.film.moves) {
+    const { clock } = this.player;
+    this.result.offer(frame, reveal);
+    if (clock.reducedMotion && !clock.playing && !clock.frame) clock.jump(frame);
+    this.result.showFrame(clock.frame);
+  }
+
+  skipToResult() {
+    this.player.jump(this.result.frame);
+    this.result.focus();
+  }
+
+  // Play from `frame`. The default is shortly before the deciding moment of a lost match.
+  watchFrom(frame = this.player.initialFrame()) {
+    this.player.jump(frame);
+    this.result.dismiss();
+    this.player.clock.play();
   }
 
   // Show a finished match, paused at its error or shortly before its deciding moment.
@@ -76,9 +91,7 @@ class LiveViewer {
 
   // Mark the current match as stopped early, because no more updates will arrive.
   markStopped() {
-    if (this.isNew) return;
-    const { film } = this.update;
-    this.player.extend({ ...film, end: { ...film.end, headline: ["", "Match stopped early"] } }, true);
+    if (!this.isNew) this.player.extend(this.update.film, true);
   }
 
   load(update, isOver) {
@@ -92,22 +105,22 @@ class LiveViewer {
 
   createPlayer() {
     const { container } = this;
-    this.isNew = false;
+    Object.assign(this, { isNew: false, start: null });
+    const hasDetails = this.player?.details.hidden === false;
     this.speed = this.player?.clock.speed ?? this.speed;
     this.player?.close();
     const logLoaders = Object.fromEntries(Object.keys(this.update.notes).map((side) => [side, () => this.update.notes[side]]));
-    const above = () => (isSideBySide() ? container.getBoundingClientRect().top + window.scrollY + SUMMARY_HEIGHT : STATUS_HEIGHT);
-    const onFrame = (frame) => this.console.showFrame(frame, !this.player?.clock.playing && frame < this.update.film.moves);
+    const onFrame = (frame) => {
+      this.console.showFrame(frame, !this.player?.clock.playing && frame < this.update.film.moves);
+      this.result.showFrame(frame);
+    };
     container.replaceChildren(element("div"));
-    this.player = new this.Player(container.firstChild, this.update.film, { own: [this.side], logLoaders, above, onFrame });
+    this.player = new this.Player(container.firstChild, this.update.film, { own: [this.side], logLoaders, isPane: true, onFrame });
+    this.player.board.element.append(this.result.element);
+    this.player.toggleDetails(hasDetails);
     this.player.panel.open(this.side);
     this.player.clock.setSpeed(this.speed);
     performance.mark("match-shown");
-  }
-
-  jumpFromConsole(move) {
-    this.player.jump(move);
-    if (isSideBySide()) this.player.revealBoard();
   }
 }
 

@@ -1,7 +1,6 @@
 // The settings of a match on the Play page: opponent, layout, side and seed. They are kept in the page's URL
 // and in the browser, and the URL takes precedence.
 import { element } from "../viewer/elements.js";
-import { config } from "./game.js";
 import { viewer } from "./live-viewer.js";
 import { byId, queryParameter, setQuery } from "./page.js";
 import { Remembered } from "./remembered.js";
@@ -9,14 +8,15 @@ import { Remembered } from "./remembered.js";
 const stored = new Remembered("play-settings", {});
 const MAX_QUOTED_LENGTH = 60;
 
-export const opponentInputs = () => [...byId("settings").querySelectorAll("[name=opponent]")];
+// Return the ladder's radio buttons and the options for the other opponents.
+export const opponentChoices = () => [...byId("settings").querySelectorAll("[data-url]")];
 
-// Return { name, label, url }. `url` is empty if the team plays against itself.
-export const opponentOf = ({ value, dataset }) => ({ name: value, label: dataset.label, url: dataset.url });
+// Return { name, label, url, description }. `url` is empty if the team plays against itself.
+export const opponentOf = ({ value, dataset }) => ({ name: value, ...dataset });
 
 // Return the selected { opponent, board, side, seed }.
 export function matchSettings() {
-  const opponent = opponentOf(opponentInputs().find(({ checked }) => checked));
+  const opponent = opponentOf(byId("settings").querySelector("[data-url]:checked"));
   return { opponent, board: byId("board").value, side: byId("side").value, seed: byId("seed").value.trim() || byId("seed").defaultValue };
 }
 
@@ -26,12 +26,16 @@ function chooseOption(select, value) {
   return exists;
 }
 
+function chooseOpponent(name) {
+  if (!opponentChoices().some(({ value }) => value === name)) return false;
+  for (const radio of byId("setup").elements.opponent) radio.checked = radio.value === name;
+  if (!chooseOption(byId("other-opponent"), name)) byId("other-opponent").value = "";
+  return true;
+}
+
 // For each URL parameter, `choose(value)` selects the value and returns whether it is valid.
 const PARAMETERS = {
-  opponent: {
-    problem: "is not available",
-    choose: (value) => opponentInputs().some((input) => input.value === value && (input.checked = true)),
-  },
+  opponent: { problem: "is not available", choose: chooseOpponent },
   layout: { problem: "is not available", choose: (value) => chooseOption(byId("board"), value) },
   side: { problem: "is not red or blue", choose: (value) => chooseOption(byId("side"), value) },
   seed: {
@@ -46,18 +50,16 @@ function selectedValues() {
 }
 
 function applySelection() {
-  const { opponent, board, side, seed } = matchSettings();
-  byId("seed").value = seed;
-  byId("opponent-label").textContent = opponent.label;
-  byId("layout-label").textContent = board;
-  byId("side-label").textContent = `· ${side} · seed ${seed}`;
-  viewer.preview(board, config.boards[board]);
+  const settings = matchSettings();
+  byId("seed").value = settings.seed;
+  byId("layout-label").textContent = settings.board;
+  viewer.preview(settings);
   setQuery(selectedValues());
   stored.set(selectedValues());
 }
 
 export function selectOpponent(name) {
-  PARAMETERS.opponent.choose(name);
+  chooseOpponent(name);
   applySelection();
 }
 
@@ -74,22 +76,20 @@ function restoreSelection() {
 }
 
 function setUpPopovers() {
-  const menus = [...byId("settings").querySelectorAll("details")], notice = byId("settings-notice");
+  const menu = byId("layout-menu"), notice = byId("settings-notice");
   const close = () => {
-    const hadFocus = [...menus, notice].find((node) => node.contains(document.activeElement));
-    for (const menu of menus) menu.open = false;
+    const hadFocus = [menu, notice].some((node) => node.contains(document.activeElement));
+    menu.open = false;
     notice.hidden = true;
-    if (hadFocus) (hadFocus.querySelector("summary") ?? menus[0].querySelector("summary")).focus();
+    if (hadFocus) menu.querySelector("summary").focus();
   };
-  const closeOthers = ({ target }) => { for (const menu of menus) menu.open &&= menu.contains(target) || (target.tabIndex < 0 && target.contains(menu)); };
-  document.addEventListener("focusin", closeOthers);
-  document.addEventListener("pointerdown", ({ target }) => { for (const menu of menus) menu.open &&= menu.contains(target); });
+  document.addEventListener("focusin", ({ target }) => { menu.open &&= menu.contains(target) || (target.tabIndex < 0 && target.contains(menu)); });
+  document.addEventListener("pointerdown", ({ target }) => { menu.open &&= menu.contains(target); });
   byId("setup").addEventListener("submit", close);
   byId("settings").addEventListener("keydown", ({ key }) => key === "Escape" && close());
-  byId("settings").addEventListener("click", ({ target, detail }) => {
+  byId("settings").addEventListener("click", ({ target }) => {
     if (target.closest("summary")) notice.hidden = true;
-    // The arrow keys also send clicks to radio buttons, with a `detail` of 0.
-    if (target.closest("[data-all-layouts], #settings-notice button") || (detail && target.closest(".play-opponent"))) close();
+    if (target.closest("[data-all-layouts], #settings-notice button")) close();
   });
 }
 
@@ -97,5 +97,5 @@ export function setUpSettings() {
   restoreSelection();
   applySelection();
   setUpPopovers();
-  byId("settings").addEventListener("change", applySelection);
+  byId("settings").addEventListener("change", ({ target }) => (target.matches("[name=opponent], #other-opponent") ? selectOpponent(target.value) : applySelection()));
 }

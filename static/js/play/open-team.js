@@ -6,7 +6,7 @@ import { nameOf } from "./labels.js";
 import { withModule } from "./lazy-modules.js";
 import { byId, queryParameter } from "./page.js";
 import { addToProblems, showProblems } from "./problems.js";
-import { button } from "./report.js";
+import { button, ownFrames } from "./report.js";
 import { showStatus } from "./status.js";
 import { submissions } from "./submissions.js";
 import { runTask } from "./tasks.js";
@@ -28,7 +28,13 @@ const open = (picked, main = "") => runTask("Opening…", async (options) => {
 
 function followLink(submission) {
   showStatus(`Opened ${nameOf(submission)}. Your changes stay in this browser until you submit them.`);
-  workspace.mark({ file: queryParameter("file"), line: parseInt(queryParameter("line"), 10) || 1 });
+  const { fault } = game.config, [frame] = fault ? ownFrames(fault) : [];
+  const file = queryParameter("file"), line = parseInt(queryParameter("line"), 10) || 1;
+  if (fault && (!file || (file === frame?.file && line === frame.line))) showProblems(submission, { fault });
+  else if (file) {
+    workspace.mark({ file, line });
+    byId("editor").scrollIntoView({ block: "nearest" });
+  }
   if (queryParameter("old")) withModule("./run-comparison.js", (module) => module.openComparisonDialog(queryParameter("old")));
   const other = submissions.find(queryParameter("diff"));
   if (other) workspace.showDiff(other, submission);

@@ -1,4 +1,5 @@
 // The errors and warnings of the latest match or check.
+import { viewer } from "./live-viewer.js";
 import { byId } from "./page.js";
 import { isPanelOpen, selectPanel, setCount, showPanel } from "./panels.js";
 import { faultCard, ownFrames, toast } from "./report.js";
@@ -20,10 +21,16 @@ export function addToProblems(node) {
 
 // Show an agent's error and any warnings. The failing line is highlighted automatically only if the draft
 // that failed is still open. An error opens the Problems tab, and so do warnings unless the user is
-// reading the console or the results.
-export function showProblems(team, { fault, warnings = [] }) {
-  const goToLine = (frame) => { workspace.mark(frame, fault); workspace.editor.focus(); };
-  findings.replaceChildren(...(fault ? [faultCard(fault, goToLine)] : []), ...warnings.map((message) => toast(message)));
+// reading the console or the results. `film` is present if the error is from the match on the board.
+export function showProblems(team, { fault, warnings = [], film }, verdict = "") {
+  const debug = (frame) => {
+    if (film) viewer.player.jump(fault.move);
+    if (frame) workspace.mark(frame, fault);
+    workspace.editor.focus();
+  };
+  findings.replaceChildren(...(fault ? [faultCard(fault, debug, { verdict, move: film && fault.move })] : []), ...warnings.map((message) => toast(message)));
+  byId("panel-problems").scrollTop = 0;
+  if (fault) viewer.result.clear();
   setCount("problems", findings.children.length, fault ? "bad" : "warn");
   if (fault) showPanel("problems");
   else if (warnings.length && isPanelOpen("rules")) selectPanel("problems");

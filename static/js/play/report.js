@@ -15,8 +15,8 @@ function readHint(stored) {
 // Render a warning. A hint code at the end of the text is not shown.
 export const toast = (message, tone = "warn") => element("p", { className: `toast tone-${tone}` }, element("span", {}, readHint(message).text));
 
-export function button(label, action) {
-  const node = element("button", { type: "button", className: "button button-small" }, label);
+export function button(label, action, className = "button button-small") {
+  const node = element("button", { type: "button", className }, label);
   node.addEventListener("click", action);
   return node;
 }
@@ -30,7 +30,7 @@ export function ownFrames({ traceback }) {
 export const lacksNumpy = (fault) => !config.images.numpy && /No module named 'numpy/.test(fault?.message);
 
 // Render the hint for an agent's error. Return null if there is no hint.
-export function hintParagraph(fault) {
+function hintParagraph(fault) {
   const { text, href } = readHint(fault.hint);
   const hint = lacksNumpy(fault) ? `numpy works on this page only after the server has set it up. ${config.withoutNumpy}` : text;
   if (!hint) return null;
@@ -38,10 +38,22 @@ export function hintParagraph(fault) {
   return element("p", { className: "hint" }, element("strong", {}, "Hint:"), ` ${hint} `, more);
 }
 
-// Render an agent's error with its hint. `goToLine(frame)` is called when the user clicks a source line.
-export function faultCard(fault, goToLine) {
-  const card = element("div", { className: "card fault" }, element("p", { className: "fault-message" }, fault.message), hintParagraph(fault) ?? "");
-  const buttons = ownFrames(fault).map((frame) => button(`${frame.file}, line ${frame.line}`, () => goToLine(frame)));
-  if (buttons.length) card.append(element("div", { className: "row" }, ...buttons));
-  return card;
+export const placeOf = ({ file, line }) => `${file}, line ${line}`;
+
+// Render an agent's error: exception, line, Debug button, hint and traceback. `debug(frame)` is called with a
+// frame of the traceback, or with undefined if the error has no line. `verdict` is a sentence to put first.
+export function faultCard(fault, debug, { verdict, move } = {}) {
+  const frames = ownFrames(fault), [frame] = frames;
+  const codeOf = ({ code }) => (code ? element("code", { title: code.trim() }, code.trim()) : "");
+  const place = [frame && placeOf(frame), move && `at\u00a0move\u00a0${move}`].filter(Boolean).join(", ");
+  const error = element(
+    "div",
+    { role: "alert" },
+    verdict ? element("p", {}, element("strong", {}, verdict)) : "",
+    element("p", { className: "play-exception", tabIndex: 0 }, fault.message),
+    element("p", { className: "play-place" }, place, frame ? codeOf(frame) : ""),
+  );
+  const entries = frames.map((one) => element("p", {}, button(placeOf(one), () => debug(one), "link"), codeOf(one)));
+  const traceback = frames.length > 1 ? element("details", {}, element("summary", {}, "Traceback"), ...entries) : "";
+  return element("div", { className: "play-failure" }, error, button("Debug", () => debug(frame), "button button-small button-main"), hintParagraph(fault) ?? "", traceback);
 }

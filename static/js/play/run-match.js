@@ -1,11 +1,14 @@
 // Plays a match with the open draft and the selected settings.
 import * as game from "./game.js";
-import { recordWin, setUpLadder } from "./ladder.js";
+import { nameOf } from "./labels.js";
+import { ladderProgress, recordWin, setUpLadder } from "./ladder.js";
 import { loadModule } from "./lazy-modules.js";
 import { viewer } from "./live-viewer.js";
 import { matchSettings, setUpSettings } from "./match-settings.js";
-import { against, outcomeOf } from "./outcome.js";
+import { SUBMIT, improvementStep } from "./next-steps.js";
+import { against, outcomeOf, resultTitle } from "./outcome.js";
 import { showProblems } from "./problems.js";
+import { button } from "./report.js";
 import { showStatus } from "./status.js";
 import { runTask } from "./tasks.js";
 import { workspace } from "./workspace.js";
@@ -13,9 +16,9 @@ import { workspace } from "./workspace.js";
 // The draft that forfeited the latest match, if any.
 export let forfeited;
 
-// Show a match while `start(team, options)` plays it with the open draft, and then its outcome. `opponent`
-// describes the opponent. After a win, `onWin()` may return a button to show. Returns the finished match.
-export async function watchMatch(side, opponent, options, start, onWin) {
+// Show a match while `start(team, options)` plays it with the open draft. Returns that draft as `team`, and
+// the finished match as `played`.
+export async function watchMatch(side, options, start) {
   const team = workspace.versions.seal();
   // The viewer keeps the previous match until this one has started, because it may never start.
   let hasStarted = false, pending;
@@ -35,18 +38,39 @@ export async function watchMatch(side, opponent, options, start, onWin) {
     if (hasStarted) viewer.markStopped();
     throw error;
   });
-  const { score, text, tone } = outcomeOf(played, side);
   forfeited = played.fault && team;
   show(played, true);
-  showProblems(team, played);
-  showStatus(`${text[0].toUpperCase()}${text.slice(1)} ${opponent}.`, tone, score > 0 ? onWin?.() : undefined);
-  workspace.versions.note(team, `${text} ${opponent}`);
-  return played;
+  return { team, played };
 }
 
-export const runMatch = () => runTask("Playing…", (options) => {
-  const settings = matchSettings(), { side, opponent } = settings;
-  return watchMatch(side, against(opponent), options, (team, live) => game.play(team, settings, live), () => recordWin(opponent, runMatch));
+// Show `caption` in the status line, and the card that `reveal()` describes when the playback ends.
+export function showResultAtEnd(caption, reveal) {
+  const skip = button("Skip to result", () => viewer.skipToResult());
+  showStatus(caption, "", skip);
+  viewer.offerResult(() => {
+    if (document.activeElement === skip) viewer.player.element.focus({ preventScroll: true });
+    skip.remove();
+    return reveal();
+  });
+}
+
+export const runMatch = () => runTask("Playing…", async (options) => {
+  const settings = matchSettings(), { side, opponent, board, seed } = settings;
+  const { team, played } = await watchMatch(side, options, (draft, live) => game.play(draft, settings, live));
+  const { score, text, tone } = outcomeOf(played, side), isMirror = !opponent.url;
+  const noteResult = (result) => workspace.versions.note(team, `${result} ${against(opponent)}`);
+  showProblems(team, played);
+  if (played.fault) {
+    noteResult("forfeited");
+    return showStatus(`${nameOf(team)} forfeited ${against(opponent)}.`);
+  }
+  showResultAtEnd(`${nameOf(team)} ${against(opponent)} on ${board}, seed ${seed}.`, () => {
+    noteResult(text);
+    const title = resultTitle(played, side, isMirror);
+    if (score <= 0 || isMirror) return { title, tone: isMirror ? "live" : tone, step: improvementStep(score) };
+    const step = recordWin(opponent, runMatch) ?? SUBMIT;
+    return { title, tone, text: ladderProgress(), step };
+  });
 });
 
 const runAllLayouts = () => runTask("Playing on all layouts…", async (options) => {

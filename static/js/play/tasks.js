@@ -1,5 +1,6 @@
 // Runs one task of the Play page at a time, such as a match or a check, and shows its progress.
 import { loadingMessage } from "./engine-rpc.js";
+import { viewer } from "./live-viewer.js";
 import { byId } from "./page.js";
 import { clearProblems, showProblems } from "./problems.js";
 import { showStatus } from "./status.js";
@@ -31,8 +32,9 @@ export async function runTask(message, action) {
   };
   setBusy(controller);
   clearProblems();
+  viewer.result.dismiss();
   showProgress(message, 0);
-  byId("status").parentElement.scrollIntoView({ block: "nearest" });
+  byId("match").scrollIntoView({ block: "nearest" });
   try {
     await action({ signal: controller.signal, loading: (fraction) => showProgress(loadingMessage(fraction), fraction), progress: (fraction) => showProgress(message, fraction) });
   } catch (error) {

@@ -1,8 +1,9 @@
-// The code pane of the Play page: the editor, the selectors for the file and for the draft or submission, and
-// the menu.
+// The code pane of the Play page: the editor, the tabs of the files, the selector for the draft or submission,
+// and the menu.
 import { element } from "../viewer/elements.js";
 import { DraftNotices } from "./draft-notices.js";
 import { Editor } from "./editor.js";
+import { showFileTabs } from "./file-tabs.js";
 import { config, zipOf } from "./game.js";
 import { initialCode } from "./initial-code.js";
 import { nameOf, optionGroups, summaryOf } from "./labels.js";
@@ -10,6 +11,7 @@ import { withModule } from "./lazy-modules.js";
 import { byId, queryParameter, setQuery } from "./page.js";
 import { showStatus } from "./status.js";
 import { submissions, withFiles } from "./submissions.js";
+import { setUpTabs } from "./tabs.js";
 import { Versions } from "./versions.js";
 
 export const STARTER = { files: new Map([["myTeam.py", config.starter]]), main: "myTeam.py", note: "Starter" };
@@ -21,7 +23,9 @@ class Workspace {
     this.editor = new Editor(byId("editor"), (text) => this.versions.edit(({ files }) => files.set(this.editor.path, text)));
     this.notices = new DraftNotices(byId("draft-notices"), this);
     submissions.onChange = () => this.renderVersions();
-    byId("file").addEventListener("change", ({ target }) => this.showFile(target.value));
+    setUpTabs(byId("files"), (path) => this.showFile(path));
+    byId("add-file").addEventListener("click", () => this.addFile());
+    for (const type of ["keyup", "focusout"]) byId("editor").addEventListener(type, ({ key }) => { byId("editor-keys").hidden = key !== "Tab"; });
     byId("version").addEventListener("change", ({ target }) => this.open(this.listed[target.selectedIndex]));
     for (const type of ["pointerdown", "keydown"]) byId("version").addEventListener(type, ({ currentTarget }) => currentTarget.selectedOptions[0]?.removeAttribute("label"));
     byId("version").addEventListener("blur", () => this.shortenVersionLabel());
@@ -76,8 +80,7 @@ class Workspace {
   showFile(path) {
     const { files, main } = this.versions.current;
     this.editor.show(path, files.get(path));
-    const option = (name) => new Option(name === main && files.size > 1 ? `${name} (main)` : name, name, false, name === path);
-    byId("file").replaceChildren(...[...files.keys()].sort().map(option));
+    showFileTabs(byId("files"), this.versions.current, path);
     byId("menu").querySelector("[value=remove]").disabled = path === main;
     byId("menu").querySelector("[value=main]").disabled = path === main || !path.endsWith(".py");
   }
@@ -118,7 +121,6 @@ class Workspace {
     const actions = {
       open: () => byId("chosen").click(),
       download: () => this.download(),
-      add: () => this.addFile(),
       main: () => this.rearrange((version) => { version.main = this.editor.path; }),
       remove: () => this.rearrange(({ files }) => files.delete(this.editor.path)),
       starter: () => this.show(STARTER),

@@ -54,7 +54,7 @@ export class AgentCards {
   }
 
   renderCall(call, isNow) {
-    const label = element("button", { type: "button", className: "viewer-label" }, CALL_LABELS[call.call] ?? `Move ${call.move}`);
+    const label = element("button", { type: "button", className: "link" }, CALL_LABELS[call.call] ?? `Move ${call.move}`);
     label.addEventListener("click", () => this.jump(call.move));
     const texts = ["stdout", "stderr"].filter((name) => call[name]).map((name) => element("pre", { className: `viewer-${name}`, tabIndex: 0 }, call[name]));
     const cut = call.cut ? [element("p", { className: "viewer-soft" }, "Some output was omitted because it was too long.")] : [];

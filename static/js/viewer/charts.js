@@ -1,4 +1,4 @@
-// The charts below the timeline: score, food carried and time per move. The charts are stacked in lanes that
+// The charts in the viewer's details: score, food carried and time per move. The charts are stacked in lanes that
 // share the move axis, and each lane stretches to the width of its container.
 import { svgElement, element } from "./elements.js";
 
@@ -15,7 +15,7 @@ function stepPath(values, height) {
 
 function lane(name, title, moves, paths) {
   const svg = svgElement("svg", { viewBox: `0 0 ${Math.max(1, moves)} ${LANE_HEIGHT}`, preserveAspectRatio: "none", "aria-hidden": "true" }, ...paths);
-  return element("div", { className: `viewer-lane viewer-lane-${name}` }, svg, element("span", { className: "viewer-lane-title" }, title));
+  return element("div", { className: `viewer-lane viewer-lane-${name}` }, element("span", { className: "viewer-lane-title" }, title), svg);
 }
 
 const path = (kind, d) => svgElement("path", { d, class: `viewer-curve viewer-${kind}` });

@@ -20,7 +20,7 @@ export function firstDifference([first, second]) {
 function describeDifference(container, move, jump) {
   if (move === null) return container.prepend(element("p", {}, "Both matches have exactly the same moves."));
   if (move === 0) return container.prepend(element("p", {}, "The two matches have different layouts or start positions."));
-  const button = element("button", { type: "button", className: "viewer-decided" }, `from move ${move} onwards`);
+  const button = element("button", { type: "button", className: "link" }, `from move ${move} onwards`);
   button.addEventListener("click", () => jump(move));
   return container.prepend(element("p", {}, "The matches differ ", button, "."));
 }

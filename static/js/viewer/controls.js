@@ -15,6 +15,7 @@ const HINTS = [
   [["↑", "↓"], "jump to event"],
   [[",", "."], "my team's moves"],
   [["shift", "arrows"], "coordinates"],
+  [["end"], "last move"],
   [["f"], "full screen"],
 ];
 
@@ -29,18 +30,22 @@ export class Controls {
     this.speed.addEventListener("change", () => clock().setSpeed(Number(this.speed.value)));
     this.copy = button("link", "Copy link to this move", () => this.copyLink());
     const fullscreen = button("large", "Full screen (f)", () => player.toggleFullscreen());
+    this.details = button("details", "Details (charts and shortcuts)", () => player.toggleDetails(), "viewer-more");
+    this.details.append(element("span", {}, "Details"));
+    this.details.setAttribute("aria-expanded", "false");
     this.element = element(
       "div",
       { className: "viewer-controls" },
       button("previous", "Previous move (←)", () => clock().step(-1)),
       this.play,
       button("next", "Next move (→)", () => clock().step(1)),
-      button("mine", "My team's next move (.)", () => player.jumpToTurn(1)),
+      button("mine", "My team's next move (.)", () => player.jumpToTurn(1), "viewer-turn"),
       this.move,
       element("span", { className: "viewer-gap" }),
       this.speed,
       ...(player.useUrlHash ? [this.copy] : []),
       ...(document.fullscreenEnabled ? [fullscreen] : []),
+      this.details,
     );
     this.keys = element("p", { className: "viewer-keys" }, ...HINTS.flatMap(([keys, label]) => element("span", {}, ...keys.map((key) => element("kbd", {}, key)), ` ${label}`)));
     this.update();

@@ -27,6 +27,7 @@ const ICON_PATHS = {
   mine: "M5 6v12l7-6zM12 6v12l7-6z",
   link: "M10 14a4 4 0 0 0 6 .4l3-3a4 4 0 0 0-5.7-5.7l-1.5 1.5M14 10a4 4 0 0 0-6-.4l-3 3a4 4 0 0 0 5.7 5.7l1.5-1.5",
   large: "M4 9V4h5M20 9V4h-5M4 15v5h5M20 15v5h-5",
+  details: "M5 20v-8M12 20V4M19 20V9",
   home: "M12 4l8 7h-2.5v8h-11v-8H4z",
   lead: "M6 3v18M6 4h13l-4 4.5 4 4.5H6",
   death: "M6 6l12 12M18 6L6 18",

@@ -34,11 +34,13 @@ export class Film {
     this.score = expandRuns(this.score);
   }
 
-  // Return a playback that shows only the layout, with no agents and no moves.
-  static empty(layout) {
-    const playback = new Film({ format: FORMAT, layout, agents: [], score: [0, 1], moments: [] });
-    const spansOf = (symbol) => playback.rows.flatMap((row, top) => [...row].flatMap((character, x) => (character === symbol ? [[(x + 1) * playback.height - 1 - top, 0, 1]] : [])));
-    return Object.assign(playback, { dots: spansOf("."), capsules: spansOf("o") });
+  // Return a playback whose only frame is the start of a match on `layout`. `names` is { red, blue }.
+  static start(layout, names) {
+    const playback = new Film({ format: FORMAT, layout, ...names, agents: [], score: [0, 1], moments: [] });
+    const cellsOf = (symbol) => playback.rows.flatMap((row, top) => [...row].flatMap((character, x) => (character === symbol ? [(x + 1) * playback.height - 1 - top] : [])));
+    const spansOf = (symbol) => cellsOf(symbol).map((cell) => [cell, 0, 1]);
+    const agents = [..."1234"].map((digit) => ({ cell: cellsOf(digit), faces: ["-"], pacman: [0], scared: [0], carrying: [0] }));
+    return Object.assign(playback, { agents, dots: spansOf("."), capsules: spansOf("o") });
   }
 
   position(cell) {

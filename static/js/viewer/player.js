@@ -7,7 +7,8 @@
 // - logLoaders: for each side whose debug log the visitor may read, a function that loads it on demand.
 // - editorUrls: for each such side, the URL of the page that debugs the match in the editor, if there is one.
 // - useUrlHash: if true, #move=236 in the page's URL selects the move to show.
-// - above: a function that returns the number of pixels to keep free above the viewer.
+// - isPane: if true, the viewer is one pane of a page that sets the board's height and reports the result
+//   itself. The debug panel is then part of the details.
 // - onFrame: a function that is called with the frame whenever the debug panel moves to another frame.
 import { moveFromHash, urlWithMove } from "./url-hash.js";
 import { Board } from "./board.js";
@@ -26,36 +27,41 @@ const SMALL_SCREEN = 600; // Pixels. On smaller screens, the board and its contr
 const MIN_BOARD_HEIGHT = 200; // Pixels.
 
 export class Player {
-  constructor(container, playback, { own = [], logLoaders = {}, editorUrls = {}, useUrlHash = false, above = () => null, onFrame = () => {} } = {}) {
+  constructor(container, playback, { own = [], logLoaders = {}, editorUrls = {}, useUrlHash = false, isPane = false, onFrame = () => {} } = {}) {
     this.element = container;
     this.playback = new Film(playback);
     this.own = own;
-    this.above = above;
+    this.isPane = isPane;
     this.onFrame = onFrame;
     this.useUrlHash = useUrlHash;
     this.board = new Board(this.playback);
-    this.announcer = new Announcer(this.playback, this.board.canvas);
+    this.announcer = new Announcer(this.playback, this.board.canvas, !isPane);
     this.clock = new Clock(this.playback.moves, (frame, elapsed) => this.show(frame, elapsed), () => this.onClockChange());
     this.timeline = new Timeline(this.playback, (move) => this.jump(move));
     this.controls = new Controls(this);
     this.summary = new Summary(this.playback, (move) => this.jump(move));
     this.panel = new DebugPanel(this, logLoaders, editorUrls);
     this.status = element("p", { className: "viewer-words", role: "status" });
-    this.stage = element("div", { className: "viewer-stage" }, this.summary.line, ...[this.summary.fault ?? []].flat(), this.board.element);
-    this.deck = element("div", { className: "viewer-deck" }, this.timeline.element, this.controls.element, this.controls.keys);
+    this.stage = element("div", { className: "viewer-stage" }, this.summary.line, this.board.element);
+    this.deck = element("div", { className: "viewer-deck" }, this.timeline.element, this.controls.element);
     this.whole = element("div", { className: "viewer-whole" }, this.stage, this.deck);
-    const below = element("div", { className: "viewer-below" }, this.status, this.summary.element, this.announcer.description, this.announcer.liveRegion);
-    this.main = element("div", { className: "viewer-main" }, this.whole, below);
+    this.details = element("section", { className: "viewer-details", hidden: true, "aria-label": "Details" }, this.timeline.charts, this.timeline.legend, this.controls.keys);
+    this.main = element("div", { className: "viewer-main" }, this.whole, this.details, this.announcer.description, this.announcer.liveRegion);
     container.classList.add("viewer");
     container.tabIndex = -1;
     container.replaceChildren(element("div", { className: "viewer-frame" }, this.main, this.panel.element));
+    if (isPane) this.controls.keys.before(this.panel.element);
+    else {
+      this.summary.line.after(this.summary.fault ?? "");
+      this.main.append(element("div", { className: "viewer-below" }, this.status, this.summary.element));
+    }
     bindKeys(this);
     this.open();
   }
 
   open() {
     const observer = new ResizeObserver(() => this.fit());
-    for (const part of [this.stage, this.deck]) observer.observe(part);
+    for (const part of [this.isPane ? this.board.element : this.stage, this.deck]) observer.observe(part);
     const fit = () => this.fit();
     window.addEventListener("resize", fit);
     // Release the player's resources. Call this if the player is removed from a page that stays open.
@@ -69,15 +75,13 @@ export class Player {
     this.jump(this.moveFromUrl() ?? this.initialFrame());
   }
 
-  // Replace the playback with a longer one, for a match that is still running. The debug logs are reloaded.
+  // Replace a pane's playback with a longer one, for a match that is still running. The debug logs are reloaded.
   extend(playback, isOver) {
     Object.assign(this.playback, new Film(playback));
     Object.assign(this.clock, { lastFrame: this.playback.moves, expectsMore: !isOver });
     const old = this.summary;
     this.summary = new Summary(this.playback, (move) => this.jump(move));
-    old.fault?.remove();
-    old.line.replaceWith(this.summary.line, ...[this.summary.fault ?? []].flat());
-    old.element.replaceWith(this.summary.element);
+    old.line.replaceWith(this.summary.line);
     this.timeline.fill([]);
     this.panel.logs = {};
     this.panel.open(this.panel.side);
@@ -85,7 +89,7 @@ export class Player {
 
   // Mark the move at which this match first differs from a recorded one, on the timeline and under the board.
   markDivergence([move, agent, text]) {
-    const link = element("button", { type: "button", className: "viewer-decided" }, `Move ${move}`);
+    const link = element("button", { type: "button", className: "link" }, `Move ${move}`);
     link.addEventListener("click", () => this.jump(move));
     this.divergence = { move, caption: element("p", { className: "viewer-divergence" }, icon("parting"), element("span", {}, link, `: ${text}.`)) };
     this.stage.append(this.divergence.caption);
@@ -109,8 +113,8 @@ export class Player {
 
   fit() {
     const { clientWidth, clientHeight } = this.board.element;
-    const isFullscreen = document.fullscreenElement === this.element;
-    if (this.board.fit(clientWidth, isFullscreen ? clientHeight : this.maxBoardHeight())) this.show(this.clock.frame, this.clock.elapsed);
+    const hasFixedHeight = this.isPane || document.fullscreenElement === this.element;
+    if (this.board.fit(clientWidth, hasFixedHeight ? clientHeight : this.maxBoardHeight())) this.show(this.clock.frame, this.clock.elapsed);
   }
 
   // Return the maximum board height at which the board and its controls fit on the screen together. The page
@@ -118,7 +122,7 @@ export class Player {
   maxBoardHeight() {
     const page = document.documentElement;
     const isSmall = Math.min(page.clientWidth, page.clientHeight) < SMALL_SCREEN;
-    const above = this.above() ?? (isSmall ? 0 : this.whole.getBoundingClientRect().top + window.scrollY);
+    const above = isSmall ? 0 : this.whole.getBoundingClientRect().top + window.scrollY;
     const covered = parseFloat(getComputedStyle(page).scrollPaddingBottom) || 0;
     const others = this.whole.offsetHeight - this.board.element.offsetHeight;
     return Math.max(MIN_BOARD_HEIGHT, page.clientHeight - above - covered - others);
@@ -189,6 +193,12 @@ export class Player {
     const link = urlWithMove(this.clock.frame);
     if (this.useUrlHash) window.history.replaceState(null, "", link);
     return link;
+  }
+
+  toggleDetails(isOpen = this.details.hidden) {
+    this.details.hidden = !isOpen;
+    this.controls.details.setAttribute("aria-expanded", String(isOpen));
+    if (isOpen) this.details.scrollIntoView({ block: "nearest" });
   }
 
   toggleFullscreen() {

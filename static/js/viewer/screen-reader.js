@@ -10,8 +10,8 @@ const SETTLE_DELAY_MS = 400;
 let boards = 0;
 
 export class Announcer {
-  constructor(playback, canvas) {
-    this.playback = playback;
+  constructor(playback, canvas, announcesResult) {
+    Object.assign(this, { playback, announcesResult });
     this.announcedAt = -Infinity;
     boards += 1;
     this.description = element("p", { className: "unseen", id: `viewer-told-${boards}` });
@@ -42,7 +42,7 @@ export class Announcer {
   describePaused(frame) {
     const { playback } = this;
     const sentences = playback.moments.filter(([move]) => move === frame).map(([, , , text]) => ` ${text}.`);
-    if (frame === playback.moves) sentences.push(` ${formatSentence(playback, playback.end.headline)}.`);
+    if (frame === playback.moves && this.announcesResult) sentences.push(` ${formatSentence(playback, playback.end.headline)}.`);
     else if (playback.score[frame] !== playback.score[this.announcedFrame]) sentences.push(` ${this.describeScore(frame)}`);
     return `Move ${frame}.${sentences.join("")}`;
   }

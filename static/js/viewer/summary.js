@@ -1,6 +1,7 @@
 // The match summary: the teams, the current score, the result and the deciding moment. If an agent's error
 // decided the match, the error is shown above the board.
 import { element, icon } from "./elements.js";
+import { failingEntry } from "./error-card.js";
 
 const MAX_NAME_LENGTH = 40;
 
@@ -11,13 +12,18 @@ const truncate = (text) => (text.length > MAX_NAME_LENGTH ? `${text.slice(0, MAX
 // team name of that side.
 export const formatSentence = (playback, [side, rest]) => (side ? truncate(playback.team(side)) : "") + rest;
 
+// Render the line above the board, with `middle` between the names of the two teams.
+export function teamLine(playback, middle) {
+  const team = (side, ...parts) => element("span", { className: `viewer-team viewer-team-${side}`, title: playback.team(side) }, ...parts);
+  const names = ["red", "blue"].map((side) => element("span", { className: "viewer-name" }, playback.team(side)));
+  return element("div", { className: "viewer-line" }, team("red", mark("red"), names[0]), middle, team("blue", names[1], mark("blue")));
+}
+
 export class Summary {
   constructor(playback, jump) {
     this.playback = playback;
     this.lead = element("span", { className: "viewer-lead" });
-    const team = (side, ...parts) => element("span", { className: `viewer-team viewer-team-${side}`, title: playback.team(side) }, ...parts);
-    const names = ["red", "blue"].map((side) => element("span", { className: "viewer-name" }, playback.team(side)));
-    this.line = element("div", { className: "viewer-line" }, team("red", mark("red"), names[0]), this.lead, team("blue", names[1], mark("blue")));
+    this.line = teamLine(playback, this.lead);
     const { headline, reason } = playback.end;
     const decided = playback.decided && this.decided(jump);
     const isReason = playback.decided?.text.join() === reason.join();
@@ -32,7 +38,7 @@ export class Summary {
 
   decided(jump) {
     const { move, text } = this.playback.decided;
-    const button = element("button", { type: "button", className: "viewer-decided" }, `${formatSentence(this.playback, text)}.`);
+    const button = element("button", { type: "button", className: "link" }, `${formatSentence(this.playback, text)}.`);
     button.addEventListener("click", () => jump(move));
     return button;
   }
@@ -47,7 +53,7 @@ export class Summary {
   // Show the error message and source line from the failing team's debug log, for visitors who may read it.
   showError({ fault }) {
     if (!fault || !this.error || fault.move !== this.playback.fault[0] || fault.agent !== this.playback.fault[2]) return;
-    const own = fault.where.findLast((frame) => frame.includes("\n")) ?? fault.where.at(-1);
+    const own = failingEntry(fault);
     this.error.replaceChildren(` ${fault.message} `, ...(own ? [element("code", {}, own.split("\n")[0].replace(/ in \S+$/, ""))] : []));
   }
 

@@ -1,4 +1,5 @@
-// The timeline of a match, with clickable event markers, charts and a draggable playhead.
+// The timeline of a match, with clickable event markers and a draggable playhead. The player places its
+// `charts` and `legend` separately.
 import { carriedLane, scoreLane, timeLane } from "./charts.js";
 import { element, icon } from "./elements.js";
 import { isRed } from "./palette.js";
@@ -11,17 +12,20 @@ const LEGEND = {
 
 export class Timeline {
   constructor(playback, jump) {
-    Object.assign(this, { playback, jump, logs: [], extraMoments: [] });
+    Object.assign(this, { playback, jump, logs: [], extraMoments: [], revealed: Infinity });
     this.marks = element("div", { className: "viewer-marks" });
-    this.head = element("div", { className: "viewer-head" });
+    this.heads = [0, 1].map(() => element("div", { className: "viewer-head" }));
     this.lanes = element("div", { className: "viewer-lanes" });
-    this.axis = element("div", { className: "viewer-axis", tabIndex: 0, role: "slider" }, this.lanes, this.head);
+    this.axis = element("div", { className: "viewer-axis", tabIndex: 0, role: "slider" }, this.heads[0]);
+    this.charts = element("div", { className: "viewer-charts" }, this.lanes, this.heads[1]);
     this.axis.setAttribute("aria-label", "Move");
     this.axis.setAttribute("aria-valuemin", "0");
     this.legend = element("ul", { className: "viewer-legend", "aria-label": "Timeline legend" });
-    this.element = element("div", { className: "viewer-timeline" }, this.marks, this.axis, this.legend);
+    this.element = element("div", { className: "viewer-timeline" }, this.marks, this.axis);
     this.marks.addEventListener("click", (event) => this.pick(event));
-    for (const kind of ["pointerdown", "pointermove"]) this.axis.addEventListener(kind, (event) => this.drag(event));
+    for (const part of [this.axis, this.charts]) {
+      for (const kind of ["pointerdown", "pointermove"]) part.addEventListener(kind, (event) => this.drag(part, event));
+    }
     this.fill([]);
   }
 
@@ -36,6 +40,14 @@ export class Timeline {
     this.legend.replaceChildren(...kinds.map((kind) => element("li", { className: `viewer-legend-${kind}` }, icon(kind), LEGEND[kind])));
     const lanes = [scoreLane(this.playback), carriedLane(this.playback), logs.length ? timeLane(this.playback, logs) : null];
     this.lanes.replaceChildren(...lanes.filter(Boolean));
+    this.revealUntil(this.revealed);
+  }
+
+  // Hide the markers and curves after `frame` until the playhead reaches them, because they show who will win.
+  revealUntil(frame) {
+    this.revealed = frame;
+    for (const mark of this.marks.children) mark.toggleAttribute("hidden", Number(mark.dataset.move) > frame);
+    this.lanes.style.setProperty("--viewer-concealed", `${100 * Math.max(0, 1 - this.fractionOf(frame))}%`);
   }
 
   // Add a marker for an event that is in neither the playback nor a debug log.
@@ -67,10 +79,10 @@ export class Timeline {
     return nearest && distance(nearest) < MAX_TAP_DISTANCE ? this.jump(nearest[0]) : undefined;
   }
 
-  drag(event) {
-    if (event.type === "pointerdown" && event.button === 0) this.axis.setPointerCapture(event.pointerId);
-    if (!this.axis.hasPointerCapture(event.pointerId)) return;
-    const { left, width } = this.axis.getBoundingClientRect();
+  drag(part, event) {
+    if (event.type === "pointerdown" && event.button === 0) part.setPointerCapture(event.pointerId);
+    if (!part.hasPointerCapture(event.pointerId)) return;
+    const { left, width } = part.getBoundingClientRect();
     this.jump(((event.clientX - left) / width) * this.playback.moves);
   }
 
@@ -81,7 +93,8 @@ export class Timeline {
   }
 
   show(frame) {
-    this.head.style.transform = `translateX(${this.fractionOf(frame) * 100}%)`;
+    if (frame > this.revealed) this.revealUntil(frame);
+    for (const head of this.heads) head.style.transform = `translateX(${this.fractionOf(frame) * 100}%)`;
     this.axis.setAttribute("aria-valuenow", String(frame));
     this.axis.setAttribute("aria-valuetext", `${frame} of ${this.playback.moves}`);
   }

@@ -208,9 +208,7 @@ def test_a_syntax_error_is_shown_at_its_line(open_page: OpenPage, width: int, sc
     expect_status(page, r"myTeam\.py, line 6")
     expect(page.locator(".play-faulty")).to_contain_text("if state.isOver()")
     expect(page.locator(".play-faulty + .play-error")).to_contain_text("SyntaxError")
-    expect(page.locator(".play-error + .play-hint a")).to_have_attribute(
-        "href", re.compile("^/guide/")
-    )
+    expect(page.locator(".play-failure .hint a")).to_have_attribute("href", re.compile("^/guide/"))
     expect(page.locator(".viewer")).to_have_count(0)
     screenshot(page, f"editor-syntax-error-{width}")
     assert axe_violations(page) == []

@@ -51,35 +51,73 @@ def expect_accessible(page: Page) -> None:
 def test_a_win_is_remembered_and_leads_to_the_next_opponent(page: Page):
     following = list(LADDER)[list(LADDER).index(FIRST_OPPONENT) + 1]
     press(page, "Run")
-    expect_status(page, "Won by")
+    press(page, "Skip to result")
     write(page, CRASHES_ON_SMALL_LAYOUTS)
-    offer = page.get_by_role("button", name="Play next")
+    offer = page.get_by_role("button", name="Next:")
     offer.click()
-    expect_status(page, f"Lost by forfeit against {following.capitalize()}")
+    expect_status(page, f"forfeited against {following.capitalize()}")
     expect(offer).to_have_count(0)
     load(page, "/play/")
-    page.locator("#opponent-menu summary").click()
     beaten = page.get_by_role("radio", name="Beaten")
     expect(beaten).to_have_attribute("value", FIRST_OPPONENT)
     expect(page.get_by_role("radio", checked=True)).to_have_attribute("value", following)
     expect_accessible(page)
     screenshot(page, "play-ladder")
     page.once("dialog", lambda question: question.accept())
+    page.locator("#layout-menu summary").click()
     press(page, "Reset progress")
     expect(beaten).to_have_count(0)
 
 
+def test_nothing_shows_the_result_before_the_playback_ends(page: Page):
+    card, beaten = page.locator(".play-result"), page.get_by_role("radio", name="Beaten")
+    board = page.locator("#screen canvas").bounding_box()
+    press(page, "Run")
+    press(page, "Pause")
+    expect(page.get_by_role("button", name="Skip to result")).to_be_visible()
+    assert page.locator("#screen canvas").bounding_box() == board
+    for spoiler in (card, beaten, page.locator(".viewer-mark").last):
+        expect(spoiler).to_be_hidden()
+    page.get_by_label("Speed").select_option("16")
+    press(page, "Play")
+    expect(card).to_be_in_viewport(ratio=1)
+    expect(beaten).to_be_visible()
+    expect(page.locator("#match").get_by_text(re.compile(r"\b(won|wins)\b"))).to_have_count(1)
+    expect_accessible(page)
+    card.get_by_role("button").first.press("Escape")
+    expect(card).to_be_hidden()
+    expect(page.locator(".viewer")).to_be_focused()
+
+
+def test_a_win_counts_even_if_it_is_not_watched(page: Page):
+    press(page, "Run")
+    press(page, "Pause")
+    expect(page.get_by_role("button", name="Skip to result")).to_be_visible()
+    load(page, "/play/")
+    expect(page.get_by_role("radio", name="Beaten")).to_be_visible()
+
+
+def test_a_loss_leads_to_its_deciding_moment(page: Page):
+    write(page, AGENT.format("pass"))
+    page.get_by_role("radio", name="Greedy").check()
+    press(page, "Run")
+    press(page, "Skip to result")
+    expect(page.locator(".play-result")).to_contain_text(re.compile(r"lost 0–[1-9]"))
+    page.keyboard.press("Enter")
+    expect(page.locator(".play-result")).to_be_hidden()
+    expect(page.get_by_role("button", name="Pause")).to_be_visible()
+
+
 def test_settings_are_in_the_url_and_survive_a_new_visit(page: Page):
-    menu = page.locator("#opponent-menu summary")
-    menu.press("Enter")
-    page.keyboard.press("Tab")
-    page.keyboard.press("ArrowDown")
-    expect(page.get_by_role("radio", checked=True)).to_be_focused()
-    page.keyboard.press("Escape")
-    expect(menu).to_be_focused()
-    menu.click()
+    page.get_by_role("radio", checked=True).press("ArrowRight")
+    assert query(page)["opponent"] == list(LADDER)[1]
+    others = page.get_by_label("Other opponents")
+    others.select_option("self")
+    expect(page.get_by_role("radio", checked=True)).to_have_count(0)
+    others.press("Shift+Tab")
+    expect(page.locator(".play-ladder :focus")).to_have_count(1)
     page.get_by_text("Capsule hunter").first.click()
-    expect(page.get_by_role("radio")).to_have_count(0)
+    expect(others).to_have_value("")
     page.locator("#layout-menu summary").click()
     page.get_by_role("combobox", name="Layout").select_option("harbour")
     page.get_by_label("Your side").select_option("blue")

@@ -23,7 +23,7 @@ def test_two_clicks_lead_from_a_lost_pairing_to_the_deciding_move(open_page: Ope
     expect(page.locator(".viewer-notebook")).to_be_visible()
     assert axe_violations(page) == []
     screenshot(page, "match")
-    page.get_by_role("link", name="Debug this match").first.click()
+    page.get_by_role("link", name="Debug").first.click()
     expect(page.locator("#debug")).to_contain_text("Late Risers")
 
 
@@ -31,7 +31,7 @@ def test_a_visitor_sees_the_board_but_no_debug_panel(open_page: OpenPage):
     page = open_page(width=360)
     page.goto("/matches/1/#move=40")
     expect(page.locator(".viewer-notebook")).to_have_count(0)
-    expect(page.get_by_role("link", name="Debug this match")).to_have_count(0)
+    expect(page.get_by_role("link", name="Debug")).to_have_count(0)
     for scheme in ("light", "dark"):
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
         expect(page.locator("canvas").first).to_be_visible()

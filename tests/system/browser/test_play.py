@@ -47,6 +47,20 @@ def expect_status(page: Page, pattern: str) -> None:
     expect(page.locator("#status")).to_contain_text(re.compile(pattern))
 
 
+def expect_failure_in_view(page: Page) -> None:
+    """Check that the error, its line and the only yellow button are visible without scrolling."""
+    for part in (".play-exception", ".play-place", ".play-failure > button", ".play-faulty"):
+        expect(page.locator(part)).to_be_in_viewport(ratio=0.99)
+    assert page.evaluate("scrollY") == 0
+    page.mouse.move(0, 0)
+    yellow = page.locator("#play button:visible").evaluate_all("""(buttons) => {
+        const colourOf = (node) => getComputedStyle(node).backgroundColor;
+        const main = colourOf(document.querySelector("#findings .button-main"));
+        return buttons.filter((one) => colourOf(one) === main).map((one) => one.textContent);
+    }""")
+    assert yellow == ["Debug"]
+
+
 def from_menu(page: Page, name: str) -> None:
     page.get_by_text("Files", exact=True).click()
     press(page, name)
@@ -62,7 +76,8 @@ def visit(page: Page) -> Page:
 def test_a_newcomer_on_a_phone_runs_fixes_and_submits_an_agent(open_page: OpenPage, site: Site):
     page = visit(open_page(width=360))
     press(page, "Run")
-    expect_status(page, r"(Won|Lost) by \d+ points? against \w+")
+    press(page, "Skip to result")
+    expect(page.locator(".play-result")).to_contain_text(re.compile(r"\d+–\d+"))
     expect(page.locator(".viewer canvas")).to_be_in_viewport()
     screenshot(page, "play-phone")
 
@@ -80,11 +95,12 @@ def test_a_newcomer_on_a_phone_runs_fixes_and_submits_an_agent(open_page: OpenPa
     press(page, "Create team")
     dialog.get_by_label("I agree").check()
     dialog.get_by_role("button", name="Submit").click()
-    page.get_by_role("link", name="Fix line 6").click()
+    page.get_by_role("link", name="Debug").first.click()
     sha256 = TeamArchive({"myTeam.py": CRASHES.encode()}, "myTeam.py").sha256
     assert site.value("SELECT state FROM agents_agent WHERE sha256 = ?", sha256) == "rejected"
 
     expect_status(page, "Opened v1")
+    expect(page.locator(".play-failure")).to_contain_text("AssertionError")
     expect(page.locator(".play-faulty")).to_contain_text("assert state")
     write(page, AGENT.format("pass"))
     press(page, "Submit")
@@ -95,7 +111,7 @@ def test_output_is_shown_as_text_and_drafts_survive_a_reload(open_page: OpenPage
     page = visit(open_page())
     write(page, CRASHES)
     page.keyboard.press("Control+Enter")
-    expect_status(page, "Lost by forfeit")
+    expect_status(page, "forfeited")
     expect(page.locator(".play-faulty + .play-error")).to_have_text("AssertionError: <i>late</i>")
     open_tab(page, "Console")
     expect(page.locator("#console")).to_contain_text("<b>grüß</b>")
@@ -105,7 +121,7 @@ def test_output_is_shown_as_text_and_drafts_survive_a_reload(open_page: OpenPage
     expect(page.locator("#findings")).to_contain_text("NameError")
     page.keyboard.press("Escape")
     page.keyboard.press("Tab")
-    expect(page.get_by_role("link", name="API reference")).to_be_focused()
+    expect(page.locator("#version")).to_be_focused()
     page.once("dialog", lambda leaving: leaving.accept())
     page.reload()
     expect(page.locator(".cm-content")).to_have_text("the_next_one")
@@ -152,10 +168,10 @@ def test_a_slow_match_is_shown_live_and_can_be_stopped(open_page: OpenPage):
     write(page, AGENT.format("print('sum', sum(range(3 * 10**6)))"))
     press(page, "Run")
     expect(page.locator("#console")).to_contain_text("sum 4499998500000")
-    expect(page.locator(".viewer-summary")).to_have_text("Still playing.")
     press(page, "Stop")
-    expect(page.locator(".viewer-summary")).to_have_text("Match stopped early.")
     expect_status(page, "Stopped")
+    page.get_by_role("slider", name="Move").press("End")
+    expect(page.locator(".play-result")).to_have_count(0)
 
 
 def test_a_dropped_folder_plays_and_downloads_unchanged(open_page: OpenPage, tmp_path: Path):
@@ -170,7 +186,7 @@ def test_a_dropped_folder_plays_and_downloads_unchanged(open_page: OpenPage, tmp
     expect_status(page, "Opened mine.zip")
     press(page, "Run")
     expect(page.locator(".play-error")).to_have_text(r"ValueError: b'\x00\xff'")
-    expect(page.get_by_label("File", exact=True)).to_have_value("größe.py")
+    expect(page.locator("#files").get_by_role("tab", selected=True)).to_have_text("größe.py")
     with page.expect_download() as download:
         from_menu(page, "Download as a zip")
     with zipfile.ZipFile(io.BytesIO(download.value.path().read_bytes())) as archive:

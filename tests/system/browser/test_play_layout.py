@@ -12,6 +12,7 @@ from tests.system.browser.conftest import OpenPage, screenshot
 from tests.system.browser.test_play import (
     AGENT,
     CRASHES,
+    expect_failure_in_view,
     expect_status,
     open_tab,
     press,
@@ -20,6 +21,11 @@ from tests.system.browser.test_play import (
 )
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
+PREVIEW_SPRITES = """async () => {
+    const script = document.getElementById("play-script");
+    const { viewer } = await import(new URL("live-viewer.js", script.src));
+    return viewer.start.board.agentRenderer.drawn.length;
+}"""
 FLOOD = """async () => {
     const script = document.getElementById("play-script");
     const { viewer } = await import(new URL("live-viewer.js", script.src));
@@ -32,7 +38,9 @@ FLOOD = """async () => {
 
 
 def expect_tab(page: Page, name: str) -> None:
-    expect(page.get_by_role("tab", selected=True)).to_contain_text(re.compile(name))
+    expect(page.locator("#tabs").get_by_role("tab", selected=True)).to_contain_text(
+        re.compile(name)
+    )
 
 
 def size_of(page: Page, selector: str, dimension: str) -> float:
@@ -47,7 +55,7 @@ def test_everything_fits_the_window_and_an_error_opens_problems(open_page: OpenP
     assert axe_violations(page) == []
     write(page, CRASHES)
     press(page, "Run")
-    expect_status(page, "Lost by forfeit")
+    expect_status(page, "forfeited")
     expect_tab(page, "Problems [1-9]")
     for part in ("#start", "#editor", "#panels", "#status", ".viewer canvas", ".viewer-play"):
         expect(page.locator(part)).to_be_in_viewport(ratio=0.99)
@@ -59,6 +67,53 @@ def test_everything_fits_the_window_and_an_error_opens_problems(open_page: OpenP
     screenshot(page, "play-console-dark")
 
 
+def test_the_board_shows_the_agents_on_the_first_screen_without_the_sandbox(fresh_page: Page):
+    page = fresh_page
+    page.context.route("**/images/*.wasm", lambda route: route.abort())
+    for width, height, board_width in ((1280, 800, 690), (360, 640, 330)):
+        page.set_viewport_size({"width": width, "height": height})
+        page.goto("/play/")
+        expect(page.locator("#screen canvas")).to_be_in_viewport(ratio=1)
+        assert size_of(page, "#screen canvas", "width") >= board_width
+        assert page.evaluate(PREVIEW_SPRITES) == 8  # each agent has a body and a number
+
+
+def test_a_crash_leads_with_its_line_and_debug_goes_there(open_page: OpenPage):
+    page = visit(open_page())
+    write(page, "\n" * 300 + CRASHES.replace("late</i>'", "late ' * 200") + "\n" * 300)
+    press(page, "Run")
+    expect_failure_in_view(page)
+    slider = page.get_by_role("slider", name="Move")
+    move = str(slider.get_attribute("aria-valuenow"))
+    expect(page.locator(".play-place")).to_contain_text(f"move {move}")
+    slider.press("Home")
+    page.locator(".cm-content").press("Control+Home")
+    press(page, "Debug")
+    expect(slider).to_have_attribute("aria-valuenow", move)
+    expect(page.locator(".cm-content")).to_be_focused()
+    expect(page.locator(".play-faulty")).to_be_in_viewport()
+    press(page, "Submit")
+    expect(page.locator(".play-failure ~ * #passed-steps")).to_be_attached()
+    expect_failure_in_view(page)
+    screenshot(page, "play-check-failed")
+
+
+def test_many_files_with_long_names_stay_reachable_as_tabs(open_page: OpenPage):
+    page = visit(open_page(width=360))
+    names = [f"planning/{'long_' * 12}{number}.py" for number in range(8)]
+    for name in names:
+        page.once("dialog", lambda prompt, name=name: prompt.accept(name))
+        press(page, "New file")
+    selected = page.locator("#files").get_by_role("tab", selected=True)
+    selected.scroll_into_view_if_needed()
+    for key, name in (("ArrowRight", "myTeam.py"), ("End", names[-1]), ("ArrowLeft", names[-2])):
+        selected.press(key)
+        expect(page.get_by_role("textbox", name=name)).to_be_visible()
+        expect(selected).to_be_focused()
+        expect(selected).to_be_in_viewport(ratio=0.9)
+    assert page.evaluate("document.documentElement.scrollWidth") == 360
+
+
 def test_splitters_move_by_pointer_and_keyboard_and_are_remembered(fresh_page: Page):
     page = visit(fresh_page)
     height = size_of(page, "#code", "height")
@@ -67,10 +122,10 @@ def test_splitters_move_by_pointer_and_keyboard_and_are_remembered(fresh_page: P
     assert lower < height
     page.get_by_role("separator", name="Editor width").hover()
     page.mouse.down()
-    page.mouse.move(500, 300)
+    page.mouse.move(600, 300)
     page.mouse.up()
     visit(page)
-    assert size_of(page, "#split-columns", "x") == pytest.approx(500, abs=10)
+    assert size_of(page, "#split-columns", "x") == pytest.approx(600, abs=10)
     assert size_of(page, "#code", "height") == lower
 
 
@@ -121,8 +176,9 @@ def test_a_phone_with_reduced_motion_scrolls_to_the_board_or_the_error(fresh_pag
     press(page, "Run")
     expect_status(page, "against")
     expect(page.locator(".viewer canvas")).to_be_in_viewport(ratio=0.9)
+    expect(page.locator(".play-result")).to_be_in_viewport(ratio=1)
     write(page, CRASHES)
     press(page, "Run")
-    expect(page.locator("#findings .fault-message")).to_be_in_viewport()
+    expect(page.locator("#findings .play-exception")).to_be_in_viewport()
     assert page.evaluate("document.documentElement.scrollWidth") == 360
     assert axe_violations(page) == []

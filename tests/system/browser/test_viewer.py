@@ -140,12 +140,28 @@ def test_events_are_announced_during_the_first_playback(open_viewer: Open) -> No
     assert "brings 2 food home" in announced
 
 
-def test_an_error_is_shown_as_message_hint_editor_link_and_traceback(open_viewer: Open) -> None:
+def test_an_error_is_shown_as_message_line_link_hint_and_traceback(open_viewer: Open) -> None:
     html = lost_match().replace("<div data-viewer", '<div data-editor-red="/debug/" data-viewer')
     page = open_viewer(re.sub(r'"hint":"[^"]*"', '"hint":"Check the list"', html))
-    order = "IndexError.*Check the list.*Debug this match.*owls.py, line 38"
+    order = "IndexError.*owls.py, line 38.*Debug.*Check the list.*Traceback"
     expect(page.locator(".viewer-fault")).to_have_text(re.compile(order, re.DOTALL))
-    expect(page.get_by_role("link", name="Debug this match")).to_have_attribute("href", "/debug/")
+    expect(page.get_by_role("link", name="Debug")).to_have_attribute("href", "/debug/")
+
+
+def test_details_open_the_charts_whose_labels_are_clear_of_the_curves(open_viewer: Open) -> None:
+    page = open_viewer(lost_match())
+    expect_move(page, 36)
+    lane = page.locator(".viewer-lane").first
+    expect(lane).to_be_hidden()
+    page.get_by_role("button", name="Details").click()
+    expect(page.locator(".viewer-keys")).to_be_in_viewport()
+    label, curve = (lane.locator(part).bounding_box() for part in ("span", "svg"))
+    assert label
+    assert curve
+    assert label["y"] + label["height"] <= curve["y"]
+    screenshot(page, "viewer-details")
+    lane.click()
+    expect_move(page, 18)
 
 
 def test_the_legend_explains_each_kind_of_marker(open_viewer: Open) -> None:

@@ -10,11 +10,13 @@ from typing import Any
 
 from django.urls import reverse
 
+from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.upload.canonical_zip import parse_archive
 from tournament.core.files import store
 from tournament.domain.agents.active_version import by_priority
-from tournament.domain.agents.models import Agent
+from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AgentState
+from tournament.web.agents.check_progress import fault_of
 
 
 def describe_submission(agent: Agent) -> dict[str, Any]:
@@ -38,6 +40,11 @@ def team_submissions(team: int | None) -> dict[str, Any]:
     active = next((agent for agent in found if agent.state == AgentState.READY), None)
     listed = [{**describe_submission(agent), "isActive": agent == active} for agent in found]
     return {"id": team, "submissions": listed}
+
+
+def check_fault(agent: Agent) -> dict[str, Any] | None:
+    check = Check.objects.filter(agent=agent).first()
+    return readable_fault(fault_of(check)) if check else None
 
 
 def submission_files(agent: Agent) -> dict[str, Any]:

@@ -33,7 +33,7 @@ from tournament.web.common.match_viewer import FindMatch
 from tournament.web.guide.hint_links import hint_urls
 from tournament.web.play import opponents
 from tournament.web.play.recorded_match import recorded_match
-from tournament.web.play.submissions import submission_files, team_submissions
+from tournament.web.play.submissions import check_fault, submission_files, team_submissions
 
 
 @with_editor
@@ -126,6 +126,7 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
             "team": team_submissions(team),
             "teamUrl": f"{reverse('play:page')}?data",
             "submission": agent.pk if agent else None,
+            "fault": check_fault(agent) if agent and not debug_side else None,
             "steps": STEP_TITLES,
             "hintPlaces": hint_urls(),
         },

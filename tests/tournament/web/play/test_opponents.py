@@ -25,7 +25,7 @@ def test_the_ladder_has_every_built_in_team_that_does_not_forfeit():
 def test_opponents_have_readable_names_and_the_ladder_comes_first(anonymous, bobs_team):
     add_agent(bobs_team)
     Agent.objects.update(published=True)
-    names = re.findall(r'type="radio" name="opponent" value="(.*?)"', anonymous.get("/play/").text)
+    names = re.findall(r'value="([^"]*)" data-label=', anonymous.get("/play/").text)
     assert names == [*LADDER, "night-owls-v1", "self"]
 
 
