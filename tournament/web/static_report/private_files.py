@@ -20,11 +20,12 @@ from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.results.exports.tables import as_csv
 from tournament.results.timeout_locations import log_with_location, timeout_location
-from tournament.web.agents.check_progress import steps_of
+from tournament.web.agents.check_progress import fault_of, steps_of
 from tournament.web.common.templatetags.components import fault_title
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
 from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
 from tournament.web.static_report.rendering import font_files, render_page, style_sheet
+from tournament.web.static_report.team_errors import match_errors
 from tournament.web.static_report.team_results import Row, match_result, side_of, team_context
 from tournament.web.tournaments.views.job import verdict_of
 
@@ -80,6 +81,7 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
         context: dict[str, Any] = {"tournament": contents.tournament}
         if line:
             context |= team_context(contents, line, partial(_add_log, logs, line.entry))
+            context["errors"] = match_errors(contents, line.entry)
         for path, file in (logs | _team_files(context, own, checks)).items():
             files[f"{file_stem(team)}/{path}"] = file
         index.append(
@@ -117,7 +119,7 @@ def _check(check: Check | None) -> dict[str, Any]:
     if check is None:
         return {}
     report = plain_document(check.report)
-    fault = report.get("layout_fault") or report.get("fault")
+    fault = plain_document(fault_of(check))
     return {"check": check, "report": report, "steps": steps_of(check), "fault": fault}
 
 

@@ -10,8 +10,6 @@ from typing import Any
 
 from django.utils.text import capfirst
 
-from pacman_engine.trial_text import ordinal
-from tournament.core.plurals import counted
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Ruling
 from tournament.domain.tournaments.states import JobState
@@ -39,14 +37,10 @@ def team_context(contents: Contents, line: StandingsLine, add_links: AddLinks) -
         row["details"] = " · ".join(details + ["Baseline"] * opponent.team.is_baseline)
         add_links(row, pairing, opponent)
         rows.append(row)
-    tally = line.tally
     return {
+        "team": line.entry.team,
         "line": line,
-        "place": ordinal(line.rank) if line.rank else "",
-        "of_teams": f"of {counted(sum(bool(one.rank) for one in contents.lines), 'team')}",
-        "record": f"{tally.won}\N{EN DASH}{tally.drawn}\N{EN DASH}{tally.lost}",
-        "points_label": "point" if tally.points == 1 else "points",
-        "forfeits_label": "forfeit" if line.faults == 1 else "forfeits",
+        "ranked_teams": sum(bool(one.rank) for one in contents.lines),
         "pairings": rows,
     }
 

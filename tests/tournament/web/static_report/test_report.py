@@ -17,6 +17,8 @@ from django.utils import timezone
 
 from pacman_engine.match_log import TeamLog
 from tests.tournament.factories import add_agent, make_teams, make_tournament, store_totals
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import play_to_completion
 from tests.tournament.web.static_report.reports import (
     all_bytes,
     broken_links,
@@ -198,6 +200,17 @@ def test_each_private_folder_has_only_its_teams_files(cup, out):
         kinds = ("source", "check", "output", "code", "message", "hint")
         assert found == {f"PRIVATE-{folder}-{kind}" for kind in kinds}
         assert broken_links(out / folder) == []
+
+
+def test_a_private_page_starts_with_the_teams_own_error(rivals, out):
+    cup = started_tournament(rivals)
+    play_to_completion(crashes=rivals[:1])
+    write_private_files(cup, out)
+    own, other = ((out / team.slug / "index.html").read_text("utf-8") for team in rivals)
+    assert own.count("data-needs-fix") == 1
+    assert "3 matches" in own
+    assert own.index("late.py, line 35") < own.index("<table")
+    assert "late.py" not in other
 
 
 def test_a_rejected_team_has_a_folder_only_while_it_is_included(cup, out):

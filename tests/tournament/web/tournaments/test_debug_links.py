@@ -43,5 +43,5 @@ def test_staff_can_debug_both_sides_and_others_neither(
 
 def test_the_link_is_between_the_message_and_the_traceback(crashed, client_of, bob):
     html = client_of(bob).get(crashed.get_absolute_url()).text
-    parts = re.findall(r'fault-message|/debug/|class="trace"', html[html.index("job-logs") :])
-    assert parts == ["fault-message", "/debug/", 'class="trace"'] * 3
+    parts = re.findall(r"failure-head|failure-line|/debug/", html[html.index("job-logs") :])
+    assert parts == ["failure-head", "failure-line", "/debug/"] * 3
