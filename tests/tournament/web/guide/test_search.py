@@ -55,6 +55,7 @@ def test_a_method_is_found_in_every_naming_style(question):
         ("does git push submit", "terminal.md#submit-on-push"),
         ("where do I get an API key", "terminal.md#create-a-token"),
         ("is there a REST API", "rest-api.md#first-request"),
+        ("how do I stop boinc", "volunteers.md#stop-volunteering"),
         ("do power pellets stack", "rules.md#moving-eating-and-capsules"),
         ("KeyError: (3, 5)", "troubleshooting.md#keyerror"),
         ("illegal actoin", "troubleshooting.md#common-errors"),

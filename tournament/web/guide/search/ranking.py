@@ -36,9 +36,12 @@ _POPULARITY = 0.08
 _READER_WEIGHTS = {
     Reader.STUDENT: {Reader.STUDENT: 1.0, Reader.INSTRUCTOR: 0.55, Reader.VOLUNTEER: 0.55},
     Reader.INSTRUCTOR: {Reader.INSTRUCTOR: 1.0, Reader.OPERATOR: 0.85, Reader.STUDENT: 0.5},
+    Reader.VOLUNTEER: {Reader.VOLUNTEER: 1.0, Reader.STUDENT: 0.55},
 }
 """Maps the visitor's role to the ranking weight of each audience's pages."""
 _OTHER_READER = 0.4
+_VOLUNTEER_WORDS = ("boinc", "volunteer", "donat")
+"""Volunteers have no role of their own, so these word stems identify their questions."""
 
 
 @dataclass(frozen=True)
@@ -95,6 +98,8 @@ def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list
     sections: defaultdict[int, _Matches] = defaultdict(_Matches)
     all_terms = sum(_add_matches(term, sections) for term in query.terms)
     locations, typed = index.locations(), set(words(question.lower()))
+    if visitor == Reader.STUDENT and any(word.startswith(_VOLUNTEER_WORDS) for word in typed):
+        visitor = Reader.VOLUNTEER
     expression = " OR ".join(term.expression for term in query.terms)
     fit = {
         heading: _heading_fit(heading, unmatched, typed)
