@@ -80,7 +80,7 @@ export class Editor {
       cm.indentUnit.compute(["doc"], ({ doc }) => indentUnitOf(doc.toString())),
     ];
     this.view = new cm.EditorView({ parent, extensions: this.baseExtensions });
-    this.states = new Map(); // Editor state by file path, including the cursor and the undo history.
+    this.states = new Map(); // { state, scroll } by file path. The state includes the cursor and the undo history.
     for (const type of ["focusin", "pointermove"]) parent.addEventListener(type, () => this.loadExtras(), { once: true });
   }
 
@@ -106,11 +106,15 @@ export class Editor {
       cm.EditorState.readOnly.of(!isText),
     ];
     const { state } = this.view;
-    this.states.set(this.path, state);
+    this.states.set(this.path, { state, scroll: this.view.scrollSnapshot() });
     const before = this.states.get(path);
     this.path = path;
-    const next = before?.doc.toString() === doc ? before : cm.EditorState.create({ doc, extensions });
-    if (next !== state) this.view.setState(next);
+    const isUnchanged = before?.state.doc.toString() === doc;
+    const next = isUnchanged ? before.state : cm.EditorState.create({ doc, extensions });
+    if (next !== state) {
+      this.view.setState(next);
+      this.view.dispatch({ effects: isUnchanged ? before.scroll : cm.EditorView.scrollIntoView(0, { y: "center" }) });
+    }
     this.enableExtras();
     this.unmark();
   }

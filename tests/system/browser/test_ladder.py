@@ -102,7 +102,7 @@ def test_a_loss_leads_to_its_deciding_moment(page: Page):
     page.get_by_role("radio", name="Greedy").check()
     press(page, "Run")
     press(page, "Skip to result")
-    expect(page.locator(".play-result")).to_contain_text(re.compile(r"lost 0–[1-9]"))
+    expect(page.locator(".play-result")).to_contain_text(re.compile(r"lost 0\u2013[1-9]"))
     page.keyboard.press("Enter")
     expect(page.locator(".play-result")).to_be_hidden()
     expect(page.get_by_role("button", name="Pause")).to_be_visible()

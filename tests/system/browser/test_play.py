@@ -77,7 +77,7 @@ def test_a_newcomer_on_a_phone_runs_fixes_and_submits_an_agent(open_page: OpenPa
     page = visit(open_page(width=360))
     press(page, "Run")
     press(page, "Skip to result")
-    expect(page.locator(".play-result")).to_contain_text(re.compile(r"\d+–\d+"))
+    expect(page.locator(".play-result")).to_contain_text(re.compile(r"\d+\u2013\d+"))
     expect(page.locator(".viewer canvas")).to_be_in_viewport()
     screenshot(page, "play-phone")
 

@@ -114,6 +114,16 @@ def test_many_files_with_long_names_stay_reachable_as_tabs(open_page: OpenPage):
     assert page.evaluate("document.documentElement.scrollWidth") == 360
 
 
+def test_a_file_keeps_its_scroll_position_while_another_tab_is_open(open_page: OpenPage):
+    page = visit(open_page())
+    write(page, "\n" * 300 + "# the end")
+    expect(page.get_by_text("# the end")).to_be_in_viewport()
+    page.once("dialog", lambda prompt: prompt.accept("helpers.py"))
+    press(page, "New file")
+    open_tab(page, "myTeam.py")
+    expect(page.get_by_text("# the end")).to_be_in_viewport()
+
+
 def test_splitters_move_by_pointer_and_keyboard_and_are_remembered(fresh_page: Page):
     page = visit(fresh_page)
     height = size_of(page, "#code", "height")
