@@ -20,13 +20,13 @@ from django.utils import timezone
 from pacman_engine.faults import Side
 from pacman_engine.match_log import LogDoc
 from pacman_engine.replay import Replay
-from pacman_engine.teams.diagnosis.native_only import may_use
+from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from pacman_engine.trial_plan import Document, new_trial, next_match, with_result
 from pymw_bridge.interpreter.timers import wall_timer
 from tournament.core.background import work
 from tournament.core.files import store
-from tournament.core.sandbox_backends import current_image_or_none, disallowed_reason
+from tournament.core.sandbox_backends import current_image_or_none, disallowed_reason, request_numpy
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent, Check, Trial
 from tournament.domain.agents.states import AgentState
@@ -114,15 +114,25 @@ def _is_check_waiting(at_least: timedelta) -> bool:
 
 
 def _take_turn(trial: Trial, match: Document) -> None:
+    teams = [_archive(trial.agent)]
+    if "submission" in match:
+        teams.append(_archive(Agent.objects.get(pk=match["submission"])))
+    # After an upgrade, a team would forfeit until the image with numpy has been rebuilt.
+    uses_numpy = _backend(trial) == "wasm" and any(imports(team, "numpy") for team in teams)
+    if uses_numpy and request_numpy():
+        work.back_off(trial, "The server is setting up numpy.")
+        return
     report, elapsed = trial.report, wall_timer()
     with suppress(Preempted):
-        report = with_result(report, plain_document(_play(trial, match)))
+        report = with_result(report, plain_document(_play(_backend(trial), match, *teams)))
     release = work.postpone if next_match(report) else work.finish
     seconds = trial.worker_seconds + elapsed()
     release(trial, report=report, level=report.get("level"), worker_seconds=seconds)
 
 
-def _play(trial: Trial, match: Document) -> Document:
+def _play(
+    backend: str, match: Document, archive: TeamArchive, opponent: TeamArchive | None = None
+) -> Document:
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trial_matches import play
 
@@ -130,10 +140,6 @@ def _play(trial: Trial, match: Document) -> Document:
         if _is_check_waiting(MAX_CHECK_WAIT):
             raise Preempted
 
-    backend, archive = _backend(trial), _archive(trial.agent)
-    opponent = None
-    if "submission" in match:
-        opponent = _archive(Agent.objects.get(pk=match["submission"]))
     needs_numpy = any(may_use(team, "numpy") for team in (archive, opponent) if team)
     return play(
         match,

@@ -70,3 +70,13 @@ def test_a_baselines_code_plays_and_stays_private(bobs_team, bob, add, client_of
     assert client.get(f"{url}notes-blue.json").status_code == 404
     for path in (agent.get_absolute_url(), f"{url}film.json", f"{url}debug/red/?data"):
         assert "secret" not in client.get(path).text
+
+
+def test_a_baseline_does_not_forfeit_while_numpy_is_being_rebuilt(bobs_team, bob, add, monkeypatch):
+    monkeypatch.setattr(trials, "request_numpy", lambda: "building")
+    add("Staff", b"import numpy\nnumpy.zeros(1)\n" + SOURCE)
+    agent = ready_agent(bobs_team, bob)
+    trials.queue(agent=agent)
+    work.run(trials.KIND, agent.trial.pk)
+    trial = Agent.objects.get(pk=agent.pk).trial
+    assert (trial.state, trial.attempt, trial.report) == ("queued", 0, agent.trial.report)
