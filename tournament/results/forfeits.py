@@ -16,7 +16,7 @@ from pacman_engine.teams.diagnosis.timeout_location import with_location
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent
-from tournament.domain.tournaments.models import Entry, Fault
+from tournament.domain.tournaments.models import Fault, Match
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.standings.aggregates import COUNTED_FAULTS, OWN_FAULTS
 from tournament.results.standings.selectors import Participation
@@ -83,7 +83,7 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
     ).exclude(match__job__one_sided=True, match__job__second=participation.entry)
     jobs = faults.order_by("-pk").select_related("match__job")
     found = list(jobs.defer("match__job__spec", "match__job__former", "match__fuel"))
-    latest = [_forfeit(fault, participation.entry) for fault in found[:MAX_FAULTS_INSPECTED]]
+    latest = [_forfeit(fault) for fault in found[:MAX_FAULTS_INSPECTED]]
     played = participation.tally.jobs - len(
         participation.entry.byes_in(participation.entry.tournament)
     )
@@ -143,8 +143,8 @@ def _trial_forfeit(agent: Agent, number: int, match: Mapping[str, Any]) -> _Forf
     )
 
 
-def _forfeit(fault: Fault, entry: Entry) -> _Forfeit:
-    logged = _logged_fault(fault, entry)
+def _forfeit(fault: Fault) -> _Forfeit:
+    logged = logged_fault(fault, fault.match)
     if fault.match.job.pruned_after_days:
         return _Forfeit(logged, pruned_cause=cause_of_row(fault))
     return _Forfeit(
@@ -154,15 +154,14 @@ def _forfeit(fault: Fault, entry: Entry) -> _Forfeit:
     )
 
 
-def _logged_fault(fault: Fault, entry: Entry) -> LoggedFault:
+def logged_fault(fault: Fault, match: Match) -> LoggedFault:
     """Return an error's details from the team's logs, or only its kind if they are missing."""
-    job = fault.match.job
-    logs = job.logs_of(entry.pk)
+    logs = match.job.logs_of(fault.entry_id)
     try:
-        known = _faults(logs)[fault.match.number - 1]
+        known = _faults(logs)[match.number - 1]
     except (store.Missing, IndexError):
         known = None
-    logged = known or {"kind": fault.kind, "message": "", "traceback": []}
+    logged = known or {"kind": fault.kind, "move": fault.move, "message": "", "traceback": []}
     return with_location(logged, fault.location)
 
 
@@ -190,8 +189,13 @@ def _summarise(
     return ForfeitSummary(matches, max(played, matches), len(common), errors, agent)
 
 
+def for_display(fault: LoggedFault) -> LoggedFault:
+    shown: LoggedFault = plain_document({**fault, "message": readable_message(fault["message"])})
+    return shown
+
+
 def _error(group: list[_Forfeit]) -> ErrorSummary:
     shown = next((one for one in group if one.url), group[0])
-    fault = plain_document({**shown.fault, "message": readable_message(shown.fault["message"])})
+    fault = for_display(shown.fault)
     place = source_location(fault) or shown.cause.location
     return ErrorSummary(fault, place, len(group), shown.url, shown.debug_url)

@@ -28,7 +28,7 @@ from .services import Notification, notify_teams, notify_users
 REPEATED_ERROR_THRESHOLD = 3
 """A team is notified during a tournament once this many of its agents' errors share a cause."""
 ERROR_PREFIX, RANK_PREFIX = "error-", "place-"  # of the notifications' keys
-_DEBUG_LINK = "Debug this match"
+_DEBUG_LINK = "Debug"
 
 
 class ErrorGroup(NamedTuple):

@@ -25,7 +25,7 @@ from tournament.pipeline.submissions import activation
 from tournament.results.agent_status import failing_ids
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard, line_of
 from tournament.results.ratings.selectors import latest_versions
-from tournament.results.standings.selectors import Participation, entries_of, head_to_head, history
+from tournament.results.standings.selectors import entries_of, head_to_head, history
 from tournament.web.agents.check_progress import queue_position, steps_of
 from tournament.web.agents.failures import open_failures
 from tournament.web.agents.forms import (
@@ -100,12 +100,12 @@ def team_page(
     request: HttpRequest, team: Team, upload: UploadForm, status: int = 200
 ) -> HttpResponse:
     """Render the *Overview* tab for a member. The form `upload` may contain errors to display."""
-    outcome = outcome_context(history(entries_of(team)[:1]))
-    shown = outcome["latest"].entry if outcome["latest"] else None
+    latest = next(iter(history(entries_of(team)[:1])), None)
     context = {
         **status_context(team, leaderboard(course=team.course_id)),
-        **outcome,
-        "recent": recent_pairings(team, PAIRINGS_IN_OVERVIEW) if shown else [],
+        "latest": latest,
+        "matches": match_counts(latest.entry) if latest else None,
+        "recent": recent_pairings(team, PAIRINGS_IN_OVERVIEW) if latest else [],
         "upload": upload,
         "sender": sender_id(request, team),
     }
@@ -147,15 +147,6 @@ def comparable_versions(team: Team) -> QuerySet[Agent]:
     """Return the team's submissions, each with the primary key of its predecessor as `previous`."""
     earlier = Agent.objects.filter(team=team, version__lt=OuterRef("version")).order_by("-version")
     return selectors.versions(team).annotate(previous=Subquery(earlier.values("pk")[:1]))
-
-
-def outcome_context(participations: list[Participation]) -> dict[str, Any]:
-    """Return the template context for the team's result in its latest tournament.
-
-    `participations` lists the team's tournament results, newest first. This takes one query.
-    """
-    latest = participations[0] if participations else None
-    return {"latest": latest, "matches": match_counts(latest.entry) if latest else None}
 
 
 def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
