@@ -25,7 +25,8 @@ def test_the_starter_passes_the_check_and_trial_matches_without_warnings(capsys,
         report = json.load(file)
     assert report["verdict"] == "ready"
     assert report["warnings"] == []
-    assert [match["warnings"] for match in report["trial"]["matches"]] == [[]] * 4
+    assert [text for match in report["trial"]["matches"] for text in match["warnings"]] == []
+    assert 0 < report["trial"]["level"]["beats"] < 8
     assert report["stdout"] == report["stderr"] == ""
 
 

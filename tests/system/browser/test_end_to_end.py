@@ -83,6 +83,7 @@ def test_a_student_signs_up_submits_and_appears_on_the_leaderboard(
     upload(student, good)
     student.wait_for_url("**/agents/*/")
     expect(student.locator("#report [data-active]")).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
+    student.locator("#check-match > summary").click()
     gif = student.locator(".film img").first
     gif.scroll_into_view_if_needed()
     assert_gif_animates(student, gif)

@@ -16,7 +16,7 @@ from tournament.domain.agents.models import Membership, Trial
 from tournament.domain.tournaments.models import Fault, Job, Match, TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import timeout_searches
-from tournament.results.forfeits import _logged_fault
+from tournament.results.forfeits import logged_fault
 from tournament.results.notices.models import Notice
 from tournament.results.notices.result_notifications import RANK_PREFIX
 from tournament.results.replays.models import Gif
@@ -76,7 +76,7 @@ def test_every_timeout_gets_its_line_from_a_few_searches(tournament, searched, f
     assert set(Fault.objects.values_list("place", flat=True)) == {PLACE}
     assert results() == before
     for fault in Fault.objects.all():
-        shown = _logged_fault(fault, fault.entry)
+        shown = logged_fault(fault, fault.match)
         assert_names_line(shown, ARCHIVE)
         assert ("probably" in shown["message"]) != fault.is_searched
 

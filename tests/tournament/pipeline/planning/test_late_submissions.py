@@ -95,8 +95,8 @@ def test_the_penalty_is_named_wherever_the_submission_is_shown(cup, submit, bob,
     api = Client(HTTP_AUTHORIZATION=f"Bearer {token_for(bob)}")
     submission = api.get(f"/api/v1/submissions/{agent.pk}").json()
     assert [one["days"] for one in submission["late_penalties"]] == [2] * is_late
-    check = {"warnings": [], "error": None, "trial": None}
-    printed = " ".join(result_lines(submission, check, [], {}))
+    check = {"steps": [], "warnings": [], "error": None, "trial": None}
+    printed = " ".join(result_lines(submission, check, [], {}, ["myteam"]))
     assert ("in time" in printed) != is_late
     pages = [client_of(bob).get(url).text for url in ("/my-team/", agent.get_absolute_url())]
     assert [("2 days late" in text and "10%" in text) for text in (printed, *pages)] == [

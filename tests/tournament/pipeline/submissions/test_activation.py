@@ -158,7 +158,7 @@ def test_every_page_shows_the_chosen_version_as_active(owls, member, client_of, 
     choose(member, owls, 2)
     assert "<strong>v2 is your active submission</strong>" in member.get("/my-team/").text
     public = member.get(owls.get_absolute_url()).text
-    assert "<strong>v2</strong>" in public
+    assert "v2 is active" in public
     assert (
         escape(f"v3 {NotPlayingReason.NOT_CHOSEN}")
         in client_of(ada).get(cup.get_absolute_url()).text

@@ -35,6 +35,7 @@ NOT_REFERENCES = {
     "agents.Check": "report",
     "agents.CourseEvent": "parts",
     "agents.ImportedSubmitter": "key name people sha256",  # only compared with the next import
+    "agents.Trial": "level",
     "agents.UploadKey": "digest",
     "contests.Contest": "evidence_digest",
     "files.ReleasedFile": "sha256",

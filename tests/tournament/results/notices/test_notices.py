@@ -71,7 +71,7 @@ def test_a_team_is_notified_of_its_rank_and_the_reason(student, rivals, bob, eve
         "Tiny cup: Submission v1 keeps forfeiting matches",
         "Tiny cup: Your team finished 4th of 4",
     ]
-    link = mailoutbox[1].body.split("Debug this match: ")[1].split()[0]
+    link = mailoutbox[1].body.split("Debug: ")[1].split()[0]
     assert "/debug/" in link
     assert student.get(link).status_code == 200
     page = student.get("/my-team/notices/").text

@@ -41,7 +41,7 @@ def test_staff_can_debug_both_sides_and_others_neither(
     assert links(client_of(vic), crashed) == links(anonymous, crashed) == []
 
 
-def test_the_link_is_between_the_message_and_the_traceback(crashed, client_of, bob):
+def test_the_link_follows_the_exception_and_its_line(crashed, client_of, bob):
     html = client_of(bob).get(crashed.get_absolute_url()).text
     parts = re.findall(r"failure-head|failure-line|/debug/", html[html.index("job-logs") :])
     assert parts == ["failure-head", "failure-line", "/debug/"] * 3
