@@ -10,6 +10,7 @@ thinks for 30 ms per move. The reference is a student-like team on the idle site
 from __future__ import annotations
 
 import json
+import math
 import os
 import tempfile
 from collections.abc import Iterator
@@ -30,11 +31,14 @@ def run() -> Iterator[dict[str, Any]]:
         site = Site(Path(folder), IMAGES_DIR=str(images_folder()))
         with site:
             found = json.loads(site.run("-m", "benchmarks.load.submitters", str(TEAMS), SECONDS))
-    for stage, waits in found["busy"].items():
+    for stage, reached in found["busy"].items():
+        waits = [*reached, *[math.inf] * (TEAMS - len(reached))]
         target = {"at_most": MAX_FIRST_LEVEL_SECONDS} if stage == "first level" else {}
         yield {"name": f"reference: {stage}, idle", "value": found["idle"][stage][0], "unit": "s"}
-        yield {"name": f"{stage}, p50", "value": percentile(waits, 0.5), "unit": "s"}
-        yield {"name": f"{stage}, p95", "value": percentile(waits, 0.95), "unit": "s", **target}
+        yield {"name": f"{stage}, reached by", "value": len(reached), "unit": "teams"}
+        for rank in (50, 80, 95):
+            value = percentile(waits, rank / 100)
+            yield {"name": f"{stage}, p{rank}", "value": value, "unit": "s", **target}
     yield {"name": "trial matches per submission", "value": found["matches"]}
     yield {
         "name": "reference: files of one submission",

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 import django
 
+from pacman_engine.layout import layout_names
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 
 if TYPE_CHECKING:
@@ -39,6 +40,7 @@ def createTeam(firstIndex, secondIndex, isRed):
     return agents
 """
 _POLL_SECONDS = 1.0
+_GRACE_SECONDS = 180.0
 
 
 def _archive(number: int) -> TeamArchive:
@@ -58,7 +60,10 @@ def _upload(team: Team, number: int) -> Agent:
 
 
 def _waits(teams: list[Team], seconds: float) -> dict[str, list[float]]:
-    """Let each team submit once, and return the seconds until each stage could be seen."""
+    """Let each team submit once, and return the seconds until each stage could be seen.
+
+    A stage that is not reached within `_GRACE_SECONDS` after the period is left out.
+    """
     from tournament.domain.agents.models import Agent
     from tournament.domain.agents.selectors import with_details
 
@@ -66,7 +71,7 @@ def _waits(teams: list[Team], seconds: float) -> dict[str, list[float]]:
     due = {number: start + rng.uniform(0, seconds) for number in range(len(teams))}
     sent: dict[int, float] = {}
     waits: dict[str, dict[int, float]] = {"check": {}, "first level": {}, "final level": {}}
-    while due or sent:
+    while (due or sent) and time.monotonic() < start + seconds + _GRACE_SECONDS:
         for number in [number for number, at in due.items() if at <= time.monotonic()]:
             sent[_upload(teams[number], number).pk] = due.pop(number)
         for agent in with_details(Agent.objects.filter(pk__in=list(sent))):
@@ -122,10 +127,10 @@ def _measure(count: int, seconds: float) -> dict[str, Any]:
     before, idle = stored(), _waits(teams[:1], 0)
     size = stored() - before
     staff = User.objects.create(username="staff", email="staff@example.org")
-    tournament = create_tournament(course=FIRST, name="League", actor=staff)
+    tournament = create_tournament(course=FIRST, name="League", actor=staff, layouts=layout_names())
     start_tournament(tournament=tournament, actor=staff)
     busy = _waits(teams, seconds)
-    matches = [len(trial.report["matches"]) for trial in Trial.objects.all()]
+    matches = [len(trial.report["matches"]) for trial in Trial.objects.filter(state="done")]
     return {
         "idle": idle,
         "busy": busy,
