@@ -36,8 +36,10 @@ def main() -> None:
         chromium = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         with site, sync_playwright() as playwright:
             site.wait_for(lambda: site.value("SELECT COUNT(*) FROM ratings_teamrating"), "ratings")
+            unfinished = "SELECT COUNT(*) FROM agents_trial WHERE state != 'done'"
+            site.wait_for(lambda: not site.value(unfinished), "levels")
             with playwright.chromium.launch(executable_path=chromium) as browser:
-                page = browser.new_page(base_url=site.url, viewport={"width": 1180, "height": 780})
+                page = browser.new_page(base_url=site.url, viewport={"width": 1280, "height": 800})
                 page.set_default_timeout(TIMEOUT_MS)
                 page.context.add_cookies([{"name": "sessionid", "value": session, "url": site.url}])
                 capture_pages(page, site.value("SELECT slug FROM tournaments_tournament"))
@@ -52,9 +54,11 @@ def capture_pages(page: Page, tournament: str) -> None:
     }.items():
         page.goto(url)
         save(page, name)
+    page.context.clear_cookies()  # the starter wins its first match
     page.goto("/play/")
     page.get_by_role("button", name="Run").first.click()
-    page.locator(".play-outcome").wait_for()
+    page.get_by_role("button", name="Skip to result").click()
+    page.locator(".play-result").wait_for()
     save(page, "play")
 
 
