@@ -46,6 +46,7 @@ def test_ctrl_c_does_not_wait_for_the_team_to_run_out_of_fuel(tmp_path, command)
     (tmp_path / "myTeam.py").write_text(ENDLESS)
     prepare(current_image())
     arguments = [sys.executable, "-m", "pacman_engine", *command, str(tmp_path)]
+    arguments += ["--image", current_image().sha256]  # the newest image may not be compiled yet
     before = child_cpu_seconds()
     with subprocess.Popen(arguments, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
         end = time.monotonic() + LONG_TIMEOUT
