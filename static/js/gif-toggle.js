@@ -1,8 +1,7 @@
 // Adds a stop/play button below every GIF. A stopped GIF is replaced by a still image, which is the <source>
 // of its <picture> if there is one, and otherwise its first frame.
 //
-// Users who prefer reduced motion see the still first, with a play button in the centre. A <source> selects
-// the still for them even without JavaScript.
+// Users who prefer reduced motion see the still first. A <source> selects it for them even without JavaScript.
 const reducedMotion = window.matchMedia("(prefers-reduced-motion: reduce)");
 
 function firstFrame(image) {
@@ -31,12 +30,12 @@ function addButton(figure, image) {
   const showStill = createToggle(figure, image);
   const button = document.createElement("button");
   button.type = "button";
+  button.className = "button button-small button-plain film-toggle";
   let still = reducedMotion.matches;
   function show() {
     showStill(still);
     button.textContent = still ? "Play" : "Stop";
     button.setAttribute("aria-label", `${button.textContent} the GIF`);
-    button.className = still ? "button film-play" : "button button-small button-plain film-stop";
   }
   button.addEventListener("click", () => { still = !still; show(); });
   show();

@@ -349,6 +349,9 @@ def test_with_reduced_motion_the_front_pages_match_plays_only_on_request(fresh_p
     visit(page, "/")
     shows = "suffix => document.querySelector('.hero img').currentSrc.endsWith(suffix)"
     page.wait_for_function(shows, arg=".png")
+    still = page.locator(".hero img").bounding_box()
+    play = page.get_by_role("button", name="Play").bounding_box()
+    assert play["y"] >= still["y"] + still["height"]  # the still has the result in its centre
     for button, suffix in (("Play", ".gif"), ("Stop", ".png")):
         page.get_by_role("button", name=button).press("Enter")
         page.wait_for_function(shows, arg=suffix)
