@@ -95,6 +95,12 @@ def test_one_word_finds_the_students_section_about_that_word(word):
     assert word in location.section.title.lower()
 
 
+@pytest.mark.parametrize("typed", ["illegal actoin", "how do I stop volunteerng"])
+def test_a_corrected_question_has_the_same_results_as_the_correct_one(typed):
+    ((wrong, right),) = search(typed)[0].corrections.items()
+    assert links(typed) == links(typed.replace(wrong, right))
+
+
 def test_question_words_tell_similar_questions_apart():
     assert links("where do we see our grades")[0] == "submitting.md#see-your-grade"
     assert links("when do we get our grades")[0] == "submitting.md#see-your-grade"

@@ -53,10 +53,17 @@ class Query:
     """A parsed search question, with its terms, spelling corrections and unknown words."""
 
     terms: tuple[Term, ...]
+    words: tuple[str, ...]
+    """The known and the corrected words in their order, including stop words."""
     corrections: dict[str, str]
     """Maps each misspelt word to the word or words that are searched for instead."""
     unknown: tuple[str, ...]
     """The words that the guide does not contain and that could not be corrected."""
+
+    @property
+    def phrases(self) -> list[str]:
+        """Each word as it is indexed, so `getFood` is "get food"."""
+        return list(filter(None, map(_phrase, self.words)))
 
 
 def parse(question: str) -> Query:
@@ -66,7 +73,7 @@ def parse(question: str) -> Query:
     corrections = {word: found for word in missing if (found := _correction(word) or _split(word))}
     unknown = tuple(word for word in missing if word not in corrections and not _is_prefix(word))
     known = words(" ".join(corrections.get(word, word) for word in typed if word not in unknown))
-    return Query(tuple(dict.fromkeys(_terms(known))), corrections, unknown)
+    return Query(tuple(dict.fromkeys(_terms(known))), tuple(known), corrections, unknown)
 
 
 def _terms(remaining: list[str]) -> Iterator[Term]:

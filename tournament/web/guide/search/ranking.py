@@ -10,9 +10,9 @@ from django.utils.safestring import SafeString
 
 from tournament.web.guide.contents import Reader
 from tournament.web.guide.search import index
+from tournament.web.guide.search.phrasing import similarities
 from tournament.web.guide.search.query import Query, Term, parse
 from tournament.web.guide.search.tokens import (
-    QUESTION_WORDS,
     WORD_SEPARATOR,
     keywords,
     split_camel_case,
@@ -23,18 +23,20 @@ MAX_RESULTS = 20
 
 # The weight of a match, by where the term was found.
 _HEADING = 0.45
-_SECTION = 1.2
+_SECTION = 0.8
 _BEST_PASSAGE = 0.7
 # Factors that apply to those weights.
 _SYNONYM = 0.85
 _CODE_SAMPLE = 0.5
 _IDENTIFIER = 1.5
-_NOT_IN_HEADING = 0.7
-"""The weight of a term that is in a section's text but not in its heading or example questions."""
 _POPULARITY = 0.08
-"""The exponent of a slight ranking boost for sections with more example questions."""
+"""The exponent of a boost for sections with more example questions. It fades in long questions."""
+_PHRASING = 0.55
+"""The share of the score that depends on phrasing in a long question. A single word has none."""
+_MIN_SIMILARITY = 0.3
+"""The share of the best similarity in phrasing that every section gets, as it may use synonyms."""
 _READER_WEIGHTS = {
-    Reader.STUDENT: {Reader.STUDENT: 1.0, Reader.INSTRUCTOR: 0.55, Reader.VOLUNTEER: 0.55},
+    Reader.STUDENT: {Reader.STUDENT: 1.0, Reader.INSTRUCTOR: 0.55, Reader.VOLUNTEER: 1.0},
     Reader.INSTRUCTOR: {Reader.INSTRUCTOR: 1.0, Reader.OPERATOR: 0.85, Reader.STUDENT: 0.5},
     Reader.VOLUNTEER: {Reader.VOLUNTEER: 1.0, Reader.STUDENT: 0.55},
 }
@@ -87,7 +89,7 @@ def _heading_fit(heading: str, unmatched: str, typed: set[str]) -> float:
     precision = 1 - len(keywords(unmatched)) / max(1, len(keywords(heading)))
     own = set(words(heading.replace(WORD_SEPARATOR, "").lower()))
     same_phrasing = len(own & typed) / len(own | typed)
-    return 1 + precision + 2 * same_phrasing + (own <= typed) + len(own & typed & QUESTION_WORDS)
+    return 1 + precision + 2 * same_phrasing + (own <= typed)
 
 
 def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list[Result]]:
@@ -97,7 +99,7 @@ def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list
         return query, []
     sections: defaultdict[int, _Matches] = defaultdict(_Matches)
     all_terms = sum(_add_matches(term, sections) for term in query.terms)
-    locations, typed = index.locations(), set(words(question.lower()))
+    locations, typed = index.locations(), {word.lower() for word in query.words}
     if visitor == Reader.STUDENT and any(word.startswith(_VOLUNTEER_WORDS) for word in typed):
         visitor = Reader.VOLUNTEER
     expression = " OR ".join(term.expression for term in query.terms)
@@ -105,13 +107,18 @@ def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list
         heading: _heading_fit(heading, unmatched, typed)
         for heading, unmatched in index.unmatched_words(expression).items()
     }
+    similarity = similarities(query.phrases)
+    floor = _MIN_SIMILARITY * max(similarity.values(), default=1.0)
+    share = _PHRASING * (1 - 1 / len(query.words))
 
     def score(number: int) -> float:
         location, coverage = locations[number], sections[number].terms / all_terms
         # A page for a different audience ranks well only if it matches most of the question.
         reader = _READER_WEIGHTS[visitor].get(location.reader, _OTHER_READER * coverage)
-        popularity = math.pow(1 + len(location.questions), _POPULARITY)
-        return sections[number].score(fit) * math.sqrt(coverage) * reader * popularity
+        relevance = sections[number].score(fit) * math.sqrt(coverage)
+        phrasing = floor + similarity.get(number, 0.0)
+        popularity = math.pow(1 + len(location.questions), _POPULARITY / len(query.words))
+        return math.pow(relevance, 1 - share) * math.pow(phrasing, share) * reader * popularity
 
     results = []
     for number in sorted(sorted(sections), key=score, reverse=True)[:MAX_RESULTS]:
@@ -137,7 +144,6 @@ def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
     repeats: defaultdict[int, float] = defaultdict(float)
     for (number, _), weight in headings.items():
         repeats[number] += weight
-    in_headings = set(repeats)
     for passage, weight in texts.items():
         repeats[passages[passage].location] += weight
 
@@ -146,7 +152,7 @@ def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
         # A long section has to repeat a term more often to be about that term.
         expected = 0.5 + len(locations[number].section.passages) / 10
         sections[number].text += importance * _SECTION * count / (count + expected)
-        sections[number].terms += importance * (1 if number in in_headings else _NOT_IN_HEADING)
+        sections[number].terms += importance
     for (number, heading), weight in headings.items():
         sections[number].headings[heading] += importance * weight
     for passage, weight in texts.items():

@@ -25,12 +25,6 @@ STOP_WORDS = frozenset(
         "which who why will with won wont work works would wouldn wouldnt wtf yet you your "
     )
 )
-QUESTION_WORDS = frozenset(
-    _WORD.findall("allowed can get happens many mean much not per when where who why")
-)
-"""Stop words that distinguish similar questions, as in "where is my grade" and "when do I get my
-grade".
-"""
 
 
 def words(text: str) -> list[str]:
