@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from typing import Any
 
 import pytest
@@ -11,7 +12,7 @@ from django.test import Client
 from pacman_engine.faults import Side
 from pacman_engine.match_log import TeamLog
 from pacman_engine.trial_plan import new_trial
-from pacman_engine.trial_text import describe_fault
+from pacman_engine.trial_text import STOPPED, describe_fault, describe_outcome
 from tests.pacman_engine.playback import scripted_replays
 from tests.pacman_engine.trial_results import released_trial, trial_after
 from tests.tournament.pipeline.submissions.test_trials import CRASH
@@ -71,6 +72,18 @@ def test_the_viewer_gets_the_playback_and_the_teams_debug_log(
     assert json.loads(member.get(f"{url}/film.json").content)["moves"] == 12
     assert json.loads(member.get(f"{url}/notes-red.json").content)["side"] == "red"
     assert member.get(f"{url}/notes-blue.json").status_code == 404
+
+
+@pytest.mark.parametrize("is_stopped", [False, True])
+def test_the_page_repeats_the_viewers_result_only_to_explain_a_stop(is_stopped, versions, member):
+    trial = versions[0].trial
+    match = trial.report["matches"][0]
+    match["end"] = STOPPED if is_stopped else "length"
+    trial.save()
+    page = member.get(f"/agents/{versions[0].pk}/matches/1/").text
+    visible = re.sub("<noscript>.*?</noscript>", "", page, flags=re.DOTALL)
+    assert describe_outcome(match) in page.lower()
+    assert (describe_outcome(match) in visible.lower()) == is_stopped
 
 
 def test_a_hint_in_the_debug_log_links_to_the_guide(bobs_team: Any, bob: Any, member: Client):

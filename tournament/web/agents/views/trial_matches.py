@@ -10,7 +10,7 @@ from django.shortcuts import get_object_or_404, render
 from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
-from pacman_engine.trial_text import describe_outcome, match_title
+from pacman_engine.trial_text import STOPPED, describe_outcome, match_title
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.agents.models import Agent
 from tournament.domain.permissions import Resource, require
@@ -38,6 +38,7 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
         "agent": agent,
         "title": match_title(found),
         "outcome": describe_outcome(found),
+        "was_stopped": found["end"] == STOPPED,  # the viewer gives every other outcome
         "warnings": [] if found["fault"] else found["warnings"],  # the viewer shows the error
         "debug_url": trial_debug_url(agent.pk, number, found),
         "number": number,
