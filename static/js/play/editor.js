@@ -17,7 +17,12 @@ class BlockWidget extends cm.WidgetType {
   }
 }
 
-const faultWidget = ({ message }) => cm.Decoration.widget({ widget: new BlockWidget(element("div", { className: "play-error" }, message)), block: true, side: 1 });
+// Return a fault's message as a block below the line that ends at `end`. The block belongs to the next line, if
+// there is one: CodeMirror loses the line break when the user types directly before a line's own block.
+function faultBelow({ message }, end, doc) {
+  const widget = new BlockWidget(element("div", { className: "play-error" }, message)), isLast = end === doc.length;
+  return cm.Decoration.widget({ widget, block: true, side: isLast ? 1 : -1 }).range(isLast ? end : end + 1);
+}
 
 // Handles requests to centre a line. CodeMirror calls it after measuring the lines, and would otherwise scroll
 // the page as well.
@@ -124,7 +129,7 @@ export class Editor {
   mark(number, fault) {
     const { view } = this, { doc } = view.state;
     const { from, to, text } = doc.line(Math.max(1, Math.min(doc.lines, number)));
-    const below = fault ? [faultWidget(fault).range(to)] : [];
+    const below = fault ? [faultBelow(fault, to, doc)] : [];
     const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
     view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: [setMarks.of(all), cm.EditorView.scrollIntoView(from, { y: "center" })] });
   }

@@ -212,3 +212,15 @@ def test_a_syntax_error_is_shown_at_its_line(open_page: OpenPage, width: int, sc
     expect(page.locator(".viewer")).to_have_count(0)
     screenshot(page, f"editor-syntax-error-{width}")
     assert axe_violations(page) == []
+
+
+def test_typing_at_the_end_of_a_faulty_line_leaves_the_next_line_alone(open_page: OpenPage):
+    page = visit(open_page())
+    write(page, AGENT.format("if state.isOver()"))
+    press(page, "Run")
+    expect(page.locator(".play-error")).to_contain_text("SyntaxError")
+    press(page, "Debug")
+    page.keyboard.press("End")
+    page.keyboard.type(": x = 1")
+    lines = page.locator(".cm-line").all_text_contents()
+    assert "\n".join(lines) == AGENT.format("if state.isOver(): x = 1")
