@@ -3,6 +3,7 @@
 Only one trial match runs at a time across the site, so trials never keep more than one worker from
 other work. They yield to checks, but not to tournaments. After each match, the trial that has used
 the least time is next, so neither a long queue nor a slow team delays a first result for long.
+An interrupted match starts again later.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from datetime import timedelta
 from typing import Any
 
 from django.conf import settings
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, When
 from django.utils import timezone
 
 from pacman_engine.faults import Side
@@ -40,6 +41,16 @@ KIND = "trials"
 NICE = 10
 MAX_CHECK_WAIT = timedelta(seconds=2)
 """The time after which a queued check has clearly found no free worker, and interrupts a match."""
+MAX_FIRST_MATCH_WAIT = timedelta(seconds=45)
+"""The time for which a new trial waits for another trial's match, before it interrupts the match.
+
+Each trial interrupts at most once, so slow teams still make progress.
+"""
+HEAD_START = 60.0
+"""The seconds that do not count against a trial while it has no level yet.
+
+They are limited, because a team that thinks for a second per move would hold up all other trials.
+"""
 
 
 class Preempted(Exception):
@@ -93,9 +104,13 @@ def _in_turn(trials: QuerySet[Trial]) -> QuerySet[Trial]:
     """Order trials by priority. Those of replaced submissions are last, even after tournaments."""
     if _is_check_waiting(timedelta(0)):
         return trials.none()
-    is_replaced = Exists(_newer(OuterRef("agent__team"), OuterRef("agent__version")))
-    ordered = trials.order_by(is_replaced, "worker_seconds", "pk")
-    return ordered.exclude(is_replaced) if is_tournament_running() else ordered
+    seconds = F("worker_seconds") - Case(When(level__isnull=True, then=HEAD_START), default=0.0)
+    ordered = trials.order_by(_is_replaced(), seconds, "pk")
+    return ordered.exclude(_is_replaced()) if is_tournament_running() else ordered
+
+
+def _is_replaced() -> Exists:
+    return Exists(_newer(OuterRef("agent__team"), OuterRef("agent__version")))
 
 
 def _has_turn(trial: Trial) -> bool:
@@ -111,6 +126,13 @@ def _is_check_waiting(at_least: timedelta) -> bool:
         state=work.WorkState.QUEUED, started_at=None, created_at__lte=timezone.now() - at_least
     )
     return waiting.exists() and not work.is_backing_off(Check)
+
+
+def _is_new_trial_waiting(at_least: timedelta) -> bool:
+    waiting = Trial.objects.filter(
+        state=work.WorkState.QUEUED, worker_seconds=0, created_at__lte=timezone.now() - at_least
+    )
+    return waiting.exclude(_is_replaced()).exists()
 
 
 def _take_turn(trial: Trial, match: Document) -> None:
@@ -136,8 +158,13 @@ def _play(
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trial_matches import play
 
+    started = timezone.now()
+
     def watch(share: float) -> None:
-        if _is_check_waiting(MAX_CHECK_WAIT):
+        is_long = timezone.now() - started >= MAX_FIRST_MATCH_WAIT
+        if _is_check_waiting(MAX_CHECK_WAIT) or (
+            is_long and _is_new_trial_waiting(MAX_FIRST_MATCH_WAIT)
+        ):
             raise Preempted
 
     needs_numpy = any(may_use(team, "numpy") for team in (archive, opponent) if team)

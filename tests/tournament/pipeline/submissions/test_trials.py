@@ -189,6 +189,52 @@ def test_the_trial_that_has_used_the_least_time_is_next(trial, played, eves_team
     assert next_turn() == trial
 
 
+@pytest.mark.database
+@pytest.mark.parametrize(("seconds", "is_next"), [(40, True), (130, False)])
+def test_a_first_level_has_priority_unless_the_team_is_very_slow(
+    seconds, is_next, trial, played, eves_team, eve
+):
+    work.run(KIND, trial.pk)
+    work.run(KIND, trial.pk)
+    newcomer = ready_agent(eves_team, eve)
+    queue(agent=newcomer)
+    work.run(KIND, newcomer.trial.pk)
+    Trial.objects.update(worker_seconds=5)
+    Trial.objects.filter(agent=newcomer).update(worker_seconds=seconds)
+    assert next_turn() == (newcomer.trial if is_next else trial)
+
+
+@pytest.mark.parametrize(
+    ("newcomer", "expected"),
+    [("new", [0, 30]), ("has played", [0, 30, 30]), ("replaced", [0, 30, 30])],
+)
+def test_only_a_new_trial_interrupts_a_long_match(
+    newcomer, expected, trial, eves_team, eve, monkeypatch
+):
+    reached, clock = [], [timezone.now()]
+    monkeypatch.setattr(timezone, "now", lambda: clock[0])
+
+    def play(match, archive, *, watch, **options):
+        queue(agent=ready_agent(eves_team, eve))
+        # In a burst of submissions, others have been waiting since long before this match.
+        waiting = Trial.objects.filter(state="queued")
+        waiting.update(created_at=clock[0] - timedelta(hours=1))
+        if newcomer == "has played":
+            waiting.update(worker_seconds=1)
+        if newcomer == "replaced":
+            ready_agent(eves_team, eve)
+        for seconds in (0, 30, 30):
+            clock[0] += timedelta(seconds=seconds)
+            watch(0.5)
+            reached.append(seconds)
+        return ended(match, "W")
+
+    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
+    work.run(KIND, trial.pk)
+    trial.refresh_from_db()
+    assert (reached, trial.state, trial.error) == (expected, "queued", "")
+
+
 def test_a_check_interrupts_a_match_only_if_it_finds_no_worker(trial, eves_team, eve, monkeypatch):
     monkeypatch.setattr(trials, "MAX_CHECK_WAIT", timedelta(hours=1))
     reached = []
