@@ -7,6 +7,12 @@ import { workspace } from "./workspace.js";
 
 const findings = byId("findings");
 
+// After an edit, the next step is to run the code, so the error and the result give up their yellow buttons.
+workspace.onEdit = () => {
+  findings.querySelector(".play-failure > .button-main")?.classList.remove("button-main");
+  viewer.result.dismiss();
+};
+
 export function clearProblems() {
   findings.replaceChildren();
   setCount("problems", 0);

@@ -20,7 +20,10 @@ const VALID_PATH = /^(?:[\p{L}\p{N}_][\p{L}\p{M}\p{N}_ .-]*(?:\/(?!$)|$))+$/u;
 class Workspace {
   constructor() {
     this.versions = new Versions(() => this.renderVersions(), (ok) => { byId("unkept").hidden = ok; });
-    this.editor = new Editor(byId("editor"), (text) => this.versions.edit(({ files }) => files.set(this.editor.path, text)));
+    this.editor = new Editor(byId("editor"), (text) => {
+      this.versions.edit(({ files }) => files.set(this.editor.path, text));
+      this.onEdit?.();
+    });
     this.notices = new DraftNotices(byId("draft-notices"), this);
     submissions.onChange = () => this.renderVersions();
     setUpTabs(byId("files"), (path) => this.showFile(path));

@@ -13,6 +13,7 @@ from playwright.sync_api import Page, expect
 from pacman_engine.teams.upload.archive import TeamArchive
 from tests.live_site import Site
 from tests.seed_site import PASSWORD
+from tests.system.browser.accessibility import FINISH_TRANSITIONS
 from tests.system.browser.conftest import OpenPage, screenshot
 from tests.system.browser.test_upload import drag
 
@@ -52,13 +53,17 @@ def expect_failure_in_view(page: Page) -> None:
     for part in (".play-exception", ".play-place", ".play-failure > button", ".play-faulty"):
         expect(page.locator(part)).to_be_in_viewport(ratio=0.99)
     assert page.evaluate("scrollY") == 0
+    assert yellow_buttons(page) == ["Debug"]
+
+
+def yellow_buttons(page: Page) -> list[str]:
     page.mouse.move(0, 0)
-    yellow = page.locator("#play button:visible").evaluate_all("""(buttons) => {
+    page.evaluate(FINISH_TRANSITIONS)
+    return page.locator("#play button:visible").evaluate_all("""(buttons) => {
         const colourOf = (node) => getComputedStyle(node).backgroundColor;
-        const main = colourOf(document.querySelector("#findings .button-main"));
-        return buttons.filter((one) => colourOf(one) === main).map((one) => one.textContent);
+        const main = colourOf(document.querySelector("dialog .button-main"));
+        return buttons.filter((one) => colourOf(one) === main).map((one) => one.innerText);
     }""")
-    assert yellow == ["Debug"]
 
 
 def from_menu(page: Page, name: str) -> None:

@@ -18,6 +18,7 @@ from tests.system.browser.test_play import (
     press,
     visit,
     write,
+    yellow_buttons,
 )
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
@@ -92,6 +93,8 @@ def test_a_crash_leads_with_its_line_and_debug_goes_there(open_page: OpenPage):
     expect(slider).to_have_attribute("aria-valuenow", move)
     expect(page.locator(".cm-content")).to_be_focused()
     expect(page.locator(".play-faulty")).to_be_in_viewport()
+    page.keyboard.type("pass; ")
+    assert yellow_buttons(page) == ["Run"]
     press(page, "Submit")
     expect(page.locator(".play-failure ~ * #passed-steps")).to_be_attached()
     expect_failure_in_view(page)
