@@ -96,6 +96,20 @@ def _configure(config: dict[str, Any]) -> None:
     _adopt_orphans()
 
 
+def _lower_session_priority() -> bool:
+    """Give the worker's session the worker's niceness. Return False to be called again later.
+
+    Linux can share the CPU between sessions first ("autogroup"), and each worker has its own. Its
+    niceness alone would then have no effect. Ordinary users may change one session per 0.1 s.
+    """
+    try:
+        with open("/proc/self/autogroup", "wb", buffering=0) as file:
+            file.write(b"%d" % os.nice(0))
+    except OSError as error:
+        return not isinstance(error, BlockingIOError)
+    return True
+
+
 def _with_own_stdlib(path: list[str], master_library: str) -> list[str]:
     """Return the master's `sys.path` with its standard library replaced by this interpreter's.
 
@@ -125,6 +139,7 @@ class _Worker:
         self._pid = os.getpid()
         self._spill_prefix: str = config["spill_prefix"]
         self._max_result: int = config["max_result"]
+        self._is_priority_set = not config["nice"] or _lower_session_priority()
 
     def serve(self, tasks: int) -> bool:
         """Run up to `tasks` tasks (0 for no limit). Return False if the master disconnects."""
@@ -134,6 +149,7 @@ class _Worker:
             message = os.read(self._inbox, MAX_DATAGRAM)
             if not message:
                 return False
+            self._is_priority_set = self._is_priority_set or _lower_session_priority()
             self._serve_one(loads(message))
             os.fchdir(self._home)  # The task may have changed the working directory.
             completed += 1

@@ -70,6 +70,15 @@ def niceness():
     return os.nice(0)
 
 
+def session_niceness():
+    """Return the niceness that decides the share of the CPU, with or without Linux's autogroups."""
+    try:
+        with open("/proc/self/autogroup") as file:
+            return int(file.read().split()[-1])
+    except (FileNotFoundError, IndexError):
+        return os.nice(0)
+
+
 def squares(numbers):
     return [number * number for number in numbers]
 

@@ -300,6 +300,14 @@ def test_workers_can_be_nice(process_interface, make_master):
     assert task.result() == min(os.nice(0) + 5, 19)  # 19 is the maximum
 
 
+def test_a_nice_workers_session_is_nice_too(make_master):
+    before, master = jobs.session_niceness(), make_master("multicore", workers=1, nice=5)
+    expected = master.submit(jobs.niceness).result()
+    # Linux may make an ordinary user's worker try again before a later task.
+    assert any(master.submit(jobs.session_niceness).result() == expected for _ in range(20_000))
+    assert jobs.session_niceness() == before
+
+
 def test_each_generic_task_has_a_process_of_its_own(make_master):
     master = make_master("generic", workers=2)
     pids = [task.result() for task in [master.submit(jobs.pid) for _ in range(6)]]
