@@ -44,9 +44,10 @@ MAX_CHECK_WAIT = timedelta(seconds=2)
 MAX_FIRST_MATCH_WAIT = timedelta(seconds=45)
 """The time for which a new trial waits for another trial's match, before it interrupts the match.
 
-Each trial interrupts at most once, so slow teams still make progress.
+Each trial interrupts at most once. It never interrupts a trial without a level, because a steady
+stream of submissions would then keep a slow team from finishing any match.
 """
-HEAD_START = 60.0
+HEAD_START = 120.0
 """The seconds that do not count against a trial while it has no level yet.
 
 They are limited, because a team that thinks for a second per move would hold up all other trials.
@@ -146,24 +147,24 @@ def _take_turn(trial: Trial, match: Document) -> None:
         return
     report, elapsed = trial.report, wall_timer()
     with suppress(Preempted):
-        report = with_result(report, plain_document(_play(_backend(trial), match, *teams)))
+        report = with_result(report, plain_document(_play(trial, match, *teams)))
     release = work.postpone if next_match(report) else work.finish
     seconds = trial.worker_seconds + elapsed()
     release(trial, report=report, level=report.get("level"), worker_seconds=seconds)
 
 
 def _play(
-    backend: str, match: Document, archive: TeamArchive, opponent: TeamArchive | None = None
+    trial: Trial, match: Document, archive: TeamArchive, opponent: TeamArchive | None = None
 ) -> Document:
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trial_matches import play
 
-    started = timezone.now()
+    backend, started = _backend(trial), timezone.now()
 
     def watch(share: float) -> None:
         is_long = timezone.now() - started >= MAX_FIRST_MATCH_WAIT
         if _is_check_waiting(MAX_CHECK_WAIT) or (
-            is_long and _is_new_trial_waiting(MAX_FIRST_MATCH_WAIT)
+            trial.level and is_long and _is_new_trial_waiting(MAX_FIRST_MATCH_WAIT)
         ):
             raise Preempted
 

@@ -205,12 +205,19 @@ def test_a_first_level_has_priority_unless_the_team_is_very_slow(
 
 
 @pytest.mark.parametrize(
-    ("newcomer", "expected"),
-    [("new", [0, 30]), ("has played", [0, 30, 30]), ("replaced", [0, 30, 30])],
+    ("results", "newcomer", "is_interrupted"),
+    [
+        ("WW", "new", True),
+        ("W", "new", False),
+        ("WW", "has played", False),
+        ("WW", "replaced", False),
+    ],
 )
-def test_only_a_new_trial_interrupts_a_long_match(
-    newcomer, expected, trial, eves_team, eve, monkeypatch
+def test_only_a_new_trial_interrupts_a_long_match_and_never_before_a_first_level(
+    results, newcomer, is_interrupted, trial, eves_team, eve, monkeypatch
 ):
+    report = trial_after(results)
+    Trial.objects.update(report=report, level=report["level"])
     reached, clock = [], [timezone.now()]
     monkeypatch.setattr(timezone, "now", lambda: clock[0])
 
@@ -232,7 +239,8 @@ def test_only_a_new_trial_interrupts_a_long_match(
     monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
-    assert (reached, trial.state, trial.error) == (expected, "queued", "")
+    assert reached == ([0, 30] if is_interrupted else [0, 30, 30])
+    assert (trial.state, trial.error) == ("queued", "")
 
 
 def test_a_check_interrupts_a_match_only_if_it_finds_no_worker(trial, eves_team, eve, monkeypatch):
