@@ -7,11 +7,8 @@ import { workspace } from "./workspace.js";
 
 const findings = byId("findings");
 
-// After an edit, the next step is to run the code, so the error and the result give up their yellow buttons.
-workspace.onEdit = () => {
-  findings.querySelector(".play-failure > .button-main")?.classList.remove("button-main");
-  viewer.result.dismiss();
-};
+// After an edit, the next step is to run the code, so Debug is no longer the yellow button.
+workspace.onEdit = () => findings.querySelector(".play-failure > .button-main")?.classList.remove("button-main");
 
 export function clearProblems() {
   findings.replaceChildren();
