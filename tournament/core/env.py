@@ -129,6 +129,12 @@ def private_directory(name: str, default: Path) -> Path:
     return path
 
 
+def optional_path(name: str) -> Path | None:
+    """Read a variable as an absolute path, which need not exist. Return None if it is empty."""
+    value = text(name).strip()
+    return Path(value).expanduser().absolute() if value else None
+
+
 def exported_path(name: str, default: Path) -> Path:
     """Read a variable as a path, and export the absolute path for libraries and child processes."""
     path = Path(text(name) or default).expanduser().absolute()
