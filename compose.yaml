@@ -1,4 +1,4 @@
-# A site with MySQL and an optional HTTPS proxy. Put your settings in .env; see docs/containers.md.
+# A site with MySQL and an optional HTTPS proxy. Put your settings in .env; see docs/installation.md.
 
 x-service: &service
   restart: unless-stopped
@@ -62,7 +62,8 @@ services:
     read_only: true
     tmpfs: [/config]
     cap_drop: [ALL]
-    cap_add: [NET_BIND_SERVICE]
+    # Without DAC_OVERRIDE, root cannot read another user's private clone or key.
+    cap_add: [NET_BIND_SERVICE, DAC_OVERRIDE]
     healthcheck:
       test: [CMD, nc, -z, 127.0.0.1, "80"]
       interval: 10s
