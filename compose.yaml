@@ -68,6 +68,9 @@ services:
       test: [CMD, nc, -z, 127.0.0.1, "80"]
       interval: 10s
       timeout: 5s
+    # Caddy reads its configuration only when it starts, so it restarts with every new site image.
+    depends_on:
+      site: {condition: service_started, restart: true}
 
 volumes:
   data:

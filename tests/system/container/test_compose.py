@@ -106,3 +106,16 @@ def test_the_proxy_follows_the_published_port(tmp_path: Path):
     [port] = services["site"]["ports"]
     assert (port["published"], port["target"]) == ("8123", 8000)
     assert services["proxy"]["environment"]["UPSTREAM"] == "127.0.0.1:8123"
+
+
+def test_the_proxy_restarts_with_the_site_and_does_not_wait_for_its_migrations(tmp_path: Path):
+    dependency = compose.services(tmp_path, WITH_PROXY)["proxy"]["depends_on"]["site"]
+    assert (dependency["restart"], dependency["condition"]) == (True, "service_started")
+
+
+def test_the_image_changes_with_the_proxys_files_but_has_none_of_the_operators():
+    folder = "packaging/container/proxy"
+    listing = subprocess.check_output(["git", "ls-files", folder], cwd=ROOT, text=True)
+    lines = (ROOT / ".dockerignore").read_text().splitlines()
+    included = {line.removeprefix("!") for line in lines if line.startswith(f"!{folder}")}
+    assert included == set(listing.split())
