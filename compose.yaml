@@ -19,8 +19,9 @@ services:
       DATABASE_PASSWORD: &password ${DATABASE_PASSWORD:?set it in .env to a long random password, in single quotes}
       BEHIND_PROXY: ${BEHIND_PROXY:-auto}
       VAR_DIR: /data/var
+      BACKUP_DIR: ${BACKUP_DIR-/backups} # An empty value in .env turns nightly backups off.
     ports: ["${WEB_HOST:-127.0.0.1}:${WEB_PORT:-8000}:8000"]
-    volumes: ["data:/data"]
+    volumes: ["data:/data", "backups:/backups"]
     read_only: true
     tmpfs: ["/tmp:exec,mode=1777"]
     cap_drop: [ALL]
@@ -74,5 +75,6 @@ services:
 
 volumes:
   data:
+  backups:
   database:
   certificates:

@@ -6,6 +6,7 @@ import json
 import re
 import subprocess
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -119,3 +120,25 @@ def test_the_image_changes_with_the_proxys_files_but_has_none_of_the_operators()
     lines = (ROOT / ".dockerignore").read_text().splitlines()
     included = {line.removeprefix("!") for line in lines if line.startswith(f"!{folder}")}
     assert included == set(listing.split())
+
+
+def mounts_on(target: str, service: dict[str, Any]) -> list[tuple[str, str]]:
+    return [(one["type"], one["source"]) for one in service["volumes"] if one["target"] == target]
+
+
+def test_nightly_backups_go_to_a_volume_of_their_own(tmp_path: Path):
+    site = compose.services(tmp_path)["site"]
+    assert mounts_on(site["environment"]["BACKUP_DIR"], site) == [("volume", "backups")]
+
+
+def test_an_empty_setting_turns_nightly_backups_off(tmp_path: Path):
+    site = compose.services(tmp_path, compose.SETTINGS + "BACKUP_DIR=\n")["site"]
+    assert site["environment"]["BACKUP_DIR"] == ""
+
+
+def test_an_operators_disk_replaces_the_backup_volume(tmp_path: Path):
+    override = "services: {site: {volumes: ['/mnt/disk:/backups']}}"
+    (tmp_path / "compose.override.yaml").write_text(override)
+    site = compose.services(tmp_path)["site"]
+    assert mounts_on(site["environment"]["BACKUP_DIR"], site) == [("bind", "/mnt/disk")]
+    assert mounts_on("/data", site) == [("volume", "data")]
