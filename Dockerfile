@@ -1,4 +1,4 @@
-# The image for a site, a lab worker and the `run` command. See docs/containers.md.
+# The image for a site, a lab worker and the `run` command. See docs/installation.md.
 
 # Any image of Debian 12.
 ARG BASE=docker.io/library/debian:12-slim
@@ -43,9 +43,11 @@ COPY --from=packages /opt/venv /opt/venv
 # The site needs these headers to build the runtime image with numpy.
 COPY --from=packages /usr/include/python3.11 /usr/include/python3.11
 COPY --from=application /app /app
+# IN_CONTAINER lets `doctor` explain that localhost is not the server.
 ENV PATH=/opt/venv/bin:/app:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     HOME=/data \
     VAR_DIR=/data/var \
+    IN_CONTAINER=1 \
     LANG=C.UTF-8 \
     PYTHONUNBUFFERED=1
 USER 10001:10001

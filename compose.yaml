@@ -21,6 +21,8 @@ services:
       VAR_DIR: /data/var
       BACKUP_DIR: ${BACKUP_DIR-/backups} # An empty value in .env turns nightly backups off.
     ports: ["${WEB_HOST:-127.0.0.1}:${WEB_PORT:-8000}:8000"]
+    # In a container, localhost is the container. This name reaches a mail relay on the server.
+    extra_hosts: ["host.docker.internal:host-gateway"]
     volumes: ["data:/data", "backups:/backups"]
     read_only: true
     tmpfs: ["/tmp:exec,mode=1777"]

@@ -13,6 +13,7 @@ import pytest
 from tests.live_site import ROOT
 from tests.system.container import compose
 from tests.tournament.core.test_env import load_settings
+from tournament.processes.doctor.mail import DOCKER_HOST_NAME
 from tournament.processes.supervisor import SHUTDOWN_TIMEOUT
 
 pytestmark = pytest.mark.conda
@@ -142,3 +143,8 @@ def test_an_operators_disk_replaces_the_backup_volume(tmp_path: Path):
     site = compose.services(tmp_path)["site"]
     assert mounts_on(site["environment"]["BACKUP_DIR"], site) == [("bind", "/mnt/disk")]
     assert mounts_on("/data", site) == [("volume", "data")]
+
+
+def test_the_name_that_doctor_suggests_for_a_mail_relay_is_the_server(tmp_path: Path):
+    site = compose.services(tmp_path)["site"]
+    assert site["extra_hosts"] == [f"{DOCKER_HOST_NAME}=host-gateway"]

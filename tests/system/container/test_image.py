@@ -14,6 +14,7 @@ from tests.pymw_bridge.celery.brokers import Redis, running
 from tests.subprocesses import Program, find_program
 from tests.system.container import image
 from tests.system.container.containers import Container, image_config, process_in, stopping
+from tournament.processes.doctor.mail import DOCKER_HOST_NAME
 from tournament.web.pages.student_package import WHEEL
 
 pytestmark = [pytest.mark.conda, pytest.mark.xdist_group(name="container")]
@@ -92,8 +93,9 @@ def test_the_site_starts_offline_and_keeps_its_keys_and_older_runtime_images(new
         assert int(status[status.index("CapBnd:") + 1], 16) == 0
         fetched = execute(site, "python", "-c", FETCH, *PAGES)
         assert fetched.returncode == 0, fetched.stderr
-        doctor = execute(site, "manage.py", "doctor")
+        doctor = execute(site, "EMAIL_HOST=127.0.0.1", "manage.py", "doctor")
         assert doctor.returncode == 0, doctor.stdout + doctor.stderr
+        assert DOCKER_HOST_NAME in doctor.stdout
         check = execute(site, "python", "-m", "pacman_engine", "check", "baseline")
         assert check.returncode == 0, check.stdout + check.stderr
         assert not any("restarting" in line for line in site.lines), site.lines

@@ -139,3 +139,48 @@ def test_the_password_reset_page_reports_that_email_is_unavailable(settings, bob
         for address in (bob.email, "nobody@uni.example"):
             page = Client().post("/accounts/reset/", {"email": address})
             assert "cannot send email" in page.content.decode()
+
+
+@pytest.fixture
+def refused(settings: Any, monkeypatch: pytest.MonkeyPatch, db: None) -> None:
+    """Make every connection to the mail server fail, without looking up its name."""
+
+    def refuse(*arguments: Any) -> None:
+        raise ConnectionRefusedError
+
+    monkeypatch.setattr(socket, "create_connection", refuse)
+    settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
+
+
+@pytest.mark.parametrize("host", ["localhost", "LocalHost", "127.0.0.1", "::1"])
+def test_doctor_names_the_servers_address_only_in_a_container(
+    refused, settings, monkeypatch, host: str
+):
+    settings.EMAIL_HOST = host
+    monkeypatch.delenv("IN_CONTAINER", raising=False)
+    assert mail.DOCKER_HOST_NAME not in mail.findings()[0].hint
+    monkeypatch.setenv("IN_CONTAINER", "1")
+    [finding] = mail.findings()
+    assert f"EMAIL_HOST={mail.DOCKER_HOST_NAME}" in finding.hint
+    assert mail.RELAY_HINT in finding.hint
+    assert host == settings.EMAIL_HOST
+
+
+@pytest.mark.parametrize(
+    ("host", "is_the_server"), [(mail.DOCKER_HOST_NAME, True), ("smtp.uni.example", False)]
+)
+def test_doctor_explains_dockers_bridge_only_for_a_relay_on_the_server(
+    refused, settings, monkeypatch, host: str, is_the_server: bool
+):
+    monkeypatch.setenv("IN_CONTAINER", "1")
+    settings.EMAIL_HOST = host
+    assert (mail.RELAY_HINT in mail.findings()[0].hint) == is_the_server
+
+
+def test_doctor_accepts_a_loopback_relay_that_answers_in_a_container(serve, settings, monkeypatch):
+    monkeypatch.setenv("IN_CONTAINER", "1")
+    serve()
+    settings.EMAIL_HOST_USER = ""
+    assert mail.findings() == []
+    settings.EMAIL_USE_TLS = True
+    assert mail.RELAY_HINT not in mail.findings()[0].hint

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import ssl
 from smtplib import SMTPAuthenticationError, SMTPException, SMTPNotSupportedError
 
@@ -12,8 +13,14 @@ from django.db import DatabaseError
 from tournament.core.background import work
 from tournament.core.background.mail import UNDELIVERED, Mail
 from tournament.core.background.smtp import describe, mail_connection
+from tournament.core.listen_address import is_loopback
 
 CONNECT_TIMEOUT = 10
+DOCKER_HOST_NAME = "host.docker.internal"
+RELAY_HINT = (
+    "The relay must listen on Docker's bridge (usually 172.17.0.1), not only on 127.0.0.1. The "
+    "relay and the server's firewall must both accept connections from the container's network."
+)
 
 
 def findings() -> list[CheckMessage]:
@@ -77,6 +84,16 @@ def _hint(error: Exception) -> str:
         )
     if isinstance(error, ssl.SSLError):
         return "This port does not use implicit TLS. Unset EMAIL_USE_SSL, or set EMAIL_PORT=465."
+    if os.environ.get("IN_CONTAINER") and not isinstance(error, SMTPException):
+        host = settings.EMAIL_HOST.lower()
+        if is_loopback(host):
+            return (
+                f"The site runs in a container, so {host} is the container itself, not the server. "
+                f"To use a mail relay on the server, set EMAIL_HOST={DOCKER_HOST_NAME}. "
+                f"{RELAY_HINT}"
+            )
+        if host == DOCKER_HOST_NAME:
+            return f"Check that EMAIL_PORT is the port of the server's mail relay. {RELAY_HINT}"
     if settings.EMAIL_PORT == 465 and settings.EMAIL_USE_TLS:
         return "Port 465 uses implicit TLS, not STARTTLS. Unset EMAIL_USE_TLS."
     return (
