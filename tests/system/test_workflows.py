@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -13,14 +14,13 @@ from tests import conda_programs
 from tests.live_site import ROOT
 
 WORKFLOWS = sorted((ROOT / ".github" / "workflows").iterdir())
+COMPOSE_SCRIPT = "scripts/test-compose.sh"
 
 
-def load(name: str) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Return a workflow and its only job. All values are text, so that `on` is not read as True."""
+def load(name: str) -> dict[str, Any]:
+    """Return a workflow. All values are text, so that `on` is not read as True."""
     text = (ROOT / ".github" / "workflows" / name).read_text("utf-8")
-    workflow = yaml.load(text, yaml.BaseLoader)
-    (job,) = workflow["jobs"].values()
-    return workflow, job
+    return yaml.load(text, yaml.BaseLoader)
 
 
 def assert_actionlint_accepts(*workflows: Path) -> None:
@@ -36,21 +36,35 @@ def test_actionlint_accepts_the_workflows() -> None:
 
 
 def test_every_push_and_pull_request_runs_the_ci_script() -> None:
-    workflow, job = load("ci.yml")
+    workflow = load("ci.yml")
     assert workflow["on"] == {"push": "", "pull_request": ""}
-    assert {"run": ".ci/run"} in job["steps"]
+    assert {"run": ".ci/run"} in workflow["jobs"]["test"]["steps"]
 
 
 def test_the_nightly_workflow_requires_every_test_to_run() -> None:
-    workflow, job = load("nightly.yml")
+    workflow = load("nightly.yml")
+    job = workflow["jobs"]["test-all"]
     assert set(workflow["on"]) == {"schedule", "workflow_dispatch"}
     assert {"run": "make test-all"} in job["steps"]
     assert job["env"]["REQUIRE_ALL"] == "1"
 
 
+def test_the_nightly_workflow_installs_a_site_with_the_runners_docker() -> None:
+    job = load("nightly.yml")["jobs"]["compose"]
+    assert {"run": COMPOSE_SCRIPT} in job["steps"]
+    assert "container" not in job
+    assert os.access(ROOT / COMPOSE_SCRIPT, os.X_OK)
+
+
+@pytest.mark.conda
+def test_shellcheck_accepts_the_compose_script() -> None:
+    subprocess.run([conda_programs.find("shellcheck"), ROOT / COMPOSE_SCRIPT], check=True)
+
+
 @pytest.mark.parametrize("name", [path.name for path in WORKFLOWS])
 def test_a_workflow_has_read_only_access_and_a_timeout(name: str) -> None:
-    workflow, job = load(name)
+    workflow = load(name)
     assert workflow["permissions"] == {"contents": "read"}
-    assert "permissions" not in job
-    assert "timeout-minutes" in job
+    for job in workflow["jobs"].values():
+        assert "permissions" not in job
+        assert "timeout-minutes" in job
