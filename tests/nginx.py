@@ -1,4 +1,4 @@
-"""Runs nginx on the loopback interface with the server block from `docs/debian.md`."""
+"""Runs nginx on the loopback interface with the server block from `docs/installation.md`."""
 
 from __future__ import annotations
 
@@ -46,8 +46,8 @@ class Proxy:
 
 
 def documented_config() -> str:
-    """Return the nginx configuration shown in `docs/debian.md`."""
-    page = (ROOT / "docs/debian.md").read_text("utf-8")
+    """Return the nginx configuration shown in `docs/installation.md`."""
+    page = (ROOT / "docs/installation.md").read_text("utf-8")
     found = re.search(r"```nginx\n(.*?)```", page, re.DOTALL)
     assert found
     return found[1]

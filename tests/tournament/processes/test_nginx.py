@@ -1,4 +1,4 @@
-"""Tests for the site behind nginx, configured as in docs/debian.md."""
+"""Tests for the site behind nginx, configured as in docs/installation.md."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """The `doctor` command's checks of the reverse proxy, made by sending requests to `SITE_URL`.
 
-The hints quote nginx directives. `docs/debian.md` has the complete configuration.
+The hints quote nginx directives. `docs/installation.md` has the complete configuration.
 """
 
 from __future__ import annotations
