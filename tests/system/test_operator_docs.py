@@ -21,7 +21,9 @@ from tests.live_site import ROOT
 from tests.migrated_db import copy_migrated_db
 
 BLOCK = re.compile(r"^( *)```(\w+)\n(.*?)^\1```$", re.DOTALL | re.MULTILINE)
-PAGE = "".join((ROOT / "docs" / name).read_text("utf-8") for name in ("debian.md", "backups.md"))
+PAGE = "".join(
+    (ROOT / "docs" / name).read_text("utf-8") for name in ("installation.md", "maintenance.md")
+)
 SETTINGS = (ROOT / "docs" / "settings.md").read_text("utf-8")
 BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)]
 
@@ -131,14 +133,19 @@ def test_the_nightly_backup_works_before_the_first_upload_and_restores_everythin
     wrapper.chmod(0o755)
 
     def run(script: str) -> str:
-        script = script.replace("-o contest", "").replace("$(date +%a)", "Mon")
-        return server.run(re.sub(r"(?m)^(/usr/local/bin/)?contest ", '"$1" ', script), str(wrapper))
+        script = script.replace("-o contest -g contest", "")
+        return server.run(re.sub(r"(?m)^contest ", '"$1" ', script), str(wrapper))
 
+    (create_folder,) = re.findall(r"(?m)^install .* /srv/backup$", block("apt-get install git"))
+    back_up = "contest " + re.search(r"`(manage\.py backup --nightly)`", PAGE)[1]
+    run(create_folder)
     copy_migrated_db(server.var)
-    assert run(block("# /etc/cron.daily/contest")) == ""
+    assert run(f"{back_up} --verbosity 0") == ""
     add_group(server.var / "site.sqlite3")
     upload = add_upload(server.var)
-    run(block("# /etc/cron.daily/contest"))
+    run(back_up)
+    newest = max((server.folder / "srv/backup").glob("nightly-*.tar"))
+    newest.rename(newest.with_name("nightly-2027-01-31.tar"))  # the name in the guide's examples
     shutil.rmtree(server.var)
     run(block("manage.py restore /srv"))
     assert upload.read_text() == "an agent"

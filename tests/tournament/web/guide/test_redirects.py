@@ -13,6 +13,7 @@ RELEASED_PAGES = (
     *("internals", "testing", "releasing", "formats", "pymw-migration"),
     *("privacy", "dashboard", "series", "extensions", "validation", "gradebook", "downloads"),
     *("reports", "tokens"),
+    *("containers", "debian", "backups", "disk-space", "logging", "monitoring"),
 )
 
 
