@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
 
@@ -10,7 +10,6 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import NameOID
-from django.utils import timezone
 
 
 def certificate(folder: Path, key: rsa.RSAPrivateKey | None = None) -> tuple[Path, Path]:
@@ -21,7 +20,7 @@ def certificate(folder: Path, key: rsa.RSAPrivateKey | None = None) -> tuple[Pat
     key = key or ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "127.0.0.1")])
     alt_names = [x509.IPAddress(ip_address("127.0.0.1")), x509.DNSName("localhost")]
-    now = timezone.now()
+    now = datetime.now(UTC)
     signed = (
         x509.CertificateBuilder()
         .subject_name(name)

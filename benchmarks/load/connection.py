@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import re
+import socket
+import ssl
+from time import monotonic
 from types import TracebackType
 
 __all__ = ["Connection", "RequestFailed"]
@@ -11,6 +14,7 @@ __all__ = ["Connection", "RequestFailed"]
 _LENGTH = re.compile(rb"\r\ncontent-length: *(\d+)\r\n", re.IGNORECASE)
 _CLOSING = re.compile(rb"\r\nconnection: *close\r\n", re.IGNORECASE)
 _TIMEOUT = 300.0  # seconds to wait for a response
+_SLOW_BUFFER = 65_536
 
 
 class RequestFailed(Exception):
@@ -18,12 +22,15 @@ class RequestFailed(Exception):
 
 
 class Connection:
-    """A connection to a server that is opened on first use and reopened after it has
-    been closed.
+    """A connection that is opened on first use, and again after the server has closed it.
+
+    With `bytes_per_second`, it reads bodies no faster than that, as over a slow line.
     """
 
-    def __init__(self, host: str, port: int) -> None:
-        self._address = (host, port)
+    def __init__(
+        self, host: str, port: int, tls: ssl.SSLContext | None = None, bytes_per_second: float = 0
+    ) -> None:
+        self._address, self._tls, self._rate = (host, port), tls, bytes_per_second
         self._streams: tuple[asyncio.StreamReader, asyncio.StreamWriter] | None = None
 
     async def __aenter__(self) -> Connection:
@@ -51,18 +58,31 @@ class Connection:
             raise RequestFailed(f"{type(error).__name__}: {error}") from error
 
     async def _send(self, request: bytes) -> tuple[bytes, bytes]:
-        if self._streams is None:
-            self._streams = await asyncio.open_connection(*self._address)
+        if self._streams is None or self._streams[0].at_eof():
+            self._close()
+            self._streams = await asyncio.open_connection(*self._address, ssl=self._tls)
+            if self._rate:  # Otherwise, the kernel would take half of a download at once.
+                line = self._streams[1].get_extra_info("socket")
+                line.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, _SLOW_BUFFER)
         reader, writer = self._streams
         writer.write(request)
         head = await reader.readuntil(b"\r\n\r\n")
         length = _LENGTH.search(head)
         if length is None and head[9:12] != b"304":
             raise RequestFailed("the answer has no Content-Length")
-        body = await reader.readexactly(int(length[1])) if length else b""
+        body = await self._body(reader, int(length[1])) if length else b""
         if _CLOSING.search(head):
             self._close()
         return head, body
+
+    async def _body(self, reader: asyncio.StreamReader, length: int) -> bytes:
+        if not self._rate:
+            return await reader.readexactly(length)
+        began, parts = monotonic(), []
+        for start in range(0, length, _SLOW_BUFFER):
+            await asyncio.sleep(began + start / self._rate - monotonic())
+            parts.append(await reader.readexactly(min(_SLOW_BUFFER, length - start)))
+        return b"".join(parts)
 
     def _close(self) -> None:
         streams, self._streams = self._streams, None

@@ -99,12 +99,6 @@ class LiveTournament:
         self._tournament.jobs.update(key=Concat(Value(name), "key"))
         self._tournament = tournament_history.add_running_tournament()
 
-    def finish_checks(self) -> None:
-        """Mark all checks as done, so that the teams can upload again."""
-        from tournament.domain.agents.models import Check
-
-        Check.objects.update(state="done")
-
     def set_private(self, is_private: bool) -> None:
         from tournament.domain.courses.models import Course
 

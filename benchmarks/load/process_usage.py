@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
-__all__ = ["cpu_seconds", "process_tree", "resident"]
+__all__ = ["cpu_seconds", "process_tree", "proportional_memory", "resident"]
 
 _TICKS = os.sysconf("SC_CLK_TCK")
 _PAGE = os.sysconf("SC_PAGE_SIZE")
@@ -37,6 +38,12 @@ def resident(pid: int) -> float:
         int(Path(f"/proc/{each}/statm").read_text("ascii").split()[1]) for each in process_tree(pid)
     )
     return sum(pages) * _PAGE / 1e6
+
+
+def proportional_memory(pid: int) -> float:
+    """Return the megabytes of a process and its descendants, counting shared pages once."""
+    reports = (Path(f"/proc/{each}/smaps_rollup").read_text("ascii") for each in process_tree(pid))
+    return sum(int(kb) for one in reports for kb in re.findall(r"\nPss: *(\d+)", one)) * 1024 / 1e6
 
 
 def _cpu_seconds(pid: int, ended: bool) -> float:

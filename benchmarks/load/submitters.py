@@ -1,4 +1,4 @@
-"""The teams of the `levels` benchmark. This script runs in the environment of a live site.
+"""The teams of `levels` and `spectators`. This script runs in the environment of a live site.
 
 python -m benchmarks.load.submitters TEAMS SECONDS
 """
@@ -20,9 +20,10 @@ from pacman_engine.teams.upload.archive import TeamArchive, find_team
 
 if TYPE_CHECKING:
     from tournament.domain.agents.models import Agent, Team
+    from tournament.domain.tournaments.models import Tournament
 
 _STUDENTS = Path(__file__).parents[1] / "students"
-_SAMPLES = ("baseline", "greedy", "pathfinder", "homebound", "tactician")
+SAMPLES = ("baseline", "greedy", "pathfinder", "homebound", "tactician")
 _THINKER = b"""\
 import time
 import homebound
@@ -45,17 +46,22 @@ _GRACE_SECONDS = 180.0
 
 def _archive(number: int) -> TeamArchive:
     students = [str(_STUDENTS / name) for name in ("search.py", "tracking.py")]
-    name = [*students, *students, *_SAMPLES, ""][number % 10]
+    name = [*students, *students, *SAMPLES, ""][number % 10]
     if name:
         return find_team(name)
     return TeamArchive({**find_team("homebound").files, "myTeam.py": _THINKER}, "myTeam.py")
 
 
+def new_version(number: int) -> bytes:
+    """Return a zip file with this team's code, which differs from all earlier ones."""
+    code = _archive(number)
+    return TeamArchive({**code.files, "version.py": b"# %d" % time.time_ns()}, code.main).to_zip()
+
+
 def _upload(team: Team, number: int) -> Agent:
     from tournament.pipeline.submissions.uploads import upload
 
-    code = _archive(number)
-    data = TeamArchive({**code.files, "version.py": b"# %d" % time.time_ns()}, code.main).to_zip()
+    data = new_version(number)
     return upload(team=team, user=team.members.get(), filename="team.zip", data=data)
 
 
@@ -88,7 +94,7 @@ def _waits(teams: list[Team], seconds: float) -> dict[str, list[float]]:
     return {name: list(stage.values()) for name, stage in waits.items()}
 
 
-def _team(number: int) -> Team:
+def make_team(number: int, code: TeamArchive) -> Team:
     """Create a team with an accepted submission for the tournament, which has no trial."""
     from tournament.classroom.teams.membership import create_team
     from tournament.core.files import store
@@ -98,7 +104,7 @@ def _team(number: int) -> Team:
 
     user = User.objects.create(username=f"s{number}", email=f"s{number}@example.org")
     team = create_team(user=user, name=f"Team {number}", course=FIRST)
-    data = _archive(number).to_zip()
+    data = code.to_zip()
     agent = Agent.objects.create(
         team=team,
         version=1,
@@ -111,24 +117,29 @@ def _team(number: int) -> Team:
     return team
 
 
-def _measure(count: int, seconds: float) -> dict[str, Any]:
-    from django.conf import settings
-
+def start_round_robin() -> Tournament:
     from tournament.domain.accounts.models import User
-    from tournament.domain.agents.models import Trial
     from tournament.domain.courses.models import FIRST
     from tournament.pipeline.planning.drafts import create_tournament
     from tournament.pipeline.planning.start import start_tournament
 
+    staff = User.objects.create(username="staff", email="staff@example.org")
+    tournament = create_tournament(course=FIRST, name="League", actor=staff, layouts=layout_names())
+    return start_tournament(tournament=tournament, actor=staff)
+
+
+def _measure(count: int, seconds: float) -> dict[str, Any]:
+    from django.conf import settings
+
+    from tournament.domain.agents.models import Trial
+
     def stored() -> int:
         return sum(512 * path.stat().st_blocks for path in settings.VAR.glob("store/*/*"))
 
-    teams = [_team(number) for number in range(count)]
+    teams = [make_team(number, _archive(number)) for number in range(count)]
     before, idle = stored(), _waits(teams[:1], 0)
     size = stored() - before
-    staff = User.objects.create(username="staff", email="staff@example.org")
-    tournament = create_tournament(course=FIRST, name="League", actor=staff, layouts=layout_names())
-    start_tournament(tournament=tournament, actor=staff)
+    tournament = start_round_robin()
     busy = _waits(teams, seconds)
     matches = [len(trial.report["matches"]) for trial in Trial.objects.filter(state="done")]
     return {
