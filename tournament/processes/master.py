@@ -25,6 +25,7 @@ from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.labels import PROJECT_INTERFACE
 from tournament.pipeline.dispatch.dispatcher import Dispatcher, LoopTask, MasterStopped
 from tournament.pipeline.dispatch.validation import Validator
+from tournament.processes.backup.schedule import NightlyBackups
 from tournament.processes.lab_machines import lab_interface
 from tournament.processes.periodic_tasks import PeriodicTasks
 from tournament.processes.pruning.periodic import PeriodicPruning
@@ -59,8 +60,8 @@ def run_master(
     `LeaseHeld` if another master is running. Raises `MasterStopped` if this master cannot continue,
     after requeuing the jobs that it had claimed.
 
-    `loop_tasks` replaces the site's other work: scheduled actions, disputes, practice matches and
-    pruning. `retry` and `task_name` are passed to the `Dispatcher`.
+    `loop_tasks` replaces the site's other work: scheduled actions, disputes, practice matches,
+    pruning and backups. `retry` and `task_name` are passed to the `Dispatcher`.
     """
     workers = workers or settings.MATCH_WORKERS or usable_cpus()
     owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
@@ -71,9 +72,11 @@ def run_master(
             _pymw_master(workers, checker) as pymw,
             closing(practice_runner),
             closing(PeriodicPruning()) as pruning,
+            closing(NightlyBackups()) as backups,
         ):
             if loop_tasks is None:
-                loop_tasks = (PeriodicTasks(), DisputeRunner(pymw), practice_runner, pruning)
+                disputes = DisputeRunner(pymw)
+                loop_tasks = (PeriodicTasks(), disputes, practice_runner, pruning, backups)
             dispatcher = Dispatcher(
                 pymw=pymw,
                 checker=checker,

@@ -8,7 +8,6 @@ import subprocess
 import time
 from abc import ABC, abstractmethod
 from contextlib import suppress
-from pathlib import Path
 
 from tournament.core.logs.error_report import SAFE_ARGUMENTS
 from tournament.processes import subprocesses
@@ -33,7 +32,6 @@ class PeriodicCommand(ABC):
         self._interval, self._retry_delay = interval, retry_delay
         self._next = time.monotonic() + first_delay
         self._child: subprocess.Popen[bytes] | None = None
-        self._must_lower_priority = False
 
     def is_due(self) -> bool:
         return True
@@ -50,8 +48,6 @@ class PeriodicCommand(ABC):
             self._child = None
             must_retry = status != 0 and self.report_failure(status)
             self._next = time.monotonic() + (self._retry_delay if must_retry else self._interval)
-        if self._child is not None and self._must_lower_priority:
-            self._must_lower_priority = not _lower_priority(self._child.pid)
         return False
 
     def close(self) -> None:
@@ -64,8 +60,8 @@ class PeriodicCommand(ABC):
         self._next = time.monotonic() + self._interval
         try:
             if self.is_due():
-                self._child = subprocesses.start(subprocesses.manage_command(*self.arguments))
-                self._must_lower_priority = self.has_lowest_priority
+                start = _start_idle if self.has_lowest_priority else subprocesses.start
+                self._child = start(subprocesses.manage_command(*self.arguments))
         except OSError:
             self._next = time.monotonic() + self._retry_delay
             log.exception(
@@ -75,17 +71,9 @@ class PeriodicCommand(ABC):
             )
 
 
-def _lower_priority(pid: int) -> bool:
-    """Give a session leader the lowest CPU and I/O priority. Return False to be called again.
-
-    Linux derives the idle I/O class from `SCHED_IDLE`. It may share the CPU between sessions first
-    ("autogroup"), and lets ordinary users change only one session's share per 0.1 s.
-    """
+def _start_idle(argv: list[str]) -> subprocess.Popen[bytes]:
+    """Start a child with the lowest CPU priority, from which Linux derives the idle I/O class."""
+    child = subprocesses.start(argv, nice=_LOWEST_PRIORITY)
     with suppress(OSError):
-        os.setpriority(os.PRIO_PROCESS, pid, _LOWEST_PRIORITY)
-        os.sched_setscheduler(pid, os.SCHED_IDLE, os.sched_param(0))
-    try:
-        Path(f"/proc/{pid}/autogroup").write_text(str(_LOWEST_PRIORITY))
-    except OSError as error:
-        return not isinstance(error, BlockingIOError)
-    return True
+        os.sched_setscheduler(child.pid, os.SCHED_IDLE, os.sched_param(0))
+    return child

@@ -12,9 +12,9 @@ import os
 import re
 import tarfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import IO, Any
+from typing import IO, Any, cast
 
 MANIFEST, CHECKSUMS = "manifest.json", "SHA256SUMS"
 CHUNK = 1 << 20
@@ -67,10 +67,17 @@ class Member(io.RawIOBase):
 
 
 class Writer:
-    """A writer of one backup. `scratch` is an empty temporary file that collects the checksums."""
+    """A writer of one backup. `scratch` is an empty temporary file that collects the checksums.
 
-    def __init__(self, file: IO[bytes], scratch: IO[bytes]) -> None:
-        self._tar: Any = tarfile.TarFile(fileobj=file, mode="w", format=tarfile.GNU_FORMAT)
+    `file` may be a pipe. `check` runs once per `CHUNK` bytes, and may raise to stop the backup.
+    """
+
+    def __init__(
+        self, file: IO[bytes], scratch: IO[bytes], check: Callable[[], None] = lambda: None
+    ) -> None:
+        self._output = _Counting(file, check)
+        output = cast(IO[bytes], self._output)
+        self._tar: Any = tarfile.TarFile(fileobj=output, mode="w", format=tarfile.GNU_FORMAT)
         self._checksums = scratch
 
     def add(self, name: str, source: IO[bytes], size: int, mtime: float | None = None) -> None:
@@ -91,11 +98,29 @@ class Writer:
             status = os.fstat(source.fileno())
             self.add(name, source, status.st_size, status.st_mtime)
 
-    def finish(self) -> None:
+    def finish(self) -> int:
+        """Add the checksums, without which `restore` refuses the backup. Return its size."""
         size = self._checksums.tell()
         self._checksums.seek(0)
         self.add(CHECKSUMS, self._checksums, size)
         self._tar.close()
+        return self._output.tell()
+
+
+class _Counting:
+    """An output that knows its position, which `tarfile` needs and a pipe cannot report."""
+
+    def __init__(self, file: IO[bytes], check: Callable[[], None]) -> None:
+        self._file, self._check, self._size = file, check, 0
+
+    def write(self, data: bytes) -> None:
+        if self._size % CHUNK + len(data) >= CHUNK:
+            self._check()
+        self._file.write(data)
+        self._size += len(data)
+
+    def tell(self) -> int:
+        return self._size
 
 
 class _Hashing:
@@ -128,6 +153,15 @@ def members(file: IO[bytes]) -> Iterator[Member]:
         raise Damaged("its last part is missing")
     if member.sha256() != lines.hexdigest() or _next(tar) is not None:
         raise Damaged("its contents do not match its checksums")
+
+
+def find(file: IO[bytes], name: str) -> Member:
+    """Return one member without reading or verifying the others. Raises BackupError."""
+    tar = _open(file)
+    while (member := _next(tar)) is not None:
+        if member.name == name:
+            return member
+    raise Damaged(f"it lacks {name}")
 
 
 def looks_like_backup(path: Path) -> bool:

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import errno
+import logging
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import CommandError
 from django.db import DatabaseError, OperationalError
 
 from tournament.processes.backup.archive import BackupError
+
+log = logging.getLogger(__name__)
 
 STREAM = "-"
 """The value of FILE that means standard input or standard output."""
@@ -17,13 +21,16 @@ STREAM = "-"
 
 @contextmanager
 def reported_errors(place: object) -> Iterator[None]:
-    """Report expected errors with exit status 2. `place` is where the command writes."""
+    """Report errors with exit status 2. `place` is where the command writes.
+
+    This includes bugs, because Python's own status of 1 would mean that a backup was saved.
+    """
     try:
         yield
     except BackupError as error:
         raise CommandError(str(error), returncode=2) from error
-    except OperationalError:
-        raise  # `manage.py` adds advice for these.
+    except (CommandError, ImproperlyConfigured, OperationalError):
+        raise  # `manage.py` reports these, with advice for database errors.
     except DatabaseError as error:
         raise CommandError(f"Database error: {error}.", returncode=2) from error
     except OSError as error:
@@ -32,3 +39,6 @@ def reported_errors(place: object) -> Iterator[None]:
         else:
             message = f"Cannot use {error.filename or place}: {error.strerror or error}."
         raise CommandError(message, returncode=2) from error
+    except Exception as error:
+        log.exception("The command stopped because of an unexpected error")
+        raise CommandError(f"Unexpected error: {error!r}.", returncode=2) from error

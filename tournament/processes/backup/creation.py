@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import os
-import shutil
-from collections.abc import Container, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Container, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -18,12 +17,13 @@ from django.utils import timezone
 
 from pymw_bridge.atomic_file import TEMP_PREFIX
 from tournament import __version__
+from tournament.core.database.migration_journal import unfinished_migrations
 from tournament.core.database.transactions import snapshot
 from tournament.core.files import runtime_images, store
 from tournament.core.plurals import listed
 from tournament.domain.files.references import missing_files
-from tournament.processes.backup import archive, destination, keys, manifest, tables
-from tournament.processes.backup.archive import BackupError, Writer
+from tournament.processes.backup import archive, destination, guard, keys, manifest, tables
+from tournament.processes.backup.archive import BackupError, Damaged, Writer
 from tournament.processes.backup.manifest import Manifest
 from tournament.volunteers.keyring import keyring_path
 
@@ -42,6 +42,21 @@ class Report:
     problems: list[str] = field(default_factory=list)
 
 
+@dataclass(frozen=True)
+class _Dump:
+    """The database and the keys at one moment.
+
+    `ends` has the offset in `rows` at which each table ends. `referenced` has the digests of the
+    stored files that the rows refer to, by kind.
+    """
+
+    description: Manifest
+    rows: IO[bytes]
+    ends: list[int]
+    referenced: dict[str, set[str]]
+    keys: dict[str, bytes]
+
+
 def back_up(path: Path, *, without: Container[str] = ()) -> Report:
     """Save a verified backup as `path`, leaving out the stored files and images in `without`."""
     path = path.resolve()
@@ -49,59 +64,77 @@ def back_up(path: Path, *, without: Container[str] = ()) -> Report:
     with destination.writing(path) as file:
         # The private key must stay out of reach of the web server, which can read VAR_DIR.
         is_outside = not path.is_relative_to(settings.VAR.resolve())
-        report = _write(file, path.parent, without, with_signing_key=is_outside)
+        report = write_verified(file, path.parent, without, with_signing_key=is_outside)
         if report.problems and path.exists():
-            earlier = path.with_name(f"{path.name}.earlier")
-            if not earlier.exists():
-                _keep(path, earlier)
-            report.notes.append(f"{earlier} is an earlier backup, which may have the lost files.")
+            keep_earlier(path, report)
     return report
 
 
 def back_up_to_stream(stream: IO[bytes]) -> Report:
-    """Write a backup to a temporary file, verify it, and copy it to `stream`."""
-    with TemporaryFile(dir=settings.VAR) as file:
-        report = _write(file, settings.VAR, (), with_signing_key=True)
-        file.seek(0)
-        shutil.copyfileobj(file, stream, archive.CHUNK)
-        stream.flush()
+    """Write a backup to a stream, which cannot be read back.
+
+    The rows are verified before the first byte is written, and each file before it is added. By
+    then this process has left the database, so a stalled reader delays nothing except pruning.
+    """
+    report = Report()
+    with store.deletion_blocked(), _dumped(settings.VAR, report, with_signing_key=True) as dump:
+        guard.leave()
+        _verify_rows(dump)
+        _write(stream, settings.VAR, dump, (), report)
+    stream.flush()
     return report
 
 
-def _keep(path: Path, earlier: Path) -> None:
-    try:
-        os.link(path, earlier)
-    except OSError:  # The file system has no hard links.
-        path.rename(earlier)
-
-
-def _write(
-    file: IO[bytes], folder: Path, without: Container[str], *, with_signing_key: bool
+def write_verified(
+    file: IO[bytes],
+    folder: Path,
+    without: Container[str] = (),
+    *,
+    with_signing_key: bool,
+    check: Callable[[], None] = lambda: None,
 ) -> Report:
-    if "django_migrations" not in tables.names():
-        raise BackupError("The database contains no site. Check DATABASE_URL and VAR_DIR.")
+    """Write a backup to a file in `folder`, and read it back. `check` is passed to the `Writer`."""
     report = Report()
-    with store.deletion_blocked(), TemporaryFile(dir=folder) as checksums:
-        writer = Writer(file, checksums)
-        referenced = _add_database(writer, folder, report)
-        for name, path in _boinc_files(report):  # The master deletes these soon after using them.
-            with suppress(FileNotFoundError):
-                writer.add_file(name, path)
-        found, report.notes = keys.collect(with_signing_key=with_signing_key)
-        for name, content in found.items():
-            writer.add_bytes(name, content)
-        _add_images(writer, without, report)
-        _add_store(writer, referenced, without, report)
-        writer.finish()
-    report.size = file.tell()
+    with (
+        store.deletion_blocked(),
+        _dumped(folder, report, with_signing_key=with_signing_key) as dump,
+    ):
+        _write(file, folder, dump, without, report, check)
     destination.sync(file)
     manifest.verify(file)
     return report
 
 
-def _add_database(writer: Writer, folder: Path, report: Report) -> dict[str, set[str]]:
-    """Add the manifest and the tables. Return the files that their rows refer to, by kind."""
-    with TemporaryFile(dir=folder) as rows:  # A tar header needs the size before the content.
+def keep_earlier(path: Path, report: Report) -> Path:
+    """Give a second name to a backup that an incomplete one will replace, and return that name."""
+    earlier = path.with_name(f"{path.name}.earlier")
+    if not earlier.exists():
+        try:
+            os.link(path, earlier)
+        except OSError:  # The file system has no hard links.
+            path.rename(earlier)
+    report.notes.append(f"{earlier} is an earlier backup, which may have the lost files.")
+    return earlier
+
+
+def check_migrations() -> None:
+    if unfinished := unfinished_migrations(connection):
+        raise BackupError(
+            f"The migration {min(unfinished)} is unfinished, so a backup could not be restored. "
+            "Run `manage.py migrate` first."
+        )
+
+
+def check_site() -> None:
+    if "django_migrations" not in tables.names():
+        raise BackupError("The database contains no site. Check DATABASE_URL and VAR_DIR.")
+
+
+@contextmanager
+def _dumped(folder: Path, report: Report, *, with_signing_key: bool) -> Iterator[_Dump]:
+    """Copy the rows to a temporary file in `folder`, because the manifest must count them first."""
+    check_site()
+    with TemporaryFile(dir=folder) as rows:
         with snapshot():
             now = timezone.now().isoformat(timespec="seconds")
             loader = MigrationLoader(connection)
@@ -117,12 +150,41 @@ def _add_database(writer: Writer, folder: Path, report: Report) -> dict[str, set
             migrations=sorted(map(list, loader.applied_migrations)),
             tables=[table for table, _ in dumped],
         )
-        writer.add_bytes(archive.MANIFEST, description.dump())
-        rows.seek(0)
-        for table, end in dumped:
-            writer.add(table.member, rows, end - rows.tell())
-            report.rows += table.rows
-    return referenced
+        report.rows = sum(table.rows for table in description.tables)
+        found, report.notes = keys.collect(with_signing_key=with_signing_key)
+        yield _Dump(description, rows, [end for _, end in dumped], referenced, found)
+
+
+def _verify_rows(dump: _Dump) -> None:
+    dump.rows.seek(0)
+    expected = sum(table.rows for table in dump.description.tables)
+    if manifest.count_rows("the temporary copy of the rows", dump.rows) != expected:
+        raise Damaged("its tables do not match its manifest")
+
+
+def _write(
+    file: IO[bytes],
+    folder: Path,
+    dump: _Dump,
+    without: Container[str],
+    report: Report,
+    check: Callable[[], None] = lambda: None,
+) -> None:
+    with TemporaryFile(dir=folder) as checksums:
+        writer = Writer(file, checksums, check)
+        writer.add_bytes(archive.MANIFEST, dump.description.dump())
+        dump.rows.seek(0)
+        for table, end in zip(dump.description.tables, dump.ends, strict=True):
+            writer.add(table.member, dump.rows, end - dump.rows.tell())
+        dump.rows.close()  # Free its disk space for the files.
+        for name, path in _boinc_files(report):  # The master deletes these soon after using them.
+            with suppress(FileNotFoundError):
+                writer.add_file(name, path)
+        for name, content in dump.keys.items():
+            writer.add_bytes(name, content)
+        _add_images(writer, without, report)
+        _add_store(writer, dump.referenced, without, report)
+        report.size = writer.finish()
 
 
 def _boinc_files(report: Report) -> Iterator[tuple[str, Path]]:

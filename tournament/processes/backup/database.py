@@ -32,6 +32,8 @@ from tournament.processes.backup.guard import MARKER
 from tournament.processes.backup.manifest import Manifest
 from tournament.processes.migrate import create_tables
 
+MAIN_TABLES = frozenset(model._meta.db_table for model in (User, Team, Tournament))
+"""A site without rows in these tables counts as empty."""
 _SSO_APPS = {"account": "allauth.account", "socialaccount": "allauth.socialaccount"}
 _SSO_MIDDLEWARE = "allauth.account.middleware.AccountMiddleware"
 _SQLITE_SUFFIXES = ("-wal", "-shm", "-journal", "")
@@ -51,7 +53,7 @@ def state() -> State:
             return State.HALF_RESTORED
         if names and "django_migrations" not in names:  # another program's database
             return State.IN_USE
-        used = {model._meta.db_table for model in (User, Team, Tournament)}.intersection(names)
+        used = MAIN_TABLES.intersection(names)
         has_rows = any(tables.run(f"SELECT 1 FROM {tables.quoted(one)} LIMIT 1") for one in used)
     except DatabaseError as error:
         if is_damage(error):

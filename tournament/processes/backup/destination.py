@@ -42,7 +42,7 @@ def _is_replaceable(path: Path) -> bool:
 @contextmanager
 def writing(path: Path) -> Iterator[IO[bytes]]:
     """Yield a private temporary file, which replaces `path` unless the block raises."""
-    _delete_leftovers(path.parent)
+    delete_leftovers(path.parent)
     file, temporary = _create_locked(path.parent)
     try:
         with file:
@@ -78,7 +78,7 @@ def _create_locked(folder: Path) -> tuple[IO[bytes], Path]:
         os.close(descriptor)
 
 
-def _delete_leftovers(folder: Path) -> None:
+def delete_leftovers(folder: Path) -> None:
     """Delete the temporary files of killed backups. A running backup has locked its file."""
     for path in folder.glob(f"{_PREFIX}*{_SUFFIX}"):
         with suppress(OSError), path.open("r+b") as file:

@@ -36,7 +36,7 @@ MARKER = "restore_in_progress"
 STOP_TIMEOUT = 200.0
 """Seconds that a restore waits for other processes. Most background tasks end within 170 s."""
 POLL_INTERVAL = 0.5
-_SITE_LOCK, _RESTORE_LOCK = "site.lock", "restore.lock"
+_SITE_LOCK, _RESTORE_LOCK, _NIGHTLY_LOCK = "site.lock", "restore.lock", "nightly-backup.lock"
 _FIND_MARKER = {
     "sqlite": "SELECT 1 FROM sqlite_master WHERE name = ?",
     "mysql": "SELECT 1 FROM information_schema.tables "
@@ -152,6 +152,27 @@ def site_stopped(write: Callable[[str], object]) -> Iterator[None]:
                     )
                 time.sleep(POLL_INTERVAL / 5)
         yield
+
+
+@contextmanager
+def nightly_backup() -> Iterator[None]:
+    """Raise BackupError if another nightly backup is running."""
+    with _opened(_NIGHTLY_LOCK) as descriptor:
+        if not _try_lock(descriptor, fcntl.LOCK_EX):
+            raise BackupError("Another nightly backup is running.")
+        yield
+
+
+def is_nightly_backup_running() -> bool:
+    return _is_locked(Path(settings.VAR, _NIGHTLY_LOCK))
+
+
+def require_site_user(verb: str) -> None:
+    if os.geteuid() == 0 and settings.VAR.stat().st_uid != 0:
+        raise BackupError(
+            f"Run this command as the user who owns {settings.VAR}. The site could not read "
+            f"files that root {verb}."
+        )
 
 
 def _join() -> None:

@@ -47,6 +47,11 @@ class Manifest:
         return json.dumps({"format": FORMAT, **asdict(self)}, indent=1).encode()
 
 
+def read(file: IO[bytes]) -> Manifest:
+    """Return a backup's manifest without verifying the backup. Raises BackupError."""
+    return _parse(next(archive.members(file)))
+
+
 def verify(file: IO[bytes], visit: Callable[[Member], None] = lambda member: None) -> Manifest:
     """Read a whole backup, and return its manifest. Raises BackupError if anything is wrong.
 
@@ -57,7 +62,7 @@ def verify(file: IO[bytes], visit: Callable[[Member], None] = lambda member: Non
     rows = {}
     for member in members:
         if member.name.startswith("database/"):
-            rows[member.name] = _count_lines(member)
+            rows[member.name] = count_rows(member.name, member)
         else:
             visit(member)
     if rows != {table.member: table.rows for table in manifest.tables}:
@@ -84,9 +89,9 @@ def _check_format(name: str) -> None:
         )
 
 
-def _count_lines(member: Member) -> int:
+def count_rows(name: str, content: IO[bytes] | Member) -> int:
     try:
-        with GzipFile(fileobj=member, mode="rb") as lines:
+        with GzipFile(fileobj=content, mode="rb") as lines:
             return sum(1 for _ in lines)
     except (BadGzipFile, EOFError, zlib.error) as error:
-        raise Damaged(f"{member.name} cannot be decompressed") from error
+        raise Damaged(f"{name} cannot be decompressed") from error

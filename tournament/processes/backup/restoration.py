@@ -10,7 +10,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, contextmanager
@@ -61,7 +60,7 @@ class _Contents:
 
 def restore(file: IO[bytes], *, overwrite: bool, write: Write) -> list[str]:
     """Replace the site with the backup in `file`, and return warnings. Raises BackupError."""
-    _check_user()
+    guard.require_site_user("restores")
     wakeups.disable()  # A background worker looks for queued tasks when it starts.
     with guard.restoring(), ExitStack() as stack:
         _check_state(overwrite)
@@ -146,14 +145,6 @@ def _check_state(overwrite: bool) -> State:
         problem = "already has data" if state is State.IN_USE else "has a damaged database"
         raise BackupError(f"This site {problem}. To replace it with the backup, add --overwrite.")
     return state
-
-
-def _check_user() -> None:
-    if os.geteuid() == 0 and settings.VAR.stat().st_uid != 0:
-        raise BackupError(
-            f"Run this command as the user who owns {settings.VAR}. The site could not read "
-            "files that root restores."
-        )
 
 
 def _check_space(needed: int) -> None:

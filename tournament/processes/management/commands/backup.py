@@ -8,13 +8,12 @@ from typing import Any
 
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError, CommandParser
-from django.db import connection
 from django.template.defaultfilters import pluralize
 
-from tournament.core.database.migration_journal import unfinished_migrations
 from tournament.core.files.disk import size_text
 from tournament.core.plurals import counted
-from tournament.processes.backup import creation
+from tournament.processes.backup import creation, nightly
+from tournament.processes.backup.archive import CHUNK
 from tournament.processes.backup.command import STREAM, reported_errors
 
 
@@ -27,36 +26,58 @@ class Command(BaseCommand):
     requires_system_checks: list[str] = []
 
     def add_arguments(self, parser: CommandParser) -> None:
-        parser.add_argument(
-            "file", metavar="FILE", help="the tar file to create or replace; - for standard output"
+        target = parser.add_mutually_exclusive_group(required=True)
+        target.add_argument(
+            "file",
+            metavar="FILE",
+            nargs="?",
+            help="the tar file to create or replace; - for standard output",
+        )
+        target.add_argument(
+            "--nightly",
+            action="store_true",
+            help="save today's backup in BACKUP_DIR and keep the newest BACKUP_KEEP, as the master "
+            "process does every night",
         )
 
-    def handle(self, *args: Any, file: str, **options: Any) -> None:
-        if unfinished := unfinished_migrations(connection):
-            raise CommandError(
-                f"The migration {min(unfinished)} is unfinished, so a backup could not be restored."
-                " Run `manage.py migrate` first.",
-                returncode=2,
-            )
-        if file == STREAM:
-            if sys.stdout.isatty():
-                raise CommandError("Redirect standard output to a file or a pipe.", returncode=2)
-            with reported_errors(f"{settings.VAR} or standard output"):
-                report = creation.back_up_to_stream(sys.stdout.buffer)
+    def handle(self, *args: Any, file: str | None, **options: Any) -> None:
+        if file is None:
+            with reported_errors(settings.VAR):
+                path, report = nightly.back_up()
+            name = str(path)
+        elif file == STREAM:
+            name, report = "the backup", _to_standard_output()
         else:
-            if file.endswith("/"):
-                raise CommandError(f"Name a file, such as {file}contest.tar.", returncode=2)
-            with reported_errors(file):
-                report = creation.back_up(Path(file))
+            name, report = file, _to_file(file)
         if options["verbosity"]:
             output = self.stderr if file == STREAM else self.stdout
-            output.write(_summary("the backup" if file == STREAM else file, report), str)
+            output.write(_summary(name, report), str)
             for note in report.notes:
                 output.write(f"note: {note}", str)
         for problem in report.problems:
             self.stderr.write(f"warning: {problem}")
         if report.problems:
             raise SystemExit(1)
+
+
+def _to_file(file: str) -> creation.Report:
+    if file.endswith("/"):
+        raise CommandError(f"Name a file, such as {file}contest.tar.", returncode=2)
+    with reported_errors(file):
+        creation.check_migrations()
+        return creation.back_up(Path(file))
+
+
+def _to_standard_output() -> creation.Report:
+    if sys.stdout.isatty():
+        raise CommandError("Redirect standard output to a file or a pipe.", returncode=2)
+    # After a broken pipe, data left in the buffer of `sys.stdout` would change the exit status.
+    with (
+        reported_errors(f"{settings.VAR} or standard output"),
+        open(sys.stdout.fileno(), "wb", CHUNK, closefd=False) as stream,
+    ):
+        creation.check_migrations()
+        return creation.back_up_to_stream(stream)
 
 
 def _summary(name: str, report: creation.Report) -> str:

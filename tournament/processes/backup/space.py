@@ -1,0 +1,64 @@
+"""The disk space that a nightly backup needs, and the checks that leave the site its reserve."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from django.conf import settings
+from django.db import connection
+
+from tournament.core.files import disk, runtime_images, store
+from tournament.core.files.backup_status import space_needed
+from tournament.core.files.disk import size_text
+from tournament.processes.backup import tables
+from tournament.processes.backup.archive import BackupError
+
+ADVICE = "Enlarge the disk, or delete old backups and lower BACKUP_KEEP."
+_PER_FILE = 1300  # a tar header, padding, and two copies of the checksum
+_MARGIN = 1.1
+_DATABASE_SIZE = {
+    "sqlite": "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size",
+    "mysql": "SELECT SUM(data_length) FROM information_schema.tables "
+    "WHERE table_schema = DATABASE()",
+}
+
+
+def estimate() -> int:
+    """Return a generous estimate of the size of a backup, without reading any stored file.
+
+    The database's own size covers both the compressed rows and their temporary copy.
+    """
+    size = int(tables.run(_DATABASE_SIZE[connection.vendor])[0][0] or 0)
+    for path in _files():
+        with suppress(OSError):
+            size += path.stat().st_size + _PER_FILE
+    return int(size * _MARGIN)
+
+
+def _files() -> Iterator[Path]:
+    yield from (path for _, path in store.files())
+    yield from (image.path for image in runtime_images.store().all())
+    yield from Path(settings.VAR, "boinc").rglob("*")
+
+
+def require(folder: Path, size: int) -> None:
+    """Raise BackupError unless a backup of this size fits."""
+    free = shutil.disk_usage(folder).free
+    if free < space_needed(size):
+        raise BackupError(
+            f"The backup needs about {size_text(size)}, and {size_text(disk.MIN_FREE_BYTES)} must "
+            f"stay free for the site, but the disk of {folder} has only {size_text(free)} free. "
+            f"{ADVICE}"
+        )
+
+
+def require_reserve(folder: Path) -> None:
+    """Raise BackupError if a running backup has reached the reserve despite the estimate."""
+    if shutil.disk_usage(folder).free < space_needed(0):
+        raise BackupError(
+            f"The backup was stopped, because the disk of {folder} had less than "
+            f"{size_text(disk.MIN_FREE_BYTES)} free. {ADVICE}"
+        )
