@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -16,7 +17,7 @@ MIN_FREE_INODES = 50_000
 
 @dataclass(frozen=True)
 class Volume:
-    """A file system. `name` is `data`, `store`, `images` or `database`, after its first use.
+    """A file system. `name` is `data`, `store`, `images`, `database` or `backups`, after its use.
 
     `free_inodes` is None if the file system does not limit the number of files.
     """
@@ -29,22 +30,32 @@ class Volume:
 
 
 def volumes() -> list[Volume]:
-    """Return each file system that the site writes to, once. A MySQL server's is not included."""
+    """Return each file system that the site needs, once. A MySQL server's is not included."""
     places = {"data": Path(settings.VAR), "store": store.root(), "images": Path(settings.IMAGES)}
     database = settings.DATABASES["default"]
     if str(database["ENGINE"]).endswith("sqlite3"):
         places["database"] = Path(str(database["NAME"]))
     found: dict[int, Volume] = {}
     for name, path in places.items():
-        try:
-            device, usage = path.stat().st_dev, os.statvfs(path)
-        except OSError:  # The path has not been created yet.
-            continue
-        if usage.f_blocks and not usage.f_flag & os.ST_RDONLY:
-            free, total = usage.f_bavail * usage.f_frsize, usage.f_blocks * usage.f_frsize
-            inodes = usage.f_favail if usage.f_files else None
-            found.setdefault(device, Volume(name, path, free, total, inodes))
+        with suppress(OSError):  # The path has not been created yet.
+            if volume := _measure(name, path):
+                found.setdefault(path.stat().st_dev, volume)
     return list(found.values())
+
+
+def backup_volume() -> Volume | None:
+    """Return the file system of `BACKUP_DIR`, if it is usable. The site works without it."""
+    with suppress(OSError):
+        return _measure("backups", settings.BACKUP_DIR) if settings.BACKUP_DIR else None
+    return None
+
+
+def _measure(name: str, path: Path) -> Volume | None:
+    usage = os.statvfs(path)
+    if not usage.f_blocks or usage.f_flag & os.ST_RDONLY:
+        return None
+    free, total = usage.f_bavail * usage.f_frsize, usage.f_blocks * usage.f_frsize
+    return Volume(name, path, free, total, usage.f_favail if usage.f_files else None)
 
 
 def low_space() -> list[str]:

@@ -1,4 +1,4 @@
-"""The site's Prometheus metrics. Each one is listed in docs/monitoring.md.
+"""The site's Prometheus metrics. Each one is listed in docs/maintenance.md.
 
 Numbers of rows are gauges, because they fall when a tournament is deleted.
 """
@@ -6,10 +6,12 @@ Numbers of rows are gauges, because they fall when a tournament is deleted.
 from __future__ import annotations
 
 import logging
+import threading
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 from itertools import accumulate
 
+from django.conf import settings
 from django.db import DatabaseError
 from django.db.models import Count, Max
 from prometheus_client.core import (
@@ -23,7 +25,7 @@ from prometheus_client.registry import Collector
 from tournament import __version__
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.classroom.queues import all_queues
-from tournament.core.files import disk
+from tournament.core.files import backup_status, disk
 from tournament.core.times import age
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import Job, Match, Tournament
@@ -37,6 +39,8 @@ from . import readiness, request_times
 log = logging.getLogger(__name__)
 
 _QUEUE_STATES = ("waiting", "deferred", "running", "failed")
+_BACKUP_DISK_TIMEOUT = 1.0
+_backup_disk = threading.Lock()
 
 
 class SiteCollector(Collector):
@@ -51,7 +55,7 @@ class SiteCollector(Collector):
             "check",
             {k: one.is_ok for k, one in checks.items() if one.status != readiness.Status.UNKNOWN},
         )
-        yield from _disks()
+        yield from _storage()
         yield from _requests()
         if checks["database"].is_ok:
             try:
@@ -127,8 +131,39 @@ def _heartbeats() -> Metric:
     )
 
 
-def _disks() -> Iterator[Metric]:
+def _storage() -> Iterator[Metric]:
     volumes = disk.volumes()
+    if settings.BACKUP_DIR is not None:
+        status = backup_status.read()
+        volume, is_backup_missing = _probe_backup_disk(status)
+        volumes += [volume] if volume else []
+        yield GaugeMetricFamily(
+            "pacman_backup_last_success_timestamp_seconds",
+            "Unix time of the last nightly backup that lacks no files, or 0.",
+            value=0 if is_backup_missing else status.good_at,
+        )
+        yield GaugeMetricFamily(
+            "pacman_backup_next_size_bytes",
+            "Estimate of the free space that the next nightly backup needs, with the reserve.",
+            value=backup_status.space_needed(status.estimated_size),
+        )
+    yield from _disks(volumes)
+
+
+def _probe_backup_disk(status: backup_status.Status) -> tuple[disk.Volume | None, bool]:
+    """Return the backup volume, and whether the last good backup is known to be missing.
+
+    One scrape at a time accesses the disk, so a network share that hangs occupies only one thread.
+    """
+    if not _backup_disk.acquire(timeout=_BACKUP_DISK_TIMEOUT):
+        return None, False
+    try:
+        return disk.backup_volume(), not status.has_good_backup()
+    finally:
+        _backup_disk.release()
+
+
+def _disks(volumes: list[disk.Volume]) -> Iterator[Metric]:
     free = {volume.name: volume.free_bytes for volume in volumes}
     size = {volume.name: volume.total_bytes for volume in volumes}
     inodes = {one.name: one.free_inodes for one in volumes if one.free_inodes is not None}

@@ -66,6 +66,7 @@ def test_an_unusable_token_is_rejected_without_printing_it(monkeypatch, token):
 def test_a_scrape_has_the_documented_metrics_and_no_names(
     database_file, heartbeat, client, settings
 ):
+    settings.BACKUP_DIR = settings.VAR
     running("Secret cup")
     text = client.get("/metrics", headers=AUTHORISED).text
     assert "secret" not in text.lower()
@@ -74,7 +75,7 @@ def test_a_scrape_has_the_documented_metrics_and_no_names(
     assert found["pacman_disk_size_bytes", "data"] > 0
     for process in ("master", "worker"):
         assert found["pacman_heartbeat_timestamp_seconds", process] == timezone.now().timestamp()
-    page = (settings.PAGES / "docs" / "monitoring.md").read_text("utf-8")
+    page = (settings.PAGES / "docs" / "maintenance.md").read_text("utf-8")
     documented = set(re.findall(r"^\| `(pacman_\w+)`", page, re.MULTILINE))
     assert documented == set(re.findall(r"^# TYPE (\w+)", text, re.MULTILINE))
     queues = {key[1] for key in found if key[0] == "pacman_queue_items"}

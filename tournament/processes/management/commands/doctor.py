@@ -14,6 +14,7 @@ from tournament.core.files import disk
 from tournament.core.plurals import counted
 from tournament.pipeline.submissions.checks import regenerate_gif
 from tournament.processes import doctor
+from tournament.processes.doctor import backups
 from tournament.processes.doctor.lost_files import checks_without_gif, lost_files, regenerate
 from tournament.processes.doctor.prerequisites import missing_tools
 from tournament.web.stalls import report
@@ -21,12 +22,12 @@ from tournament.web.stalls.stall import Stall
 
 LOST_FILES_HINT = """\
     Copy these files from a backup into VAR_DIR/store (see "Regenerate missing files" in
-    docs/backups.md). If no backup has them, run
+    docs/maintenance.md). If no backup has them, run
     `manage.py doctor --make-again` to regenerate the replays, agent logs and GIFs of tournaments
     and checks. Missing submissions must be uploaded again."""
 LOW_SPACE_HINT = """\
     Enlarge the volume, set RETENTION_DAYS, or delete old tournaments and courses.
-    `manage.py prune --dry-run` shows what can be freed. See docs/disk-space.md."""
+    `manage.py prune --dry-run` shows what can be freed. See docs/maintenance.md."""
 
 
 class Command(BaseCommand):
@@ -68,14 +69,21 @@ class Command(BaseCommand):
         self._print_stalls(stalls)
         low = disk.low_space()
         self._print_low_space(low)
+        at_risk = backups.warnings(has_database=not pending)
+        self._print_backups(at_risk)
         notes = [*pending, *missing_tools()]
         for note in notes:
             self.stdout.write(self.style.WARNING(f"note: {note}"))
-        if not findings and not notes and not lost and not stalls and not low:
+        if not any((findings, notes, lost, stalls, low, at_risk)):
             self.stdout.write(self.style.SUCCESS("No problems found."))
         is_stalled = any(stall.is_error for stall in stalls)
         if lost or is_stalled or any(finding.is_serious() for finding in findings):
             raise SystemExit(1)
+
+    def _print_backups(self, warnings: list[str]) -> None:
+        self.stdout.write(backups.summary())
+        for warning in warnings:
+            self.stdout.write(self.style.WARNING(f"backups: {warning}"))
 
     def _print_low_space(self, messages: list[str]) -> None:
         for message in messages:
