@@ -129,7 +129,9 @@ printf '\nhttp://upgraded.test {\n\trespond upgraded\n}\n' \
 git -C "$folder/origin" -c user.name=Test -c user.email=test@uni.example -c commit.gpgsign=false \
     commit --quiet --all --message "Change the proxy"
 git pull --quiet --ff-only
-docker compose up --build --wait
+docker compose pull --ignore-buildable
+docker compose build --pull
+docker compose up --wait
 check_pages
 [ "$(request --header 'Host: upgraded.test' http://127.0.0.1/)" = upgraded ] ||
     fail "The proxy still has its old configuration."
