@@ -96,7 +96,7 @@ def _configure(config: dict[str, Any]) -> None:
     _adopt_orphans()
 
 
-def _lower_session_priority() -> bool:
+def lower_session_priority() -> bool:
     """Give the worker's session the worker's niceness. Return False to be called again later.
 
     Linux can share the CPU between sessions first ("autogroup"), and each worker has its own. Its
@@ -139,7 +139,7 @@ class _Worker:
         self._pid = os.getpid()
         self._spill_prefix: str = config["spill_prefix"]
         self._max_result: int = config["max_result"]
-        self._is_priority_set = not config["nice"] or _lower_session_priority()
+        self._is_priority_set = not config["nice"] or lower_session_priority()
 
     def serve(self, tasks: int) -> bool:
         """Run up to `tasks` tasks (0 for no limit). Return False if the master disconnects."""
@@ -149,7 +149,7 @@ class _Worker:
             message = os.read(self._inbox, MAX_DATAGRAM)
             if not message:
                 return False
-            self._is_priority_set = self._is_priority_set or _lower_session_priority()
+            self._is_priority_set = self._is_priority_set or lower_session_priority()
             self._serve_one(loads(message))
             os.fchdir(self._home)  # The task may have changed the working directory.
             completed += 1

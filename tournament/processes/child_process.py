@@ -15,11 +15,11 @@ _MAX_LINE_LENGTH = 10_000
 class Child:
     """A running command whose stdout and stderr are merged and read line by line."""
 
-    def __init__(self, argv: Sequence[str]) -> None:
+    def __init__(self, argv: Sequence[str], nice: int = 0) -> None:
         reader, writer = os.pipe()
         os.set_blocking(reader, False)
         try:
-            self._process = subprocesses.start(argv, stdout=writer, stderr=writer)
+            self._process = subprocesses.start(argv, nice=nice, stdout=writer, stderr=writer)
         finally:
             os.close(writer)
         self._output = reader

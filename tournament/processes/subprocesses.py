@@ -7,14 +7,18 @@ import os
 import signal
 import subprocess
 import sys
+import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from django.conf import settings
 
+from pymw_bridge.child.main import lower_session_priority
+
 MAX_WORKERS = 256
 """The highest value of the `--workers` option."""
 _PR_SET_PDEATHSIG = 1
+_PRIORITY_ATTEMPTS = 20
 _prctl = ctypes.CDLL(None, use_errno=True).prctl
 
 
@@ -23,19 +27,33 @@ def start(
     *,
     environment: Mapping[str, str] | None = None,
     death_signal: int = signal.SIGTERM,
+    nice: int = 0,
     **options: Any,
 ) -> subprocess.Popen[bytes]:
     """Start a child in a new session. It gets `death_signal` when this process dies in any way.
 
     Call this from the main thread. Linux sends the signal as soon as the thread that started the
     child exits, even if the rest of this process is still running.
+
+    `nice` lowers the CPU priority of the child and of its session.
     """
+    tie = _die_with_parent(os.getpid(), death_signal)
+
+    def prepare() -> None:
+        tie()
+        if nice:
+            os.nice(nice)
+            for _ in range(_PRIORITY_ATTEMPTS):
+                if lower_session_priority():
+                    break
+                time.sleep(0.05)
+
     return subprocess.Popen(  # noqa: S603 - our own argv, no shell
         argv,
         env=dict(environment) if environment is not None else None,
         stdin=subprocess.DEVNULL,
         start_new_session=True,
-        preexec_fn=_die_with_parent(os.getpid(), death_signal),
+        preexec_fn=prepare,
         **options,
     )
 

@@ -36,6 +36,7 @@ class Service:
 
     name: str
     argv: Sequence[str]
+    nice: int = 0
     child: Child | None = None
     restart_delay: float = INITIAL_RESTART_DELAY
     restart_at: float = 0.0
@@ -44,8 +45,8 @@ class Service:
 class Supervisor:
     """Keeps a list of commands running. They are started and stopped in the given order."""
 
-    def __init__(self, commands: Sequence[tuple[str, Sequence[str]]], write: WriteLine) -> None:
-        self._services = [Service(name, argv) for name, argv in commands]
+    def __init__(self, services: Sequence[Service], write: WriteLine) -> None:
+        self._services = services
         self._write = write
         self._selector = selectors.DefaultSelector()
         self._stop_signals = 0
@@ -90,7 +91,7 @@ class Supervisor:
             self._schedule_restart(service, service.child)
 
     def _start(self, service: Service) -> None:
-        child = service.child = Child(service.argv)
+        child = service.child = Child(service.argv, service.nice)
         self._selector.register(child, selectors.EVENT_READ, lambda: self._relay(service, child))
         self._write(service.name, f"started (process {child.pid})")
 

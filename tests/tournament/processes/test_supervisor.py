@@ -12,9 +12,9 @@ from tests.subprocesses import Program, await_gone
 
 DRIVER = """
 import sys
-from tournament.processes.supervisor import Supervisor
+from tournament.processes.supervisor import Service, Supervisor
 names = sys.argv[2:]
-children = [(name, [sys.executable, "-u", "-c", sys.argv[1], name]) for name in names]
+children = [Service(name, [sys.executable, "-u", "-c", sys.argv[1], name]) for name in names]
 Supervisor(children, lambda label, line: print(label, "|", line, flush=True)).run()
 """
 EXITS_ON_SIGTERM = """
