@@ -20,12 +20,12 @@ def raise_open_file_limit(wanted: int) -> None:
             resource.setrlimit(resource.RLIMIT_NOFILE, (possible, hard))
 
 
-def connection_limit(threads: int) -> int:
-    """Return how many connections a process may accept without running out of file descriptors."""
+def connection_limit() -> int:
+    """Return how many connections a process may accept, if each can be sending a file."""
     files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     if files == resource.RLIM_INFINITY:
         return MAX_CONNECTIONS
-    return min(MAX_CONNECTIONS, max(files - reserved_files(threads), files // 2))
+    return min(MAX_CONNECTIONS, files // 2)
 
 
 def reserved_files(threads: int) -> int:

@@ -12,7 +12,7 @@ import resource, sys
 from tournament.processes.connection_limits import connection_limit, raise_open_file_limit
 resource.setrlimit(resource.RLIMIT_NOFILE, (256, int(sys.argv[1])))
 raise_open_file_limit(10_000)
-print(resource.getrlimit(resource.RLIMIT_NOFILE)[0], connection_limit(threads=64))
+print(resource.getrlimit(resource.RLIMIT_NOFILE)[0], connection_limit())
 """
 
 

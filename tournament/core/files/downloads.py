@@ -13,6 +13,7 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
 from tournament.core.database.transactions import snapshot
+from tournament.core.http.buffered_socket import BufferedSocket
 from tournament.core.http.concurrency import (
     USER_DOWNLOADS,
     SlotFile,
@@ -25,13 +26,23 @@ RETRY_AFTER = 60  # seconds
 
 
 def download(
-    request: HttpRequest, open_file: Callable[[], BinaryIO], *, name: str, kind: str
+    request: HttpRequest,
+    open_file: Callable[[], BinaryIO],
+    *,
+    name: str,
+    kind: str,
+    is_shared: bool = False,
 ) -> HttpResponseBase:
     """Return the file from `open_file` as an attachment called `name`.
 
     `kind` is the content type. If too many downloads are in progress, a 503 page is returned and
-    `open_file` is not called.
+    `open_file` is not called. The limit does not apply to a file that `is_shared` by all who
+    download it, if the server can send it without one of the threads that answer requests.
     """
+    if is_shared and isinstance(request.META.get("gunicorn.socket"), BufferedSocket):
+        whole = FileResponse(open_file(), as_attachment=True, filename=name, content_type=kind)
+        whole.block_size = 2**26  # A BytesIO then yields its bytes at once, without a copy.
+        return whole
     free = slots(USER_DOWNLOADS)
     try:
         free.acquire()

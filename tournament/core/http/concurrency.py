@@ -2,7 +2,8 @@
 
 A client that uploads or downloads one byte per second holds a thread the whole time. Each transfer
 therefore takes one of a fixed number of slots. A client that gets no slot is asked to retry later,
-which BOINC clients do automatically.
+which BOINC clients do automatically. Under `manage.py web`, sending a stored file takes a slot only
+for a moment, because a `BufferedSocket` takes the file over.
 """
 
 from __future__ import annotations

@@ -101,7 +101,9 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
         response: HttpResponseBase = HttpResponseNotModified()
     else:
         path, name = gzipped or image.path, f"{sha256}.wasm"
-        response = send(request, lambda: path.open("rb"), name=name, kind="application/wasm")
+        response = send(
+            request, lambda: path.open("rb"), name=name, kind="application/wasm", is_shared=True
+        )
         if response.status_code != 200:
             return response
         # for the browser's script, which counts uncompressed bytes

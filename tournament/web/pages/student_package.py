@@ -55,7 +55,13 @@ def download(request: HttpRequest, name: str) -> HttpResponseBase:
         if _ANY_VERSION.fullmatch(name):  # course handouts contain the URL of an earlier release
             return redirect("kit", WHEEL)
         raise Http404("Package not found. The Get started page has the install command.")
-    return send_file(request, lambda: io.BytesIO(wheel_bytes()), name=WHEEL, kind="application/zip")
+    return send_file(
+        request,
+        lambda: io.BytesIO(wheel_bytes()),
+        name=WHEEL,
+        kind="application/zip",
+        is_shared=True,
+    )
 
 
 @cache

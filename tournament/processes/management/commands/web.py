@@ -20,7 +20,9 @@ from tournament.processes.connection_limits import (
 )
 
 KEEP_ALIVE = 5
-"""Seconds for which an idle connection stays open: longer than the interval between polls."""
+"""Seconds for which an idle connection stays open: longer than the interval between polls, and
+than `keepalive` in the Caddyfile.
+"""
 
 
 class Command(BaseCommand):
@@ -54,7 +56,7 @@ class Command(BaseCommand):
             os.environ.pop(f"{name}_FILE", None)
             os.environ[name] = str(number)
         export_address(host, port)
-        raise_open_file_limit(MAX_CONNECTIONS + reserved_files(threads))
+        raise_open_file_limit(2 * MAX_CONNECTIONS + reserved_files(threads))
         self.stdout.flush()
         command = gunicorn_command(with_port(host, port), processes, threads)
         os.execv(sys.executable, command)  # noqa: S606 - no shell
@@ -72,7 +74,7 @@ def gunicorn_command(address: str, processes: int, threads: int) -> list[str]:
         *("--bind", address, "--worker-class", "tournament.processes.web_worker.WebWorker"),
         *("--workers", str(processes)),
         *("--threads", str(threads), "--graceful-timeout", "5", "--timeout", "60"),
-        *("--worker-connections", str(connection_limit(threads)), "--keep-alive", str(KEEP_ALIVE)),
+        *("--worker-connections", str(connection_limit()), "--keep-alive", str(KEEP_ALIVE)),
         *("--log-level", "warning", "--no-control-socket"),
         *("--access-logformat", f'{visitor} %(t)s "%(m)s %(U)s" %(s)s %(B)s "%(a)s"'),
     ]

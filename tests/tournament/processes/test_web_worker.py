@@ -1,0 +1,123 @@
+"""Tests that slow clients hold up neither gunicorn's main loop nor its only thread."""
+
+from __future__ import annotations
+
+import random
+import socket
+from contextlib import ExitStack, closing
+from http.client import HTTPConnection, HTTPResponse
+
+import pytest
+
+from tests.live_site import free_port, is_listening
+from tests.subprocesses import Program
+from tests.timeouts import LONG_TIMEOUT
+from tournament.processes.management.commands.web import gunicorn_command
+
+pytestmark = pytest.mark.xdist_group("web_worker")
+
+CONTENT = random.Random(1).randbytes(8_000_000)  # more than the kernel buffers
+APPLICATION = """
+import functools, pathlib, tempfile
+from gunicorn import util
+from gunicorn.workers import gthread
+
+# Any wait for a client now lasts until the test fails.
+util.close_graceful = functools.partial(util.close_graceful, timeout=3600)
+gthread.DEFAULT_WORKER_DATA_TIMEOUT = 3600
+FILE = pathlib.Path(__file__).with_name("file")
+CONTENT = FILE.read_bytes()
+
+def application(environ, start_response):
+    kind = environ["PATH_INFO"][1:]
+    small = environ["wsgi.input"].read() or b"small"
+    start_response("200 OK", [("Content-Length", str(len(CONTENT if kind else small)))])
+    if kind == "file":
+        return environ["wsgi.file_wrapper"](FILE.open("rb"))
+    if kind == "temporary":
+        file = tempfile.TemporaryFile()
+        file.write(CONTENT)
+        file.seek(0)
+        return environ["wsgi.file_wrapper"](file)
+    if kind == "chunks":
+        return (CONTENT[at : at + 5000] for at in range(0, len(CONTENT), 5000))
+    return [CONTENT if kind else small]
+"""
+
+
+@pytest.fixture(scope="module")
+def port(tmp_path_factory):
+    folder, port = tmp_path_factory.mktemp("web_worker"), free_port()
+    (folder / "file").write_bytes(CONTENT)
+    (folder / "sample.py").write_text(APPLICATION)
+    command = gunicorn_command(f"127.0.0.1:{port}", processes=1, threads=1)
+    command[command.index("tournament.wsgi:application")] = "sample"
+    with Program([*command, "--pythonpath", str(folder)]) as server:
+        server.await_true(lambda: is_listening(port))
+        yield port
+
+
+def connect(port):
+    return socket.create_connection(("127.0.0.1", port), timeout=LONG_TIMEOUT)
+
+
+def begin(client, path, headers=""):
+    client.sendall(f"GET {path} HTTP/1.1\r\nHost: localhost\r\n{headers}\r\n".encode())
+    response = HTTPResponse(client)
+    response.begin()
+    return closing(response)
+
+
+def is_answered(port):
+    with closing(HTTPConnection("127.0.0.1", port, timeout=LONG_TIMEOUT)) as connection:
+        connection.request("GET", "/")
+        return connection.getresponse().read() == b"small"
+
+
+@pytest.mark.parametrize("headers", ["", "Connection: close\r\n"])
+@pytest.mark.parametrize("path", ["/file", "/bytes"])
+def test_unread_responses_delay_nobody_and_arrive_whole(path, headers, port):
+    with ExitStack() as stack:
+        clients = [stack.enter_context(connect(port)) for _ in range(5)]
+        responses = [stack.enter_context(begin(one, path, headers)) for one in clients]
+        assert is_answered(port)
+        assert [one.read() == CONTENT for one in responses] == [True] * 5
+
+
+def test_a_client_that_does_not_close_its_connection_delays_nobody(port):
+    with connect(port) as client, begin(client, "/", "Connection: close\r\n") as response:
+        assert (response.read(), client.recv(1)) == (b"small", b"")
+        assert is_answered(port)
+
+
+def test_a_connection_that_is_opened_in_advance_delays_nobody(port):
+    with connect(port) as client:
+        assert is_answered(port)
+        with begin(client, "/") as response:
+            assert response.read() == b"small"
+
+
+def test_one_connection_serves_every_kind_of_response_in_turn(port):
+    with connect(port) as client:
+        for path in ("/file", "/chunks", "/temporary", "/bytes", "/file"):
+            with begin(client, path) as response:
+                assert response.read() == CONTENT, path
+
+
+@pytest.mark.parametrize("path", ["/file", "/bytes", "/chunks", "/temporary"])
+def test_an_abandoned_download_leaves_the_server_working(path, port):
+    with connect(port) as client, begin(client, path):
+        pass
+    assert is_answered(port)
+
+
+def test_a_client_that_waits_for_permission_can_send_its_body(port):
+    with connect(port) as client:
+        client.sendall(
+            b"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n"
+        )
+        assert client.recv(100).startswith(b"HTTP/1.1 100 ")
+        client.sendall(b"body")
+        with closing(HTTPResponse(client)) as response:
+            response.begin()
+            assert response.read() == b"body"
