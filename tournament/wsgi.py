@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import os
 
+import django
+from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.wsgi import get_wsgi_application
 
 from tournament.core.database.request_scope import Application, with_connection_pool
+from tournament.core.http import static_files
 from tournament.core.logs.redaction import redact_server_logs
 from tournament.processes.backup import guard
 
@@ -28,6 +31,9 @@ def _start() -> Application:
     return pooled
 
 
+django.setup(set_prefix=False)
+if not settings.DEBUG:
+    static_files.publish()
 _django = get_wsgi_application()
 redact_server_logs()
 application = guard.web_application(_start)

@@ -1,4 +1,4 @@
-// Live updates of a tournament's page from one feed, whose URL is in <main data-feed>. live.js loads this module.
+// Live updates of a tournament's page from one feed, whose URL is in <main data-feed>.
 //
 // The feed has a fragment for each element with data-live, with the same id. It is the same for all spectators,
 // so this script highlights the visitor's team, which is in <main data-own-team>.
@@ -6,8 +6,6 @@ import { announce, poll, watchAll } from "./live.js";
 import { morph } from "./morph.js";
 
 const INTERVAL_MS = 3000;
-const { feed, ownTeam } = document.querySelector("main").dataset;
-const header = document.getElementById("progress");
 
 function updatePart(part, fresh) {
   const { say } = part.dataset;
@@ -19,7 +17,7 @@ function updatePart(part, fresh) {
   if (part.dataset.say !== say) announce(part.dataset.say);
 }
 
-function update(fragments) {
+function update(fragments, ownTeam) {
   for (const element of fragments.querySelectorAll("[data-team]")) {
     if (element.dataset.team === ownTeam) element.classList.add("is-own");
   }
@@ -30,11 +28,15 @@ function update(fragments) {
   }
 }
 
-function reportStop() {
+function reportStop(header) {
   const text = "Live updates have stopped. Reload the page to see the current state.";
   header.append(Object.assign(document.createElement("p"), { className: "note", textContent: text }));
   announce(text);
 }
 
-// After the tournament has ended, the banner may still show another one that is running.
-poll(() => header.dataset.live && feed, update, INTERVAL_MS).then((hasEnded) => (hasEnded ? watchAll() : reportStop()));
+export async function watchFeed(url, ownTeam) {
+  const header = document.getElementById("progress");
+  const hasEnded = await poll(() => header.dataset.live && url, (fragments) => update(fragments, ownTeam), INTERVAL_MS);
+  if (hasEnded) watchAll(); // The banner may still show another tournament that is running.
+  else reportStop(header);
+}

@@ -107,6 +107,3 @@ function watch(part) {
 }
 
 export const watchAll = () => document.querySelectorAll("[data-live]").forEach(watch);
-
-if (document.querySelector("main[data-feed]")) import("./live-feed.js").catch(watchAll);
-else watchAll();

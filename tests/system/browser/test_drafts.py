@@ -141,7 +141,8 @@ def test_unsubmitted_work_stays_open_or_is_pointed_out(own_site, member):
     write(ben, "unfinished = 1")
     ben.keyboard.press("Control+s")
     assert ben.evaluate(
-        "import('/static/js/play/workspace.js').then((m) => m.workspace.versions.flush())"
+        "import(new URL('workspace.js', document.getElementById('play-script').src))"
+        ".then((m) => m.workspace.versions.flush())"
     )
     play(ben)
     code, notice = ben.locator(".cm-content"), ben.locator(".play-notice")

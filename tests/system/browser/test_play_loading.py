@@ -23,7 +23,7 @@ def test_an_action_that_failed_offline_can_be_retried(fresh_page: Page, button: 
     page = fresh_page
     page.goto("/play/")
     expect(page.locator("#start")).to_be_enabled()
-    page.route("**/static/js/**", lambda route: route.abort())
+    page.route("**/static/**/*.js", lambda route: route.abort())
     write(page, AGENT.format("pass"))
     press(page, button)
     expect_status(page, "Cannot reach the site")

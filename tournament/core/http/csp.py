@@ -29,5 +29,6 @@ with_editor: Decorator = csp_update({"script-src": SCRIPT_SOURCES, "style-src": 
 
 def add_policy(headers: Headers, path: str, url: str) -> None:
     """Add the policy header to Web Worker scripts. WhiteNoise calls this for every static file."""
-    if url in WORKER_POLICIES:
-        headers["Content-Security-Policy"] = WORKER_POLICIES[url]
+    for unversioned, policy in WORKER_POLICIES.items():
+        if url.endswith(unversioned.removeprefix("/static")):
+            headers["Content-Security-Policy"] = policy

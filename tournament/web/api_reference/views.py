@@ -7,15 +7,11 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_safe
 
 from tournament.web.api.middleware import ROOT
-from tournament.web.common.context_processors import assets_without
-
-_UNUSED_SHEETS = ("tables", "reports", "tournaments", "ratings", "layouts", "volunteers")
 
 
 @require_safe
 def reference(request: HttpRequest) -> HttpResponse:
-    context = {"schema_url": f"{ROOT}openapi.json", "page_assets": assets_without(_UNUSED_SHEETS)}
-    return render(request, "api_reference.html", context)
+    return render(request, "api_reference.html", {"schema_url": f"{ROOT}openapi.json"})
 
 
 @require_safe

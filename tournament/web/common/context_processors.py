@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from django.conf import settings
@@ -14,51 +14,10 @@ from django.utils.functional import SimpleLazyObject
 from tournament import __version__
 from tournament.domain.permissions import Resource, course_access, is_viewing_as_student
 from tournament.domain.tournaments.labels import uses_volunteers
-from tournament.domain.tournaments.progress import live_strip
+from tournament.domain.tournaments.progress import LiveStrip, live_strip
 from tournament.results.notices.selectors import unread
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
-
-STYLESHEETS = (
-    "tokens",
-    "base",
-    "frame",
-    "components",
-    "tables",
-    "forms",
-    "reports",
-    "tournaments",
-    "ratings",
-    "layouts",
-    "volunteers",
-)
-SCRIPTS = (
-    "live",
-    "copy",
-    "dialog",
-    "sort",
-    "gif-toggle",
-    "crosstab",
-    "tabs",
-    "local-time",
-    "upload",
-)
-
-
-def assets_without(
-    sheets: Collection[str] = (), scripts: Collection[str] = ()
-) -> dict[str, list[str]]:
-    """Return the paths of the shared style sheets and scripts, except for the named ones.
-
-    A long page passes the result to `base.html` as `page_assets`, to stay small.
-    """
-    return {
-        "sheets": [
-            "fonts/inter.css",
-            *(f"css/{one}.css" for one in STYLESHEETS if one not in sheets),
-        ],
-        "scripts": [f"js/{name}.js" for name in SCRIPTS if name not in scripts],
-    }
 
 
 @dataclass(frozen=True)
@@ -126,6 +85,10 @@ def _unread_count(request: HttpRequest) -> int | None:
     return unread(request.user.pk, course_of(request)).count()
 
 
+def _strip(request: HttpRequest) -> LiveStrip | None:
+    return live_strip(course_of(request)) if current_access(request).is_visible else None
+
+
 def _frame(request: HttpRequest) -> dict[str, Any]:
     return {
         "home": _home(request),
@@ -136,11 +99,10 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
         ],
         "unread": _unread_count(request),
         "nav": navigation(request),
-        "strip": live_strip(course_of(request)) if current_access(request).is_visible else None,
+        "strip": partial(_strip, request),
         "student_view": is_viewing_as_student(request.user),
         "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
         "retention_days": settings.RETENTION_DAYS,
         "uses_volunteers": uses_volunteers(),
         "version": __version__,
-        "assets": assets_without(),
     }

@@ -14,14 +14,12 @@ from django.views.decorators.http import require_safe
 from pacman_engine.teams.upload.unzip import megabytes
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import may
-from tournament.web.common.context_processors import assets_without
 from tournament.web.guide import loader
 from tournament.web.guide.contents import Reader
 from tournament.web.guide.redirects import MOVED_PAGES, moved_sections
 from tournament.web.guide.search import ranking
 
 MAX_QUESTION_LENGTH = 500
-_PAGE_ASSETS = assets_without(scripts=("gif-toggle", "crosstab", "upload"))
 
 
 @require_safe
@@ -60,7 +58,6 @@ def page(request: HttpRequest, name: str) -> HttpResponse:
         "name": name,
         "shelves": loader.pages_by_reader(),
         "moved": moved_sections(name),
-        "page_assets": _PAGE_ASSETS,
     }
     return render(request, "guide/page.html", context)
 

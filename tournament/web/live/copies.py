@@ -21,7 +21,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.current_course import urlconf_of
 from tournament.web.live import fragments
 from tournament.web.live.access import Scope
-from tournament.web.live.fragments import SpectatorFeeds, TableChoice
+from tournament.web.live.fragments import Parts, SpectatorFeeds, TableChoice
 
 MAX_COPIES, MAX_TOURNAMENTS = 128, 16
 MIN_REFRESH, MAX_REFRESH = 1.0, 10.0
@@ -42,12 +42,13 @@ class Copy:
     etag: str
     cost: float
     kind: str
+    parts: Parts
 
     @classmethod
-    def of(cls, html: str, cost: float = 0.0, kind: str = "") -> Copy:
-        plain = html.encode()
+    def of(cls, parts: Parts, cost: float = 0.0, kind: str = "") -> Copy:
+        plain = "".join(parts).encode()
         etag = f'W/"{hashlib.sha256(plain).hexdigest()[:32]}"'
-        return cls(plain, gzip.compress(plain, compresslevel=6, mtime=0), etag, cost, kind)
+        return cls(plain, gzip.compress(plain, compresslevel=6, mtime=0), etag, cost, kind, parts)
 
     def response_for(self, request: HttpRequest) -> HttpResponse:
         """Return the copy in an encoding that the client accepts, or 304 if the client has it.
@@ -83,32 +84,41 @@ def shared_copy(scope: Scope, table: TableChoice) -> Copy | None:
     return _copies.get((scope, table), lambda: _render(scope, table), refresh_after=refresh_after)
 
 
+def watched_parts(scope: Scope, table: TableChoice) -> Parts | None:
+    """Return the fragments for a spectator's page, or None if nobody is watching this feed.
+
+    A page without other spectators thus always has the latest results.
+    """
+    copy = _copies.peek((scope, table)) and shared_copy(scope, table)
+    return copy.parts if copy else None
+
+
 def _render(scope: Scope, table: TableChoice) -> Copy | None:
     began = thread_time()
     _rendering_threads.add(get_ident())
     try:
-        html = _html(scope, table)
+        parts = _html(scope, table)
     except Tournament.DoesNotExist:  # deleted in the meantime
         return None
     finally:
         _rendering_threads.discard(get_ident())
     # Results that arrived during rendering may already be hidden, frozen or private.
-    if html is None or not _is_current(scope):
+    if parts is None or not _is_current(scope):
         return None
     total = sum(copy.cost for copy in _copies.values() if copy and copy.kind == table.name)
     _refresh_after[table.name] = min(max(MIN_REFRESH, total / CPU_SHARE), MAX_REFRESH)
-    return Copy.of(html, thread_time() - began, table.name)
+    return Copy.of(parts, thread_time() - began, table.name)
 
 
-def _html(scope: Scope, table: TableChoice) -> str | None:
+def _html(scope: Scope, table: TableChoice) -> Parts | None:
     courses = Course.objects.in_bulk()
     if scope.course not in courses:
         return None
     with _links_and_time_zone(courses[scope.course], has_prefix=len(courses) > 1):
         if scope.tournament is None:
-            return fragments.strip(scope.course)
+            return Parts(strip=fragments.strip(scope.course))
         feeds = _feeds.get(scope, lambda: _feeds_of(scope), refresh_after=MIN_REFRESH)
-        return feeds.html(table) if feeds else None
+        return feeds.parts(table) if feeds else None
 
 
 def _feeds_of(scope: Scope) -> SpectatorFeeds | None:

@@ -32,6 +32,14 @@ class TableChoice(NamedTuple):
         return cls("standings") if name == "standings" else cls()
 
 
+class Parts(NamedTuple):
+    """The HTML of a feed's fragments."""
+
+    strip: str = ""
+    header: str = ""
+    table: str = ""
+
+
 def strip(course: AnyCourse) -> str:
     """Render the banner of the course's running tournament, or return "" if none is running."""
     found = live_strip(course)
@@ -46,11 +54,12 @@ class SpectatorFeeds:
 
     def __init__(self, tournament: Tournament) -> None:
         self._tournament = tournament
-        header = render_to_string("tournaments/_progress.html", public_header_context(tournament))
-        self._head = strip(tournament.course_id) + header
+        context = public_header_context(tournament)
+        self._header = render_to_string("tournaments/_progress.html", context)
+        self._strip = strip(tournament.course_id)
 
-    def html(self, table: TableChoice) -> str:
-        return self._head + (self._table(table) if table.name else "")
+    def parts(self, table: TableChoice) -> Parts:
+        return Parts(self._strip, self._header, self._table(table) if table.name else "")
 
     def _table(self, table: TableChoice) -> str:
         tournament = self._tournament

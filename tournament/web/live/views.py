@@ -13,7 +13,7 @@ from tournament.web.common.tournament_lookups import get_tournament, get_tournam
 from tournament.web.live import fragments
 from tournament.web.live.access import Scope
 from tournament.web.live.copies import Copy, shared_copy
-from tournament.web.live.fragments import TableChoice
+from tournament.web.live.fragments import Parts, TableChoice
 from tournament.web.tournaments.views.cached_tables import highlight_team, requested_blocks
 from tournament.web.tournaments.views.pages import own_team
 
@@ -37,9 +37,12 @@ def feed(request: HttpRequest, slug: str) -> HttpResponse:
 def staff_feed(request: HttpRequest, slug: str) -> HttpResponse:
     """Return the same fragments as `feed`, rendered for one member of staff."""
     tournament = _started_tournament(request, slug)
-    html = fragments.strip(tournament.course_id) + fragments.header_for(request, tournament)
-    html += fragments.table_for(request, tournament, TableChoice.of(request.GET))
-    return Copy.of(html).response_for(request)
+    parts = Parts(
+        fragments.strip(tournament.course_id),
+        fragments.header_for(request, tournament),
+        fragments.table_for(request, tournament, TableChoice.of(request.GET)),
+    )
+    return Copy.of(parts).response_for(request)
 
 
 @require_safe
@@ -47,7 +50,7 @@ def staff_feed(request: HttpRequest, slug: str) -> HttpResponse:
 def header(request: HttpRequest, slug: str) -> HttpResponse:
     """Return only the header. A page polls this while its tournament is starting."""
     html = fragments.header_for(request, get_tournament(request, slug))
-    return Copy.of(html).response_for(request)
+    return Copy.of(Parts(header=html)).response_for(request)
 
 
 @require_safe
@@ -57,7 +60,8 @@ def table(request: HttpRequest, slug: str, name: str) -> HttpResponse:
     tournament = get_tournament_with_results(request, slug)
     choice = TableChoice(name, *requested_blocks(request.GET))
     html = fragments.table_for(request, tournament, choice)
-    return Copy.of(highlight_team(html, own_team(request, tournament))).response_for(request)
+    highlighted = highlight_team(html, own_team(request, tournament))
+    return Copy.of(Parts(table=highlighted)).response_for(request)
 
 
 def _started_tournament(request: HttpRequest, slug: str) -> Tournament:

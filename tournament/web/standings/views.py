@@ -18,7 +18,6 @@ from tournament.results.exports.leaderboard import leaderboard_rows
 from tournament.results.ratings import selectors as ratings
 from tournament.results.ratings.leaderboard import leaderboard, line_of
 from tournament.web.common.access import requires
-from tournament.web.common.context_processors import assets_without
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.standings.leaderboard_table import leaderboard_table
 from tournament.web.standings.podium import leaderboard_podium
@@ -27,10 +26,6 @@ from tournament.web.standings.rating_plots import Axis
 from .statistics_text import statistics_context
 
 STATISTICS_PER_PAGE = 100
-_ASSETS = assets_without(
-    sheets=("forms", "reports", "tournaments", "layouts", "volunteers"),
-    scripts=("copy", "dialog", "gif-toggle", "crosstab", "tabs", "local-time", "upload"),
-)
 
 
 @require_safe
@@ -42,7 +37,6 @@ def leaderboard_page(request: HttpRequest) -> HttpResponse:
         "table": table,
         "podium": None if table.page.has_previous() else leaderboard_podium(lines),
         "is_own_team_unranked": own_team and all(line.team.pk != own_team for line in lines),
-        "page_assets": _ASSETS,
     }
     return render(request, "standings/leaderboard.html", context)
 
@@ -82,5 +76,5 @@ def statistics_page(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     teams = Paginator(leaderboard(course=course), STATISTICS_PER_PAGE)
     context = statistics_context(page=request.GET.get("page"), course=course)
-    context |= {"teams": teams.get_page(request.GET.get("teams")), "page_assets": _ASSETS}
+    context |= {"teams": teams.get_page(request.GET.get("teams"))}
     return render(request, "standings/statistics.html", context)

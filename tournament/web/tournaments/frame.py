@@ -45,6 +45,7 @@ def render_tab(
     """Render a tab, or a notice if the results are hidden from the visitor.
 
     `tab` is "overview", "teams", "results", "grades", "settings", or the key of a results table.
+    With `feed_parts` in the context, the header and the banner are taken from there.
     """
     if isinstance(source, Series):
         schemes = list(source.course.gradings.all())
@@ -55,7 +56,9 @@ def render_tab(
     if is_staff and source.withholds:
         source = source.in_full()
     schemes = list(Grading.objects.filter(course=source.course_id)) if is_staff else []
-    shared = header_context(request, source, schemes) | {"feed": feed_url(request, source)}
+    parts = context.get("feed_parts")
+    shared = {"tournament": source} if parts else header_context(request, source, schemes)
+    shared |= {"feed": feed_url(request, source), "feed_parts": parts}
     if source.is_hidden and not source.shows_all:
         return render(request, "tournaments/results_hidden.html", shared)
     if is_staff:

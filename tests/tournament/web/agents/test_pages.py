@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import re
-from pathlib import Path
 from typing import Any
 
 import pytest
-from django.contrib.staticfiles import finders
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
@@ -18,6 +15,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     upload_agent,
 )
 from tests.tournament.web.agents.html_checker import HtmlChecker
+from tests.tournament.web.page_weight import page_weight
 from tournament.classroom.teams.invitations import invite
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
@@ -94,16 +92,8 @@ def test_the_html_checker_detects_problems() -> None:
         assert text in faults
 
 
-def test_the_home_page_and_its_assets_stay_under_150_kb(anonymous: Any) -> None:
-    page = anonymous.get("/").text
-    assets = set(re.findall(r'(?:href|src)="/static/([^"#]+)', page))
-    sizes = [
-        Path(str(finders.find(asset))).stat().st_size
-        for asset in assets
-        if not asset.endswith(".gif")
-    ]
-    assert len(sizes) > 10
-    assert sum(sizes) + len(page) < 150_000
+def test_the_home_page_and_its_assets_stay_under_100_kb(anonymous: Any) -> None:
+    assert page_weight(anonymous.get("/").text) < 100_000
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,9 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from django.db import connection
 from django.test import Client
+from django.test.utils import CaptureQueriesContext
 
 from tests.timeouts import LONG_TIMEOUT
 from tests.tournament.factories import finish_job, make_teams
@@ -96,6 +98,27 @@ def test_a_repeated_poll_runs_no_query(
         again = client.get(url)
     assert (again.status_code, again.content) == (200, first.content)
     assert "Content-Security-Policy" in again
+
+
+@pytest.mark.parametrize("tab", ["", "cross-table/?rows=7"])
+def test_a_watched_page_is_the_same_but_needs_fewer_queries(tab, clock, job, bob, client_of):
+    client = client_of(bob)
+    with CaptureQueriesContext(connection) as alone:
+        page = client.get(CUP + tab).text
+    queries = len(alone)
+    client.get(feed_of(client, CUP + tab))
+    with CaptureQueriesContext(connection) as watched:
+        assert client.get(CUP + tab).text == page
+    assert "is-own" in page
+    assert len(watched) < queries / 2
+
+
+def test_a_watched_page_follows_the_results(tournament, anonymous, advance):
+    page = f"{CUP}cross-table/"
+    anonymous.get(feed_of(anonymous, page))
+    finish_job(tournament.jobs.first())
+    advance(MAX_REFRESH)
+    assert "cell-win" in anonymous.get(page).text.partition("<table")[2].partition("</table")[0]
 
 
 def test_spectators_get_the_previous_copy_while_one_thread_renders(

@@ -9,6 +9,7 @@ from django.utils import timezone
 from tests.tournament.factories import finish_job
 from tests.tournament.simulated_term import HOUR
 from tournament.classroom.deletion.tournaments import delete_tournament
+from tournament.core import cache
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.permissions import STAFF, Audience
@@ -79,6 +80,24 @@ def test_withheld_results_reach_only_the_staff_feed(results, clock, job, people,
         response = client.get(CROSS_TABLE)
         assert (response.status_code, RESULT in response.text) == (200, False)
         assert ("<table" in client.get(STANDINGS).text) == (results == "frozen")
+
+
+@pytest.mark.parametrize("results", ["hidden", "frozen"])
+def test_a_watched_page_withholds_results_at_once(results, clock, job, people):
+    def shows_result(client):
+        page = client.get("/tournaments/spring-cup/cross-table/").text
+        return RESULT in page.partition("<table")[2].partition("</table")[0]
+
+    visitor, feed = people[Audience.ANONYMOUS], f"{CROSS_TABLE}&rows=0&columns=0"
+    assert RESULT in visitor.get(feed).text
+    Job.objects.filter(pk=job.pk).update(finished_at=timezone.now() + HOUR)
+    until = HIDDEN if results == "hidden" else timezone.now()
+    clock.shift(2 * HOUR)
+    controls.set_visibility(tournament=job.tournament, actor=None, shown_until=until)
+    for _ in ("with the copy from before", "with a new copy"):
+        assert {one for one, client in people.items() if shows_result(client)} == STAFF
+        cache.clear_all()
+        visitor.get(feed)
 
 
 @pytest.mark.parametrize("change", ["hidden", "frozen", "private"])

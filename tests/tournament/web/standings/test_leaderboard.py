@@ -12,6 +12,7 @@ from tests.tournament.factories import add_agent, make_played_tournament, make_t
 from tests.tournament.results.ratings.test_recompute import play_and_rate, text, upload
 from tests.tournament.simulated_term import make_baselines, update_ratings
 from tests.tournament.web.agents.html_checker import HtmlChecker
+from tests.tournament.web.page_weight import page_weight
 from tournament.domain.agents.models import Membership, Team
 from tournament.results.ratings.models import TeamRating
 from tournament.results.ratings.rank_history import MAX_TREND
@@ -154,11 +155,10 @@ def rated_teams(count):
     return teams[::-1]
 
 
-def test_the_pages_of_100_teams_stay_under_150_kilobytes(anonymous):
+def test_the_pages_of_100_teams_stay_under_120_kilobytes(anonymous):
     rated_teams(100)
     for page in map(anonymous.get, ("/leaderboard/", "/leaderboard/statistics/")):
-        files = set(re.findall(r'"/static/([^"#?]+)', page.text))
-        assert len(page.content) + sum(Path(find(name)).stat().st_size for name in files) < 150_000
+        assert page_weight(page.text) < 120_000
 
 
 def test_every_page_has_the_visitors_team_once_and_in_order(client_of, bob):

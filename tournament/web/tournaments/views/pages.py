@@ -10,6 +10,7 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import render
 from django.urls import reverse
 from django.utils.cache import patch_cache_control
+from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from tournament.classroom.release import Source
@@ -31,27 +32,24 @@ from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.results.exports import tables
 from tournament.web.common.access import may, requires
-from tournament.web.common.context_processors import assets_without
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
+from tournament.web.live.access import Scope
+from tournament.web.live.copies import watched_parts
+from tournament.web.live.fragments import TableChoice, table_for
 from tournament.web.stalls import host_shortage
 from tournament.web.standings.statistics_text import statistics_context
 from tournament.web.tournaments.frame import feed_url, render_tab
 from tournament.web.tournaments.summary import release_text, share_text
 from tournament.web.tournaments.views.cached_tables import (
     blocks_of,
-    crosstable,
     highlight_team,
     nearest_blocks,
     requested_blocks,
-    standings_table,
 )
 
 PER_PAGE = 50
 PREVIEW_TEAMS_PER_PAGE = 25
-_STANDINGS_ASSETS = assets_without(
-    sheets=("reports", "layouts", "volunteers"), scripts=("gif-toggle", "crosstab", "upload")
-)
 
 
 @require_safe
@@ -83,6 +81,7 @@ def index(request: HttpRequest) -> HttpResponse:
     return render(request, "tournaments/list.html", context)
 
 
+@gzip_page
 @require_safe
 @requires(Resource.STANDINGS)
 def detail(request: HttpRequest, slug: str) -> HttpResponse:
@@ -96,13 +95,8 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
             "tournaments/draft.html",
             **_draft_context(request, tournament),
         )
-    team = own_team(request, tournament)
-    context = {
-        "table": highlight_team(standings_table(tournament, request.user), team),
-        "own_team": team,
-        "feed": feed_url(request, tournament, table="standings"),
-        "page_assets": _STANDINGS_ASSETS,
-    }
+    context = _table_context(request, tournament, TableChoice("standings"))
+    context["feed"] = feed_url(request, tournament, table="standings")
     return render_tab(request, tournament, "overview", "tournaments/standings.html", **context)
 
 
@@ -119,20 +113,20 @@ def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
     return render(request, "tournaments/_pending_checks.html", context)
 
 
+@gzip_page
 @require_safe
 @requires(Resource.STANDINGS)
 def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the paginated table of each team's result against every other team."""
     tournament = get_tournament(request, slug)
-    available, team = blocks_of(tournament), own_team(request, tournament)
+    available = blocks_of(tournament)
     rows, columns = nearest_blocks(requested_blocks(request.GET), available)
     context = {
         "blocks": available[0],
         "column_blocks": available[1],
         "row_block": rows,
         "column_block": columns,
-        "table": highlight_team(crosstable(tournament, rows, columns), team),
-        "own_team": team,
+        **_table_context(request, tournament, TableChoice("crosstable", rows, columns)),
         "feed": feed_url(request, tournament, table="crosstable", rows=rows, columns=columns),
     }
     return render_tab(request, tournament, "crosstable", "tournaments/crosstable.html", **context)
@@ -203,6 +197,18 @@ def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
     took_part = Participant.objects.filter(user=request.user, entry__tournament=tournament)
     team: int | None = took_part.values_list("entry__team", flat=True).first()
     return team or current_access(request).team
+
+
+def _table_context(
+    request: HttpRequest, tournament: Tournament, table: TableChoice
+) -> dict[str, Any]:
+    """Return a tab's table. Spectators get it, the header and the banner from the live feed."""
+    parts = None
+    if tournament.is_live and not may(request, Resource.STAFF):
+        parts = watched_parts(Scope.of(course_of(request), tournament), table)
+    html = parts.table if parts else table_for(request, tournament, table)
+    team = own_team(request, tournament)
+    return {"feed_parts": parts, "table": highlight_team(html, team), "own_team": team}
 
 
 def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:

@@ -1,0 +1,135 @@
+"""Static files, compressed and served under a URL prefix that changes with their content.
+
+One prefix for all files, rather than a digest in each name, keeps the relative URLs of JavaScript
+modules and Web Workers working. Without `publish`, as with `DEBUG=1`, files are served from their
+source folders under `/static/`.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import gzip
+import hashlib
+import logging
+import posixpath
+import re
+import shutil
+import zlib
+from collections.abc import Callable
+from functools import lru_cache
+from pathlib import Path
+from typing import Any
+
+from django.conf import settings
+from django.contrib.staticfiles import finders
+from django.contrib.staticfiles.storage import StaticFilesStorage
+from django.http import HttpRequest
+from django.http.response import HttpResponseBase
+from whitenoise.compress import Compressor
+from whitenoise.middleware import WhiteNoiseMiddleware
+
+from pacman_engine.playback.html_export import bundle_modules
+
+log = logging.getLogger(__name__)
+
+SHEET, SCRIPT = "css/site.css", "js/site.js"
+"""The files that every page loads. Their published copies contain the files that they import."""
+_UNUSED = ["*.map", "redoc.*"]  # 6 MB of django-ninja's files
+_VERSIONED = re.compile(r"^/static/[0-9a-f]{12}/")
+_CSS_IMPORT = re.compile(r'^@import "(.+)";$', re.MULTILINE)
+_CSS_FILE = re.compile(r"url\((?=[\w-]+\.\w+\))")
+
+_published: Path | None = None
+
+
+def publish() -> None:
+    """Serve the current files from `VAR_DIR/static`, where the first process to start puts them."""
+    global _published
+    files, digest = contents(), hashlib.sha256()
+    for name, content in sorted(files.items()):
+        digest.update(b"%b %d %b" % (name.encode(), len(content), content))
+    folder = Path(settings.VAR, "static", digest.hexdigest()[:12])
+    try:
+        folder.parent.mkdir(exist_ok=True)
+        with folder.with_name("lock").open("a") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not _has_all(files, folder):
+                _write(files, folder)
+    except OSError as error:
+        log.warning("Pages will load slowly, because %s cannot be written: %s", folder, error)
+    else:
+        _published = folder
+
+
+class VersionedStorage(StaticFilesStorage):
+    def url(self, name: str | None) -> str:
+        return self._url(name, _published)
+
+    @lru_cache(maxsize=256)  # noqa: B019 - there is one storage, and a page asks it twenty times
+    def _url(self, name: str | None, folder: Path | None) -> str:
+        return super().url(f"{folder.name}/{name}" if folder else name)
+
+
+class StaticFilesMiddleware(WhiteNoiseMiddleware):  # type: ignore[misc]  # it has no types
+    """WhiteNoise for the published files.
+
+    A page that was opened before an upgrade gets the current files, which it may not keep for long.
+    """
+
+    FOREVER = 365 * 86_400
+
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
+        super().__init__(get_response)
+        if _published:
+            self.add_files(_published, prefix=self.static_prefix)
+            self.add_files(_published, prefix=self.static_prefix + _published.name)
+
+    def __call__(self, request: HttpRequest) -> Any:
+        if request.path_info not in self.files:
+            request.path_info = _VERSIONED.sub(self.static_prefix, request.path_info)
+        return super().__call__(request)
+
+
+def contents() -> dict[str, bytes]:
+    """Return the files to publish, by name."""
+    paths: dict[str, Path] = {}
+    for finder in finders.get_finders():
+        for name, storage in finder.list(_UNUSED):
+            prefix = getattr(storage, "prefix", None) or ""
+            paths.setdefault(posixpath.join(prefix, name), Path(storage.path(name)))
+    files = {name: path.read_bytes() for name, path in paths.items()}
+    bundles = {SHEET: _with_imports(paths[SHEET]), SCRIPT: bundle_modules(paths[SCRIPT])}
+    return files | {name: text.encode() for name, text in bundles.items()}
+
+
+def _with_imports(sheet: Path) -> str:
+    def imported(found: re.Match[str]) -> str:
+        rules = (sheet.parent / found[1]).read_text("utf-8")
+        return _CSS_FILE.sub(f"url({posixpath.dirname(found[1]) or '.'}/", rules)
+
+    return _CSS_IMPORT.sub(imported, sheet.read_text("utf-8"))
+
+
+def _has_all(files: dict[str, bytes], folder: Path) -> bool:
+    """Compare every byte, because browsers would keep a file that a power failure has damaged."""
+    try:
+        return all(
+            (folder / name).read_bytes() == content
+            and (not packed.exists() or gzip.decompress(packed.read_bytes()) == content)
+            for name, content in files.items()
+            for packed in [folder / f"{name}.gz"]
+        )
+    except (OSError, EOFError, zlib.error):
+        return False
+
+
+def _write(files: dict[str, bytes], folder: Path) -> None:
+    """Replace the files of every version with these."""
+    for other in folder.parent.glob("*/"):
+        shutil.rmtree(other)
+    compressor = Compressor(use_brotli=False, quiet=True)
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+        if compressor.should_compress(name):
+            compressor.compress(str(folder / name))
