@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import selectors
 import socket
 import time
@@ -11,8 +12,10 @@ from functools import partial
 from typing import Any
 
 from gunicorn import util
+from gunicorn.arbiter import Arbiter
 from gunicorn.workers.gthread import ThreadWorker
 
+from tournament.core import cpu_affinity
 from tournament.core.frame_stack import call_in_one_block
 from tournament.core.http.arrival_time import track_arrival
 from tournament.core.http.buffered_socket import BufferedSocket
@@ -20,8 +23,10 @@ from tournament.core.http.buffered_socket import BufferedSocket
 MAX_SLOW_CLIENTS = 1000
 """Responses that are sent to slow clients at once. Further ones wait for their turn."""
 FIRST_REQUEST_TIMEOUT = 10.0
+STATIC_FILE_THREADS = 4
 SEND_TIMEOUT = 120.0
 """Seconds in which a client must make room for more, which can mean reading over a megabyte."""
+_MAX_STATIC_REQUEST = 8192
 
 
 class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
@@ -31,12 +36,19 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
     the request's thread, and for the client to close the connection in the main loop.
     """
 
+    def __init__(self, *arguments: Any) -> None:
+        super().__init__(*arguments)
+        self.core = cpu_affinity.least_used_core([one.core for one in Arbiter.WORKERS.values()])
+
     def init_process(self) -> None:
+        self._file_threads = ThreadPoolExecutor(STATIC_FILE_THREADS, thread_name_prefix="static")
         self._senders = ThreadPoolExecutor(MAX_SLOW_CLIENTS, thread_name_prefix="sender")
         self._sending: set[socket.socket] = set()
         super().init_process()
 
     def run(self) -> None:
+        cpu_affinity.stay_on(self.core)
+        gc.freeze()  # Full collections then skip the loaded code, and pause requests for less time.
         try:
             super().run()
         finally:  # The process cannot exit while a sender waits for its client.
@@ -46,10 +58,17 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
                     socket.socket.shutdown(connection, socket.SHUT_RDWR)
 
     def enqueue_req(self, conn: Any) -> None:
-        if conn.data_ready:
+        if not conn.data_ready:
+            self._await_first_request(conn)
+        elif _asks_for_static_file(conn):
+            # Pages then do not queue behind the thousands of files that a class loads at once.
+            serving = self._file_threads.submit(self.handle, conn)
+            serving.add_done_callback(partial(self.method_queue.defer, self.finish_request, conn))
+        else:
             super().enqueue_req(conn)
-            return
-        # A new connection. Browsers open some in advance, and may never use them.
+
+    def _await_first_request(self, conn: Any) -> None:
+        """Wait without a thread, because browsers open connections that they may never use."""
         if not self.cfg.is_ssl:
             conn.sock = BufferedSocket(conn.sock)
         conn.timeout = time.monotonic() + FIRST_REQUEST_TIMEOUT
@@ -63,6 +82,12 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
         if isinstance(conn.sock, BufferedSocket):
             conn.sock.send_what_fits()
         return keep_alive
+
+    def handle_request(self, req: Any, conn: Any) -> Any:
+        if req.method in ("GET", "HEAD"):
+            return super().handle_request(req, conn)
+        with cpu_affinity.any_core():  # for hashing passwords and unpacking uploads
+            return super().handle_request(req, conn)
 
     def finish_request(self, conn: Any, fs: Future[Any]) -> None:
         if fs.cancelled() or fs.exception():
@@ -86,10 +111,25 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
         conn.close()
 
 
+def _asks_for_static_file(conn: Any) -> bool:
+    """Return True only if the whole request has arrived, so that reading it cannot block."""
+    if not isinstance(conn.sock, BufferedSocket) or (
+        conn.parser and conn.parser.unreader.buf.getvalue()
+    ):
+        return False
+    try:
+        head = conn.sock.recv(_MAX_STATIC_REQUEST, socket.MSG_PEEK | socket.MSG_DONTWAIT).lower()
+    except OSError:
+        return False
+    has_body = b"\ncontent-length" in head or b"\ntransfer-encoding" in head
+    return head.startswith(b"get /static/") and head.endswith(b"\r\n\r\n") and not has_body
+
+
 def _send_rest(connection: Any, *, keep_alive: bool) -> bool:
     connection.settimeout(SEND_TIMEOUT)
     if isinstance(connection, BufferedSocket):
-        connection.flush()
+        with cpu_affinity.any_core():
+            connection.flush()
     if not keep_alive:
         util.close_graceful(connection)
     return keep_alive

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import shutil
-import ssl
 import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
@@ -13,8 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests import conda_programs
-from tests.certificate import certificate
+from tests.caddy import Proxy
 from tests.live_site import ROOT, free_port, is_listening
 from tests.migrated_db import copy_migrated_db
 from tests.subprocesses import Program
@@ -32,31 +28,16 @@ class Deployment:
 
     def __init__(self, folder: Path, scheme: str = "https") -> None:
         self.folder = folder
-        self.web, self.http, self.https = free_port(), free_port(), free_port()
-        self.url = f"{scheme}://localhost:{self.https}"
+        self.proxy, self.web = Proxy(folder), free_port()
+        self.url = f"{scheme}://localhost:{self.proxy.https}"
         self.services = compose.services(
             folder,
             f"SITE_URL={self.url}/\nWEB_PORT={self.web}\nDATABASE_PASSWORD=x\n"
             f"COMPOSE_PROFILES=https\nSECRET_KEY={KEY}\n",
         )
-        self.proxy_folder = shutil.copytree(ROOT / "packaging/container/proxy", folder / "proxy")
-        self.certificate, key = certificate(self.proxy_folder)
-        (self.proxy_folder / "tls.caddy").write_text(f"tls {self.certificate} {key}\n")
-        local = f"default_bind 127.0.0.1\nhttp_port {self.http}\nauto_https disable_certs\n"
-        file = self.proxy_folder / "Caddyfile"
-        file.write_text(file.read_text().replace("\n{\n", "\n{\n" + local, 1))
-        assert local in file.read_text()
 
     def caddy(self) -> Program:
-        programs = Path(conda_programs.find("caddy")).parent
-        environment = {
-            **self.services["proxy"]["environment"],
-            **dict.fromkeys(("XDG_DATA_HOME", "XDG_CONFIG_HOME"), str(self.folder)),
-            "PATH": f"{programs}:{os.environ['PATH']}",
-        }
-        command = self.services["proxy"]["command"]
-        argv = [word.replace("/etc/caddy", str(self.proxy_folder)) for word in command]
-        return Program(argv, environment)
+        return self.proxy.start(self.services["proxy"]["environment"])
 
     @contextmanager
     def site(self) -> Iterator[None]:
@@ -68,11 +49,10 @@ class Deployment:
             yield
 
     def get(self, path: str, *, secure: bool = True) -> HTTPResponse:
-        trust = ssl.create_default_context(cafile=self.certificate)
         with closing(
-            HTTPSConnection("localhost", self.https, context=trust)
+            HTTPSConnection("localhost", self.proxy.https, context=self.proxy.trust())
             if secure
-            else HTTPConnection("localhost", self.http)
+            else HTTPConnection("localhost", self.proxy.http)
         ) as connection:
             connection.request("GET", path)
             response = connection.getresponse()
@@ -93,7 +73,7 @@ def test_the_site_works_behind_the_proxy(tmp_path: Path, settings, monkeypatch: 
         # doctor checks the scheme, the host name, the client's address and the upload limit.
         settings.SITE_URL, settings.HTTPS, settings.SECRET_KEY = deployment.url, True, KEY
         settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
-        monkeypatch.setenv("SSL_CERT_FILE", str(deployment.certificate))
+        monkeypatch.setenv("SSL_CERT_FILE", str(deployment.proxy.certificate))
         monkeypatch.setattr(doctor, "REQUEST_TIMEOUT", LONG_TIMEOUT)
         assert doctor.findings() == []
 

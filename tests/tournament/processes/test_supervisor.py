@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import os
 import signal
+import subprocess
 import sys
 
 import pytest
 
 from tests.subprocesses import Program, await_gone
+from tournament.processes import subprocesses
 
 DRIVER = """
 import sys
@@ -45,6 +47,12 @@ def supervise(code: str, *names: str) -> Program:
 
 def pid_of(program: Program, name: str) -> int:
     return int(program.await_line(rf"^{name} \| ready (\d+)")[1])
+
+
+def test_a_lower_priority_also_counts_against_other_sessions():
+    code = "from tests.pymw_bridge.master.jobs import session_niceness; print(session_niceness())"
+    child = subprocesses.start([sys.executable, "-c", code], nice=8, stdout=subprocess.PIPE)
+    assert int(child.communicate()[0]) == min(os.nice(0) + 8, 19)
 
 
 def test_one_ctrl_c_stops_all_children_in_order():

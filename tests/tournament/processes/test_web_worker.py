@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 import socket
 from contextlib import ExitStack, closing
@@ -12,13 +13,15 @@ import pytest
 from tests.live_site import free_port, is_listening
 from tests.subprocesses import Program
 from tests.timeouts import LONG_TIMEOUT
+from tournament.core.cpu_affinity import least_used_core
 from tournament.processes.management.commands.web import gunicorn_command
+from tournament.processes.web_worker import STATIC_FILE_THREADS
 
 pytestmark = pytest.mark.xdist_group("web_worker")
 
 CONTENT = random.Random(1).randbytes(8_000_000)  # more than the kernel buffers
 APPLICATION = """
-import functools, pathlib, tempfile
+import functools, os, pathlib, tempfile
 from gunicorn import util
 from gunicorn.workers import gthread
 
@@ -30,6 +33,11 @@ CONTENT = FILE.read_bytes()
 
 def application(environ, start_response):
     kind = environ["PATH_INFO"][1:]
+    if kind == "static/note":
+        kind = ""
+    if kind == "cores":
+        start_response("200 OK", [])
+        return [b"%d" % len(os.sched_getaffinity(0))]
     small = environ["wsgi.input"].read() or b"small"
     start_response("200 OK", [("Content-Length", str(len(CONTENT if kind else small)))])
     if kind == "file":
@@ -68,10 +76,14 @@ def begin(client, path, headers=""):
     return closing(response)
 
 
-def is_answered(port):
+def answer(port, method, path):
     with closing(HTTPConnection("127.0.0.1", port, timeout=LONG_TIMEOUT)) as connection:
-        connection.request("GET", "/")
-        return connection.getresponse().read() == b"small"
+        connection.request(method, path)
+        return connection.getresponse().read()
+
+
+def is_answered(port):
+    return answer(port, "GET", "/") == b"small"
 
 
 @pytest.mark.parametrize("headers", ["", "Connection: close\r\n"])
@@ -109,6 +121,28 @@ def test_an_abandoned_download_leaves_the_server_working(path, port):
     with connect(port) as client, begin(client, path):
         pass
     assert is_answered(port)
+
+
+def test_static_files_wait_neither_for_pages_nor_for_unfinished_requests(port):
+    unfinished = ["Host: a\r\n", "Host: a\r\nContent-Length: 9\r\n\r\n"] * STATIC_FILE_THREADS
+    with ExitStack() as stack:
+        for headers in unfinished:
+            client = stack.enter_context(connect(port))
+            client.sendall(f"GET /static/note HTTP/1.1\r\n{headers}".encode())
+        assert answer(port, "GET", "/static/note") == b"small"
+
+
+def test_pages_stay_on_one_core_and_posts_may_use_all(port):
+    cores = [int(answer(port, method, "/cores")) for method in ("GET", "POST", "GET")]
+    assert cores == [1, len(os.sched_getaffinity(0)), 1]
+
+
+def test_web_processes_get_different_cores(monkeypatch):
+    monkeypatch.setattr(os, "sched_getaffinity", lambda pid: {2, 3, 5})
+    used = []
+    for _ in range(6):
+        used.append(least_used_core(used))
+    assert sorted(used[:3]) == sorted(used[3:]) == [2, 3, 5]
 
 
 def test_a_client_that_waits_for_permission_can_send_its_body(port):

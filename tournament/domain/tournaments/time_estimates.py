@@ -19,6 +19,7 @@ from django.db.models import Avg, Count, StdDev
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.core.cache import cached
+from tournament.core.cpu_affinity import any_core
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import JobState
 
@@ -51,7 +52,10 @@ def parallel_jobs() -> int:
     from tournament.domain.tournaments.master_lease import current_master
 
     master = current_master()
-    return (master.workers if master else 0) or settings.MATCH_WORKERS or usable_cpus()
+    if workers := (master.workers if master else 0) or settings.MATCH_WORKERS:
+        return int(workers)
+    with any_core():
+        return usable_cpus()
 
 
 def estimate_jobs(

@@ -11,6 +11,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import fields
 from fractions import Fraction
+from operator import attrgetter
 
 from django.db.models import Count, F, Q
 
@@ -39,6 +40,8 @@ The double negation is deliberate. For a plain `IS NULL`, SQLite uses the column
 matches almost every job of the site.
 """
 _PLAYED = tuple(field.name for field in fields(JobResult))
+_COLUMNS = {field.name: field.attname for field in Job._meta.concrete_fields}
+_played_values = attrgetter(*(_COLUMNS[name] for name in _PLAYED))
 
 
 def counted_results(*tournaments: Tournament) -> list[JobResult]:
@@ -55,7 +58,7 @@ def counted_results(*tournaments: Tournament) -> list[JobResult]:
 
 
 def job_result(job: Job) -> JobResult:
-    return JobResult(*map(job.serializable_value, _PLAYED))
+    return JobResult(*_played_values(job))
 
 
 def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:

@@ -73,15 +73,25 @@ def granted_scope(request: HttpRequest, course_slug: str, tournament_slug: str) 
     return scope if (scope.course, user) in snapshot.members else None
 
 
+def expect_polls(request: HttpRequest) -> None:
+    """Remember the user of a page that will poll, so that the first poll needs no query either."""
+    if request.user.pk and request.session.session_key:
+        _remember(request.session.session_key, request.user.pk)
+
+
 def _signed_in_user(session_key: str) -> int | None:
     """Return the primary key of the session's user, and remember it for the next requests."""
     request = HttpRequest()
     request.session = import_module(settings.SESSION_ENGINE).SessionStore(session_key)
     user: int | None = auth.get_user(request).pk
     if user:
-        # A random age spreads out the renewals of sessions that arrived together.
-        _users.put(session_key, user, age=random.uniform(0, SESSION_MAX_AGE / 2))  # noqa: S311
+        _remember(session_key, user)
     return user
+
+
+def _remember(session_key: str, user: int) -> None:
+    # A random age spreads out the renewals of sessions that arrived together.
+    _users.put(session_key, user, age=random.uniform(0, SESSION_MAX_AGE / 2))  # noqa: S311
 
 
 def _take_snapshot() -> _Snapshot:

@@ -30,6 +30,7 @@ MAX_AGE = 20.0
 CPU_SHARE = 0.125
 """Fraction of a CPU core for rendering each kind of table. More copies are refreshed less often."""
 
+_NOT_A_PAGE = "default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 _GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))", re.IGNORECASE)
 
 
@@ -56,7 +57,7 @@ class Copy:
         Proxies must not store the response, because they would miss a change of visibility.
         """
         headers = {"ETag": self.etag, "Cache-Control": "private, no-cache"}
-        headers["Vary"] = "Accept-Encoding"
+        headers |= {"Vary": "Accept-Encoding", "Content-Security-Policy": _NOT_A_PAGE}
         if self.etag.removeprefix("W/") in request.META.get("HTTP_IF_NONE_MATCH", ""):
             return HttpResponse(status=304, headers=headers)
         body = self.plain

@@ -113,6 +113,16 @@ def test_a_watched_page_is_the_same_but_needs_fewer_queries(tab, clock, job, bob
     assert len(watched) < queries / 2
 
 
+def test_the_first_poll_of_a_page_needs_no_query(
+    tournament, bob, ada, client_of, django_assert_num_queries
+):
+    Course.objects.update(is_private=True)
+    client_of(ada).get(FEED)
+    feed = feed_of(client := client_of(bob), CUP)
+    with django_assert_num_queries(0):
+        assert client.get(feed).status_code == 200
+
+
 def test_a_watched_page_follows_the_results(tournament, anonymous, advance):
     page = f"{CUP}cross-table/"
     anonymous.get(feed_of(anonymous, page))

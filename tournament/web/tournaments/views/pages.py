@@ -34,7 +34,7 @@ from tournament.results.exports import tables
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
-from tournament.web.live.access import Scope
+from tournament.web.live.access import Scope, expect_polls
 from tournament.web.live.copies import watched_parts
 from tournament.web.live.fragments import TableChoice, table_for
 from tournament.web.stalls import host_shortage
@@ -205,6 +205,7 @@ def _table_context(
     """Return a tab's table. Spectators get it, the header and the banner from the live feed."""
     parts = None
     if tournament.is_live and not may(request, Resource.STAFF):
+        expect_polls(request)
         parts = watched_parts(Scope.of(course_of(request), tournament), table)
     html = parts.table if parts else table_for(request, tournament, table)
     team = own_team(request, tournament)
