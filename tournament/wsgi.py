@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import os
 
-import django
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.wsgi import get_wsgi_application
 
 from tournament.core.database.request_scope import Application, with_connection_pool
-from tournament.core.http import static_files
+from tournament.core.http.static_files import with_static_files
 from tournament.core.logs.redaction import redact_server_logs
 from tournament.processes.backup import guard
 
@@ -28,12 +27,9 @@ def _refuse_demo_accounts() -> None:
 def _start() -> Application:
     pooled = with_connection_pool(_django)
     _refuse_demo_accounts()
-    return pooled
+    return pooled if settings.DEBUG else with_static_files(pooled)
 
 
-django.setup(set_prefix=False)
-if not settings.DEBUG:
-    static_files.publish()
 _django = get_wsgi_application()
 redact_server_logs()
 application = guard.web_application(_start)

@@ -23,7 +23,8 @@ from tournament.core.http.buffered_socket import BufferedSocket
 MAX_SLOW_CLIENTS = 1000
 """Responses that are sent to slow clients at once. Further ones wait for their turn."""
 FIRST_REQUEST_TIMEOUT = 10.0
-STATIC_FILE_THREADS = 4
+STATIC_FILE_THREADS = 2
+"""More threads would take turns with pages more often, and delay them."""
 SEND_TIMEOUT = 120.0
 """Seconds in which a client must make room for more, which can mean reading over a megabyte."""
 _MAX_STATIC_REQUEST = 8192
@@ -127,7 +128,7 @@ def _asks_for_static_file(conn: Any) -> bool:
 
 def _send_rest(connection: Any, *, keep_alive: bool) -> bool:
     connection.settimeout(SEND_TIMEOUT)
-    if isinstance(connection, BufferedSocket):
+    if getattr(connection, "has_unsent", False):
         with cpu_affinity.any_core():
             connection.flush()
     if not keep_alive:

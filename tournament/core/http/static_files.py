@@ -1,7 +1,7 @@
 """Static files, compressed and served under a URL prefix that changes with their content.
 
 One prefix for all files, rather than a digest in each name, keeps the relative URLs of JavaScript
-modules and Web Workers working. Without `publish`, as with `DEBUG=1`, files are served from their
+modules and Web Workers working. Without `with_static_files`, as with `DEBUG=1`, files are served from their
 source folders under `/static/`.
 """
 
@@ -15,25 +15,27 @@ import posixpath
 import re
 import shutil
 import zlib
-from collections.abc import Callable
+from collections.abc import Iterable
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
+from wsgiref.headers import Headers
 
 from django.conf import settings
 from django.contrib.staticfiles import finders
 from django.contrib.staticfiles.storage import StaticFilesStorage
-from django.http import HttpRequest
-from django.http.response import HttpResponseBase
+from whitenoise import WhiteNoise
 from whitenoise.compress import Compressor
-from whitenoise.middleware import WhiteNoiseMiddleware
 
 from pacman_engine.playback.html_export import bundle_modules
+from tournament.core.database.request_scope import Application
+from tournament.core.http.csp import add_policy
 
 log = logging.getLogger(__name__)
 
 SHEET, SCRIPT = "css/site.css", "js/site.js"
 """The files that every page loads. Their published copies contain the files that they import."""
+_YEAR = 365 * 86_400
 _UNUSED = ["*.map", "redoc.*"]  # 6 MB of django-ninja's files
 _VERSIONED = re.compile(r"^/static/[0-9a-f]{12}/")
 _CSS_IMPORT = re.compile(r'^@import "(.+)";$', re.MULTILINE)
@@ -42,9 +44,38 @@ _CSS_FILE = re.compile(r"url\((?=[\w-]+\.\w+\))")
 _published: Path | None = None
 
 
-def publish() -> None:
-    """Serve the current files from `VAR_DIR/static`, where the first process to start puts them."""
+def with_static_files(application: Application) -> Application:
+    """Answer requests for the current files before Django sees them, which saves a third of their cost.
+
+    A page that was opened before an upgrade gets the source files, which it may not keep for long.
+    """
     global _published
+
+    def without_version(environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
+        environ["PATH_INFO"] = _VERSIONED.sub("/static/", environ.get("PATH_INFO", ""))
+        return application(environ, start_response)
+
+    _published = _publish()
+    if _published is None:
+        return without_version
+    server: Application = WhiteNoise(
+        without_version,
+        root=_published,
+        prefix=f"/static/{_published.name}/",
+        allow_all_origins=False,
+        add_headers_function=_add_headers,
+    )
+    return server
+
+
+def _add_headers(headers: Headers, path: str, url: str) -> None:
+    headers["Cache-Control"] = f"max-age={_YEAR}, public, immutable"
+    headers["X-Content-Type-Options"] = "nosniff"
+    add_policy(headers, path, url)
+
+
+def _publish() -> Path | None:
+    """Return the files' folder in `VAR_DIR/static`, which the first process to start fills."""
     files, digest = contents(), hashlib.sha256()
     for name, content in sorted(files.items()):
         digest.update(b"%b %d %b" % (name.encode(), len(content), content))
@@ -57,8 +88,8 @@ def publish() -> None:
                 _write(files, folder)
     except OSError as error:
         log.warning("Pages will load slowly, because %s cannot be written: %s", folder, error)
-    else:
-        _published = folder
+        return None
+    return folder
 
 
 class VersionedStorage(StaticFilesStorage):
@@ -68,26 +99,6 @@ class VersionedStorage(StaticFilesStorage):
     @lru_cache(maxsize=256)  # noqa: B019 - there is one storage, and a page asks it twenty times
     def _url(self, name: str | None, folder: Path | None) -> str:
         return super().url(f"{folder.name}/{name}" if folder else name)
-
-
-class StaticFilesMiddleware(WhiteNoiseMiddleware):  # type: ignore[misc]  # it has no types
-    """WhiteNoise for the published files.
-
-    A page that was opened before an upgrade gets the current files, which it may not keep for long.
-    """
-
-    FOREVER = 365 * 86_400
-
-    def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
-        super().__init__(get_response)
-        if _published:
-            self.add_files(_published, prefix=self.static_prefix)
-            self.add_files(_published, prefix=self.static_prefix + _published.name)
-
-    def __call__(self, request: HttpRequest) -> Any:
-        if request.path_info not in self.files:
-            request.path_info = _VERSIONED.sub(self.static_prefix, request.path_info)
-        return super().__call__(request)
 
 
 def contents() -> dict[str, bytes]:

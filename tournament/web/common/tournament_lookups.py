@@ -25,7 +25,7 @@ def get_tournament(request: HttpRequest, slug: str) -> Tournament:
 
     Only instructors can fetch a draft. For staff, the returned tournament includes hidden results.
     """
-    tournament = Tournament.objects.filter(slug=slug).first()
+    tournament = next(iter(Tournament.objects.filter(slug=slug).order_by()), None)
     if tournament is None or not (tournament.started_at or may(request, Resource.MANAGE)):
         raise Http404(NO_SUCH_TOURNAMENT)
     return (
