@@ -1,8 +1,8 @@
 """Static files, compressed and served under a URL prefix that changes with their content.
 
 One prefix for all files, rather than a digest in each name, keeps the relative URLs of JavaScript
-modules and Web Workers working. Without `with_static_files`, as with `DEBUG=1`, files are served from their
-source folders under `/static/`.
+modules and Web Workers working. Without `with_static_files`, as with `DEBUG=1`, files are served
+from their source folders under `/static/`.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ _published: Path | None = None
 
 
 def with_static_files(application: Application) -> Application:
-    """Answer requests for the current files before Django sees them, which saves a third of their cost.
+    """Answer requests for the current files without Django, which saves a third of their cost.
 
     A page that was opened before an upgrade gets the source files, which it may not keep for long.
     """
