@@ -93,7 +93,8 @@ def test_completion_follows_the_context_and_the_naming_style(open_page: OpenPage
     for text, offered, omitted in COMPLETIONS:
         labels = page.evaluate(
             """async (text) => {
-                const { optionsAt } = await import("/static/js/play/editor-completion.js");
+                const script = document.getElementById("play-script").src;
+                const { optionsAt } = await import(new URL("editor-completion.js", script));
                 const options = await optionsAt(text.replace("|", ""), text.indexOf("|"), false);
                 return options.map(({ label }) => label);
             }""",
@@ -137,7 +138,8 @@ def test_help_is_shown_by_keyboard_and_by_pointer(open_page: OpenPage, width: in
     assert code(page).endswith("self.get_food(1)")
     page.locator(".cm-announced").evaluate(
         """(region) => new MutationObserver((changes) => {
-            window.spoken ??= changes.at(-1).addedNodes[0]?.textContent;
+            const added = changes.flatMap((change) => [...change.addedNodes]);
+            window.spoken = (window.spoken ?? "") + added.map((node) => node.textContent);
         }).observe(region, { childList: true })"""
     )
     page.keyboard.press("F1")
