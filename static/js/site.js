@@ -7,7 +7,6 @@ import "./gif-toggle.js";
 import "./crosstab.js";
 import "./tabs.js";
 import "./local-time.js";
-import "./upload.js";
 import { watchAll } from "./live.js";
 import { watchFeed } from "./live-feed.js";
 

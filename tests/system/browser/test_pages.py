@@ -101,9 +101,9 @@ GRADE_PAGES = {
     "filled-gradebook": "/instructor/gradebook/",
 }
 """The instructor's pages that need a grading scheme."""
-MAX_PAGE_BYTES = 100_000
-"""Maximum bytes sent for a page, including its styles and scripts but not GIFs or the typeface."""
-MAX_EDITOR_PAGE_BYTES = 350_000  # includes the scripts of both Web Workers, which may have started
+MAX_PAGE_BYTES = 150_000
+"""Maximum bytes for a page, including its styles and scripts but not GIFs or the typeface."""
+MAX_EDITOR_PAGE_BYTES = 750_000  # includes the scripts of both Web Workers, which may have started
 
 INSPECT_PAGE = """() => ({
     headings: [...document.querySelectorAll('h1,h2,h3,h4')].map(h => Number(h.tagName[1])),
@@ -111,8 +111,8 @@ INSPECT_PAGE = """() => ({
         .filter(e => e.type !== 'hidden' && !e.labels?.length && !e.getAttribute('aria-label'))
         .map(e => e.outerHTML),
     sizes: performance.getEntries()
-        .filter(e => e.encodedBodySize && !/[.](gif|woff2)$/.test(e.name))
-        .map(e => [e.name, e.encodedBodySize]),
+        .filter(e => e.decodedBodySize && !/[.](gif|woff2)$/.test(e.name))
+        .map(e => [e.name, e.decodedBodySize]),
 })"""
 HAS_TYPEFACE = """async () => [...await document.fonts.ready].some(f => f.status === 'loaded')"""
 OVERFLOW = """() => [document.documentElement.scrollWidth, document.documentElement.clientWidth]"""

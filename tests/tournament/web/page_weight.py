@@ -1,16 +1,15 @@
-"""The bytes that a visitor with an empty cache downloads for a page."""
+"""The uncompressed size of a page with its files."""
 
 from __future__ import annotations
 
-import gzip
 import re
 
 from tournament.core.http import static_files
 
 
 def page_weight(page: str) -> int:
-    """Count the page as it is, and the static files that it names compressed. Leave out GIFs."""
+    """Count the static files as they are published, with their imports. Leave out GIFs."""
     files, names = static_files.contents(), set(re.findall(r'"/static/([^"#?]+)', page))
     assert static_files.SHEET in names
-    sizes = (len(gzip.compress(files[name])) for name in names if not name.endswith(".gif"))
+    sizes = (len(files[name]) for name in names if not name.endswith(".gif"))
     return len(page.encode()) + sum(sizes)

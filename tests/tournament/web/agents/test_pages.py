@@ -92,8 +92,8 @@ def test_the_html_checker_detects_problems() -> None:
         assert text in faults
 
 
-def test_the_home_page_and_its_assets_stay_under_100_kb(anonymous: Any) -> None:
-    assert page_weight(anonymous.get("/").text) < 100_000
+def test_the_home_page_and_its_assets_stay_under_150_kb(anonymous: Any) -> None:
+    assert page_weight(anonymous.get("/").text) < 150_000
 
 
 @pytest.mark.parametrize(

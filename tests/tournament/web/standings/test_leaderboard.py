@@ -155,10 +155,10 @@ def rated_teams(count):
     return teams[::-1]
 
 
-def test_the_pages_of_100_teams_stay_under_120_kilobytes(anonymous):
+def test_the_pages_of_100_teams_stay_under_150_kilobytes(anonymous):
     rated_teams(100)
     for page in map(anonymous.get, ("/leaderboard/", "/leaderboard/statistics/")):
-        assert page_weight(page.text) < 120_000
+        assert page_weight(page.text) < 150_000
 
 
 def test_every_page_has_the_visitors_team_once_and_in_order(client_of, bob):
